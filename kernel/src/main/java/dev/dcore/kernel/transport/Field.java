@@ -1,8 +1,8 @@
 package dev.dcore.kernel.transport;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
@@ -17,73 +17,55 @@ abstract class Field<T> {
 
   final int number;
   final int tag;
-  final int tagBytes;
 
   Field(int number, int wireType) {
     Invariant.check(number > 0 && number <= NUMBER_MAX, "field number " + number);
     this.number = number;
     this.tag = (number << 3) | wireType;
-    this.tagBytes = CodedOutputStream.computeTagSize(number);
   }
 
-  abstract int size(T record, NestedSizes sizes);
-
-  abstract void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException;
+  abstract void write(T record, Backwards out);
 
   abstract void read(CodedInputStream in, RecordCodec.Values values) throws IOException;
 
-  static final class NumberField<T> extends Field<T> {
-    private final ToLongFunction<T> get;
-
-    NumberField(int number, ToLongFunction<T> get) {
-      super(number, WireFormat.WIRETYPE_VARINT);
-      this.get = get;
-    }
-
-    @Override
-    int size(T record, NestedSizes sizes) {
-      long value = get.applyAsLong(record);
-      return value == 0 ? 0 : tagBytes + CodedOutputStream.computeUInt64SizeNoTag(value);
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
-      long value = get.applyAsLong(record);
-      if (value != 0) {
-        out.writeUInt64(number, value);
-      }
-    }
-
-    @Override
-    void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      values.numbers[number] = in.readUInt64();
-    }
+  final void delimited(byte[] bytes, Backwards out) {
+    out.bytes(bytes);
+    begin(bytes.length, out);
   }
 
-  static final class FixedField<T> extends Field<T> {
+  /// Writes what stands before a value of this length.
+  final void begin(int length, Backwards out) {
+    out.varint(length);
+    out.varint(tag);
+  }
+
+  static final class NumberField<T> extends Field<T> {
+    private final boolean fixed;
     private final ToLongFunction<T> get;
 
-    FixedField(int number, ToLongFunction<T> get) {
-      super(number, WireFormat.WIRETYPE_FIXED64);
+    NumberField(int number, boolean fixed, ToLongFunction<T> get) {
+      super(number, fixed ? WireFormat.WIRETYPE_FIXED64 : WireFormat.WIRETYPE_VARINT);
+      this.fixed = fixed;
       this.get = get;
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      return get.applyAsLong(record) == 0 ? 0 : tagBytes + Long.BYTES;
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
+    void write(T record, Backwards out) {
       long value = get.applyAsLong(record);
-      if (value != 0) {
-        out.writeFixed64(number, value);
+      if (value == 0) {
+        return;
       }
+      if (fixed) {
+        out.fixed(value);
+      } else {
+        out.varint(value);
+      }
+      out.varint(tag);
     }
 
     @Override
     void read(CodedInputStream in, RecordCodec.Values values) throws IOException {
-      values.numbers[number] = in.readFixed64();
+      values.numbers[number] = fixed ? in.readFixed64() : in.readUInt64();
     }
   }
 
@@ -96,16 +78,10 @@ abstract class Field<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      String value = get.apply(record);
-      return value.isEmpty() ? 0 : tagBytes + CodedOutputStream.computeStringSizeNoTag(value);
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
+    void write(T record, Backwards out) {
       String value = get.apply(record);
       if (!value.isEmpty()) {
-        out.writeString(number, value);
+        delimited(Bytes.utf8(value), out);
       }
     }
 
@@ -124,16 +100,10 @@ abstract class Field<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      byte[] value = get.apply(record);
-      return value.length == 0 ? 0 : tagBytes + CodedOutputStream.computeByteArraySizeNoTag(value);
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
+    void write(T record, Backwards out) {
       byte[] value = get.apply(record);
       if (value.length > 0) {
-        out.writeByteArray(number, value);
+        delimited(value, out);
       }
     }
 
@@ -153,18 +123,12 @@ abstract class Field<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      return get.apply(record).equals(NodeId.NONE) ? 0 : tagBytes + 1 + BYTES;
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
+    void write(T record, Backwards out) {
       NodeId id = get.apply(record);
       if (!id.equals(NodeId.NONE)) {
-        out.writeUInt32NoTag(tag);
-        out.writeUInt32NoTag(BYTES);
-        out.writeFixed64NoTag(id.high());
-        out.writeFixed64NoTag(id.low());
+        out.fixed(id.low());
+        out.fixed(id.high());
+        begin(BYTES, out);
       }
     }
 

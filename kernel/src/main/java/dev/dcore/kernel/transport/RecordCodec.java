@@ -1,7 +1,6 @@
 package dev.dcore.kernel.transport;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Slice;
@@ -71,17 +70,9 @@ public final class RecordCodec<T> {
   /// @param before free bytes before the record, in the same array
   /// @param behind free bytes after it
   Slice encode(T record, int before, int behind) {
-    NestedSizes sizes = new NestedSizes();
-    int size = size(record, sizes);
-    byte[] bytes = new byte[before + size + behind];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes, before, size);
-    try {
-      write(record, out, sizes);
-    } catch (IOException e) {
-      throw new IllegalStateException("an array that was measured is too small", e);
-    }
-    out.checkNoSpaceLeft();
-    return new Slice(bytes, before, size);
+    Backwards out = new Backwards();
+    int _ = write(record, out);
+    return out.toSlice(before, behind);
   }
 
   /// @throws MalformedFrame for any bytes that are not such a record; never anything else
@@ -112,18 +103,13 @@ public final class RecordCodec<T> {
     }
   }
 
-  private int size(T record, NestedSizes sizes) {
-    int bytes = 0;
-    for (Field<T> field : fields) {
-      bytes += field.size(record, sizes);
+  /// @return its length
+  private int write(T record, Backwards out) {
+    int behind = out.length();
+    for (int i = fields.length - 1; i >= 0; i--) {
+      fields[i].write(record, out);
     }
-    return bytes;
-  }
-
-  private void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
-    for (Field<T> field : fields) {
-      field.write(record, out, sizes);
-    }
+    return out.length() - behind;
   }
 
   /// @param values empty
@@ -249,21 +235,21 @@ public final class RecordCodec<T> {
 
     /// A number that is not negative; negative ones take ten bytes.
     public Schema<T> number(int field, ToLongFunction<T> get) {
-      return add(new Field.NumberField<>(field, get));
+      return add(new Field.NumberField<>(field, false, get));
     }
 
     /// Any 64 bits, in eight bytes; zero takes none.
     public Schema<T> fixed(int field, ToLongFunction<T> get) {
-      return add(new Field.FixedField<>(field, get));
+      return add(new Field.NumberField<>(field, true, get));
     }
 
     public Schema<T> flag(int field, Function<T, Boolean> get) {
-      return add(new Field.NumberField<>(field, record -> get.apply(record) ? 1 : 0));
+      return number(field, record -> get.apply(record) ? 1 : 0);
     }
 
     public <E extends Enum<E>> Schema<T> constant(
         int field, EnumCodes<E> codes, Function<T, E> get) {
-      return add(new Field.NumberField<>(field, record -> codes.code(get.apply(record))));
+      return number(field, record -> codes.code(get.apply(record)));
     }
 
     public Schema<T> text(int field, Function<T, String> get) {
@@ -328,13 +314,8 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      return tagBytes + measure(codec, get.apply(record), sizes);
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
-      writeNested(codec, tag, get.apply(record), out, sizes);
+    void write(T record, Backwards out) {
+      begin(codec.write(get.apply(record), out), out);
     }
 
     @Override
@@ -354,22 +335,12 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
-      M value = get.apply(record);
-      int at = sizes.reserve();
-      int size = 1 + family.codec(family.typeOf(value)).size(value, sizes);
-      sizes.set(at, size);
-      return tagBytes + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
+    void write(T record, Backwards out) {
       M value = get.apply(record);
       int type = family.typeOf(value);
-      out.writeUInt32NoTag(tag);
-      out.writeUInt32NoTag(sizes.next());
-      out.write((byte) type);
-      family.codec(type).write(value, out, sizes);
+      int length = family.codec(type).write(value, out);
+      out.octet(type);
+      begin(1 + length, out);
     }
 
     @Override
@@ -403,20 +374,10 @@ public final class RecordCodec<T> {
     }
 
     @Override
-    int size(T record, NestedSizes sizes) {
+    void write(T record, Backwards out) {
       List<M> elements = get.apply(record);
-      int bytes = 0;
-      for (int i = 0; i < elements.size(); i++) {
-        bytes += tagBytes + measure(codec, elements.get(i), sizes);
-      }
-      return bytes;
-    }
-
-    @Override
-    void write(T record, CodedOutputStream out, NestedSizes sizes) throws IOException {
-      List<M> elements = get.apply(record);
-      for (int i = 0; i < elements.size(); i++) {
-        writeNested(codec, tag, elements.get(i), out, sizes);
+      for (int i = elements.size() - 1; i >= 0; i--) {
+        begin(codec.write(elements.get(i), out), out);
       }
     }
 
@@ -435,21 +396,6 @@ public final class RecordCodec<T> {
       }
       elements.list.add(readNested(codec, in, elements.values));
     }
-  }
-
-  private static <M> int measure(RecordCodec<M> codec, M nested, NestedSizes sizes) {
-    int at = sizes.reserve();
-    int size = codec.size(nested, sizes);
-    sizes.set(at, size);
-    return CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-  }
-
-  private static <M> void writeNested(
-      RecordCodec<M> codec, int tag, M nested, CodedOutputStream out, NestedSizes sizes)
-      throws IOException {
-    out.writeUInt32NoTag(tag);
-    out.writeUInt32NoTag(sizes.next());
-    codec.write(nested, out, sizes);
   }
 
   /// @param values empty

@@ -1,0 +1,84 @@
+package dev.dcore.kernel.transport;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Slice;
+import org.jspecify.annotations.Nullable;
+
+/// Bytes that are written from the last to the first. So the length of a nested record is known
+/// when it is due, and a record is walked once. Long arrays are copied only by [#toSlice].
+final class Backwards {
+  private static final int SHORT_BYTES_MAX = 64;
+
+  /// @param behind number of the short bytes that follow it
+  private record Kept(byte[] bytes, int behind, @Nullable Kept next) {}
+
+  /// Filled from [#at] to its end.
+  private byte[] shorts = new byte[SHORT_BYTES_MAX];
+
+  private int at = SHORT_BYTES_MAX;
+  private @Nullable Kept first;
+  private int length;
+
+  int length() {
+    return length;
+  }
+
+  void varint(long number) {
+    int bytes = CodedOutputStream.computeUInt64SizeNoTag(number);
+    reserve(bytes);
+    for (int i = 0; i < bytes; i++) {
+      shorts[at + i] = (byte) (number >>> (7 * i) | 0x80);
+    }
+    shorts[at + bytes - 1] &= 0x7F;
+  }
+
+  /// Little endian.
+  void fixed(long number) {
+    reserve(Long.BYTES);
+    Bytes.putLong(shorts, at, Long.reverseBytes(number));
+  }
+
+  void octet(int number) {
+    reserve(1);
+    shorts[at] = (byte) number;
+  }
+
+  void bytes(byte[] bytes) {
+    if (bytes.length > SHORT_BYTES_MAX) {
+      first = new Kept(bytes, shorts.length - at, first);
+      length = Math.addExact(length, bytes.length);
+    } else {
+      reserve(bytes.length);
+      System.arraycopy(bytes, 0, shorts, at, bytes.length);
+    }
+  }
+
+  private void reserve(int bytes) {
+    if (at < bytes) {
+      byte[] larger = new byte[Math.multiplyExact(2, shorts.length)];
+      System.arraycopy(shorts, at, larger, shorts.length + at, shorts.length - at);
+      at += shorts.length;
+      shorts = larger;
+    }
+    at -= bytes;
+    length += bytes;
+  }
+
+  /// @param before free bytes before them, in the same array
+  /// @param behind free bytes after them
+  Slice toSlice(int before, int behind) {
+    byte[] all = new byte[before + length + behind];
+    int from = at;
+    int to = before;
+    for (Kept each = first; each != null; each = each.next) {
+      int between = shorts.length - each.behind - from;
+      System.arraycopy(shorts, from, all, to, between);
+      System.arraycopy(each.bytes, 0, all, to + between, each.bytes.length);
+      from += between;
+      to += between + each.bytes.length;
+    }
+    System.arraycopy(shorts, from, all, to, shorts.length - from);
+    return new Slice(all, before, length);
+  }
+}
