@@ -1,5 +1,6 @@
 package dev.dcore.kernel.persistence.state;
 
+import dev.dcore.kernel.base.Bytes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -63,14 +64,18 @@ final class BriefKeys {
       return other instanceof Key key && Arrays.equals(bytes, key.bytes);
     }
 
-    /// Keys that count up differ in their last bytes, which the usual factor 31 would confuse.
+    /// Keys that count up in their last bytes are neighbours in the table.
     @Override
     public int hashCode() {
-      int hash = 0;
-      for (byte each : bytes) {
-        hash = hash * 257 + each;
+      long hash = 0;
+      int at = 0;
+      for (; at < bytes.length % Long.BYTES; at++) {
+        hash = hash * 257 + bytes[at];
       }
-      return hash;
+      for (; at < bytes.length; at += Long.BYTES) {
+        hash = hash * 0x1_0001 + Bytes.getLong(bytes, at);
+      }
+      return Long.hashCode(hash);
     }
   }
 }

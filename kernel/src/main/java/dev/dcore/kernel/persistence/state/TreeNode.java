@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// A node of a [CopyOnWriteTree]. Frozen once the tree's edit is another than the node's.
 ///
 /// Keys of one node are much alike, and each is an array somewhere in memory. So a node has of each
-/// the eight bytes after the common prefix, in one array of numbers in which a search finds its
-/// way, and looks at a key itself only where those are equal (after the "poor man's normalized
-/// keys" of Graefe and Larson, "B-tree indexes and CPU caches", ICDE 2001).
+/// the seven bytes after the common prefix, in one array of numbers in which a search finds its
+/// way, and looks at a key itself only where those are equal and more follow (after the "poor man's
+/// normalized keys" of Graefe and Larson, "B-tree indexes and CPU caches", ICDE 2001).
 abstract sealed class TreeNode {
   /// Keys of a leaf, or children: a copy for a snapshot moves a kilobyte, and a million keys are
   /// four levels deep.
@@ -22,24 +22,26 @@ abstract sealed class TreeNode {
   private static final int MERGED_MAX = SIZE_MAX * 3 / 4;
 
   private static final int SIZE_FIRST = 8;
+  private static final int HEAD_BYTES = 7;
 
   final long edit;
   int size;
   byte[][] keys;
 
-  /// Of each key the bytes after [#shared], as a number whose order is theirs.
+  /// Of each key the bytes after [#shared] and how many they are, as a number whose order is
+  /// theirs.
   long[] heads;
 
-  /// The length of the common prefix of all keys, or less.
-  int shared;
+  /// The common prefix of all keys, or a beginning of it.
+  byte[] shared;
 
   /// @param keys in order; heads are taken of those that are in use
   TreeNode(long edit, byte[][] keys, int size) {
-    this(edit, keys, size, new long[keys.length], 0);
+    this(edit, keys, size, new long[keys.length], new byte[0]);
     takeHeads();
   }
 
-  private TreeNode(long edit, byte[][] keys, int size, long[] heads, int shared) {
+  private TreeNode(long edit, byte[][] keys, int size, long[] heads, byte[] shared) {
     this.edit = edit;
     this.keys = keys;
     this.size = size;
@@ -76,18 +78,17 @@ abstract sealed class TreeNode {
   final int search(byte[] key) {
     int low = lowest();
     int high = size - 1;
-    if (shared > 0 && low <= high) {
-      int order =
-          Arrays.compareUnsigned(key, 0, Math.min(key.length, shared), keys[low], 0, shared);
-      if (order != 0) {
-        return -1 - (order < 0 ? low : size);
-      }
+    int side = side(key);
+    if (side != 0) {
+      return -1 - (side < 0 ? low : size);
     }
-    long head = head(key, shared);
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      long other = heads[middle];
-      int order = other == head ? behindHeads(keys[middle], key) : other < head ? -1 : 1;
+    long head = head(key, shared.length);
+    // The processor fetches all of them at once; by halves it would wait for each.
+    while (low <= high && heads[low] < head) {
+      low++;
+    }
+    for (int middle = low; low <= high; middle = (low + high) >>> 1) {
+      int order = heads[middle] == head ? behindHeads(middle, key) : 1;
       if (order == 0) {
         return middle;
       }
@@ -100,24 +101,31 @@ abstract sealed class TreeNode {
     return -1 - low;
   }
 
-  /// Compares two keys whose heads are equal, which they also are where one ends and the other has
-  /// zeros.
-  private int behindHeads(byte[] one, byte[] other) {
-    int end = shared + Long.BYTES;
-    int from = one.length < end || other.length < end ? shared : end;
-    return Arrays.compareUnsigned(one, from, one.length, other, from, other.length);
+  /// @return 0 for a key that begins with [#shared], else whether it is before or after all those
+  private int side(byte[] key) {
+    return Arrays.compareUnsigned(
+        key, 0, Math.min(key.length, shared.length), shared, 0, shared.length);
   }
 
+  /// Compares the key at a place with one whose head is equal.
+  private int behindHeads(int at, byte[] key) {
+    int from = shared.length + HEAD_BYTES;
+    return key.length <= from
+        ? 0
+        : Arrays.compareUnsigned(keys[at], from, keys[at].length, key, from, key.length);
+  }
+
+  /// Seven bytes, filled up with zeros, and then their number: 8 when more follow.
   private static long head(byte[] key, int from) {
     int left = key.length - from;
-    if (left >= Long.BYTES) {
-      return Bytes.getLong(key, from) ^ Long.MIN_VALUE;
+    if (left > HEAD_BYTES) {
+      return ((Bytes.getLong(key, from) & ~0xFFL) | Long.BYTES) ^ Long.MIN_VALUE;
     }
-    if (left <= 0) {
+    if (left == 0) {
       return Long.MIN_VALUE;
     }
     long last = key.length >= Long.BYTES ? Bytes.getLong(key, key.length - Long.BYTES) : whole(key);
-    return (last << ((Long.BYTES - left) * Byte.SIZE)) ^ Long.MIN_VALUE;
+    return ((last << ((Long.BYTES - left) * Byte.SIZE)) | left) ^ Long.MIN_VALUE;
   }
 
   /// A key of less than eight bytes, as a number.
@@ -133,13 +141,14 @@ abstract sealed class TreeNode {
   final void takeHeads() {
     int low = lowest();
     if (size <= low) {
-      shared = 0;
+      shared = new byte[0];
       return;
     }
     int same = Arrays.mismatch(keys[low], keys[size - 1]);
-    shared = same < 0 ? Math.max(0, keys[low].length - Long.BYTES) : same;
+    int length = same < 0 ? Math.max(0, keys[low].length - HEAD_BYTES) : same;
+    shared = Arrays.copyOf(keys[low], length);
     for (int at = low; at < size; at++) {
-      heads[at] = head(keys[at], shared);
+      heads[at] = head(keys[at], length);
     }
   }
 
@@ -158,23 +167,11 @@ abstract sealed class TreeNode {
     System.arraycopy(heads, at, heads, at + 1, size - at);
     keys[at] = key;
     size++;
-    if (sharesAt(at)) {
-      heads[at] = head(key, shared);
+    if (size > lowest() + 1 && side(key) == 0) {
+      heads[at] = head(key, shared.length);
     } else {
       takeHeads();
     }
-  }
-
-  /// Whether what the others share is shared by the key at this place as well.
-  private boolean sharesAt(int at) {
-    int low = lowest();
-    if (at > low && at < size - 1) {
-      return true;
-    }
-    int other = at == low ? size - 1 : low;
-    return other != at
-        && keys[at].length >= shared
-        && Arrays.equals(keys[at], 0, shared, keys[other], 0, shared);
   }
 
   final void removeKey(int at) {
@@ -192,8 +189,7 @@ abstract sealed class TreeNode {
   /// A part of an array, with room to grow.
   static <T> T[] part(T[] all, int from, int to) {
     int capacity = Math.min(SIZE_MAX, Math.max(SIZE_FIRST, (to - from) * 3 / 2));
-    T[] part = Arrays.copyOf(Arrays.copyOfRange(all, from, to), capacity);
-    return part;
+    return Arrays.copyOf(Arrays.copyOfRange(all, from, to), capacity);
   }
 
   /// What is in use of both, one after the other.

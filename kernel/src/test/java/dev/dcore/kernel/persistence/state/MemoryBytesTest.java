@@ -1,6 +1,8 @@
 package dev.dcore.kernel.persistence.state;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +11,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.contracts.StateStoreContract;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class MemoryBytesTest extends StateStoreContract {
@@ -78,6 +81,37 @@ class MemoryBytesTest extends StateStoreContract {
       byte[] key = ByteBuffer.allocate(4).putInt(i).array();
       assertEquals(i < 500 ? 2 : 1, taken.get(key)[0]);
       assertEquals(i < 250 || i >= 750 ? 1 : 3, origin.get(key)[0]);
+    }
+  }
+
+  /// Keys that end within the seven bytes that a node has of each, or that differ only by zeros.
+  @Test
+  void keysThatAreMuchAlikeKeepTheirOrder() {
+    Choice choice = Choices.seeded(1, "test").choice("keys");
+    byte[] alphabet = {0, 0, 0, 0, 1, (byte) 0xFF};
+    MemoryBytes bytes = new MemoryBytes();
+    TreeSet<byte[]> expected = new TreeSet<>(Arrays::compareUnsigned);
+    for (int i = 0; i < 50_000; i++) {
+      byte[] key = new byte[choice.below(20)];
+      for (int at = 0; at < key.length; at++) {
+        key[at] = alphabet[choice.below(alphabet.length)];
+      }
+      assertArrayEquals(expected.contains(key) ? key : null, bytes.get(key));
+      ByteWrites writes = new ByteWrites();
+      if (expected.add(key)) {
+        writes.put(key, key);
+      } else {
+        expected.remove(key);
+        writes.remove(key);
+      }
+      bytes.write(writes);
+    }
+    try (OrderedView.Cursor cursor = bytes.cursor(new byte[0], null, OrderedView.Order.ASCENDING)) {
+      for (byte[] key : expected) {
+        assertTrue(cursor.next());
+        assertArrayEquals(key, cursor.key());
+      }
+      assertFalse(cursor.next());
     }
   }
 
