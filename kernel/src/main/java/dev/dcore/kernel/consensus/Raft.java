@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///                                                                         Committed
 /// ```
 public final class Raft implements Protocol<RaftInput, RaftEffect> {
+  /// Part of the memory for applied entries that is used while no follower waits for one.
+  private static final int UNNEEDED_PART = 16;
+
   private final Replica replica;
   private final Tail tail;
   private final Election election;
@@ -290,10 +293,16 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   public long carriedOut(long through) {
     RaftLog log = replica.log;
     log.carriedOut(through);
-    long bytesMax = replica.config.keptBytesMax();
+    long most = replica.config.keptBytesMax();
+    // Entries in memory are work for the garbage collector, and only one that lags needs many.
+    long bytesMax = replication.hasSent(through) ? most / UNNEEDED_PART : most;
     return log.carriedBytes() <= bytesMax
         ? log.boundary()
         : Math.max(log.boundary(), Math.min(log.boundaryOf(bytesMax / 2), replica.durable()));
+  }
+
+  public long lastIndex() {
+    return replica.log.lastIndex();
   }
 
   /// Memory of the entries that the state machine is yet to apply, in bytes.

@@ -87,12 +87,14 @@ final class Replication {
     return peers.isEmpty();
   }
 
+  /// Whether all other nodes were sent the log up to there, as they are for one that does not lead.
+  boolean hasSent(long through) {
+    return peers.values().stream().allMatch(peer -> peer.next() > through);
+  }
+
   /// Knows each voter.
   void meet() {
-    List<NodeId> voters = replica.log.configuration().all();
-    for (NodeId voter : voters) {
-      learn(voter);
-    }
+    replica.log.configuration().all().forEach(this::learn);
   }
 
   /// Sends the log to one more node.
@@ -527,10 +529,7 @@ final class Replication {
     peer.told(replica.commit());
     // A notice of a commit takes no place of entries.
     if (peer.mode() == Progress.Mode.REPLICATE && !entries.isEmpty()) {
-      long bytes = 0;
-      for (Entry entry : entries) {
-        bytes += entry.bytes();
-      }
+      long bytes = entries.stream().mapToLong(Entry::bytes).sum();
       peer.sent(peer.next() + entries.size() - 1, bytes, replica.now());
     }
   }

@@ -292,7 +292,7 @@ public final class GroupReplica {
 
   /// The state after the whole log, or before the entry at which the replica has stopped.
   private GroupAnswer all(boolean partly) {
-    GroupState last = state.with(raft::entry, raft.status().lastIndex());
+    GroupState last = state.with(raft::entry, raft.lastIndex());
     if (!last.failure().isEmpty() && stopped.isEmpty()) {
       String why = "entry " + (last.position() + 1) + " cannot be applied: " + last.failure();
       if (!partly) {
@@ -535,8 +535,8 @@ public final class GroupReplica {
         boolean behind = appliesMore();
         committed = through;
         if (!behind && appliesMore()) {
-          // The disk writes the entries that came with this news while earlier ones are applied.
-          var _ = log.written(nowNanos);
+          // The disk writes later entries while these are applied. Watchers need not wait for it.
+          var _ = through < raft.lastIndex() && log.written(nowNanos);
           apply(nowNanos);
         }
       }
