@@ -65,12 +65,17 @@ final class DiskWorkers {
   private final String name;
   private final int operationsMax;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
   private final Condition ended = lock.newCondition();
   // Guarded by the lock.
   private final ArrayDeque<Operation> waiting = new ArrayDeque<>();
   private int workers;
-  private int idle;
+
+  /// The last one has worked last: the processor's caches may still have its data.
+  private final ArrayDeque<Condition> idle = new ArrayDeque<>();
+
+  /// Whether a thread was woken or started, and has not looked for an operation yet.
+  private boolean called;
+
   private final List<Operation> underWay = new ArrayList<>(WORKERS);
   private boolean closed;
   private @Nullable Runnable last;
@@ -107,6 +112,11 @@ final class DiskWorkers {
     return Thread.currentThread() instanceof Worker own && own.disk == this;
   }
 
+  /// Whether this thread moves bytes for which a sync waits.
+  boolean syncFollows() {
+    return Thread.currentThread() instanceof Worker own && own.syncFollows;
+  }
+
   /// Takes nothing more and drops what waits.
   ///
   /// @param action runs on a worker when the operations under way have ended
@@ -116,7 +126,7 @@ final class DiskWorkers {
       closed = true;
       waiting.clear();
       last = action;
-      changed.signalAll();
+      idle.forEach(Condition::signal);
       if (workers == 0 && !start()) {
         finish();
       }
@@ -181,13 +191,12 @@ final class DiskWorkers {
 
   /// Gives what can begin to a thread that has nothing to do.
   private void offerToAnother() {
-    boolean free = idle > 0 || workers < WORKERS;
-    if (free && next() != null) {
-      if (idle > 0) {
-        changed.signal();
-      } else {
-        var _ = start();
-      }
+    if (called || (idle.isEmpty() && workers == WORKERS) || next() == null) {
+      return;
+    }
+    called = !idle.isEmpty() || start();
+    if (!idle.isEmpty()) {
+      idle.getLast().signal();
     }
   }
 
@@ -215,6 +224,8 @@ final class DiskWorkers {
 
   private final class Worker extends Thread {
     private final DiskWorkers disk = DiskWorkers.this;
+    private final Condition woken = lock.newCondition();
+    private boolean syncFollows;
 
     @Override
     public void run() {
@@ -223,6 +234,8 @@ final class DiskWorkers {
         Operation next = awaitNext();
         while (next != null) {
           begin(next);
+          Operation after = next.kind == Kind.MOVE ? waiting.peekFirst() : null;
+          syncFollows = after != null && after.kind == Kind.SYNC && after.sharesFileWith(next);
           offerToAnother();
           lock.unlock();
           carryOut(next.action);
@@ -235,7 +248,7 @@ final class DiskWorkers {
         }
       } finally {
         workers--;
-        changed.signalAll();
+        idle.forEach(Condition::signal);
         ended.signalAll();
         lock.unlock();
       }
@@ -253,16 +266,18 @@ final class DiskWorkers {
     /// @return null when this thread shall end
     private @Nullable Operation awaitNext() {
       long nanos = IDLE.toNanos();
+      called = false;
       Operation next = next();
       while (next == null && !closed && nanos > 0) {
-        idle++;
+        idle.addLast(woken);
         try {
-          nanos = changed.awaitNanos(nanos);
+          nanos = woken.awaitNanos(nanos);
         } catch (InterruptedException e) {
           // It waits on: with the flag set, Java would close the file that it writes next.
         } finally {
-          idle--;
+          idle.remove(woken);
         }
+        called = false;
         next = next();
       }
       return next;

@@ -36,8 +36,9 @@ public final class FileDisk implements Disk {
   /// that the disk stalls, and further ones fail.
   public static final int OPERATIONS_MAX = 1_024;
 
-  /// A reservation is written in pieces of this size.
-  private static final int ZEROS_BYTES = 1 << 20;
+  /// A reservation is written in pieces of this size. Linux caches each piece as one unit, and
+  /// walks all of it for each later write and sync.
+  private static final int ZEROS_BYTES = 64 << 10;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZEROS_BYTES);
 
@@ -179,6 +180,11 @@ public final class FileDisk implements Disk {
     } catch (StateFailed e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  /// For the sink: whether the completion of a sync comes after the one that it is given now.
+  public boolean syncFollows() {
+    return workers.syncFollows();
   }
 
   /// Takes nothing more, drops what waits, and closes the files after the operations that are under

@@ -144,9 +144,7 @@ public final class NodeLoop implements AutoCloseable {
     this.thread = thread;
     this.faults = faults;
     this.address = options.advertise() != null ? options.advertise() : bound.local();
-    this.disk =
-        new FileDisk(
-            options.name(), options.dataDirectory(), event -> thread.later(() -> stored(event)));
+    this.disk = new FileDisk(options.name(), options.dataDirectory(), this::onCompleted);
     this.disk.keep(state);
     this.alarm = new LoopAlarm(thread.loop(), () -> step(new RuntimeInput.Woken()));
     SystemEntropy entropy = new SystemEntropy();
@@ -385,6 +383,7 @@ public final class NodeLoop implements AutoCloseable {
   private void endTurn() {
     turnEnds = false;
     take(new RuntimeInput.TurnEnded());
+    options.outlet().flush();
   }
 
   private void take(RuntimeInput input) {
@@ -407,6 +406,11 @@ public final class NodeLoop implements AutoCloseable {
     if (failed) {
       stop();
     }
+  }
+
+  /// On a thread of the disk. A node needs a write only when it is synced.
+  private void onCompleted(DiskEvent event) {
+    thread.later(() -> stored(event), !disk.syncFollows());
   }
 
   private void stored(DiskEvent event) {

@@ -66,8 +66,17 @@ public final class LoopThread {
   ///
   /// @return false when the loop has ended: what comes then comes too late
   public boolean later(Runnable task) {
+    return later(task, true);
+  }
+
+  /// @param wakes false when the task can wait until something else wakes the loop
+  public boolean later(Runnable task, boolean wakes) {
     try {
-      loop.execute(task);
+      if (wakes) {
+        loop.execute(task);
+      } else {
+        loop.lazyExecute(task);
+      }
       return true;
     } catch (RejectedExecutionException _) {
       return false;

@@ -5,4 +5,7 @@ package dev.dcore.kernel.runtime;
 @FunctionalInterface
 public interface Outlet {
   void deliver(Delivery delivery);
+
+  /// On real sockets: a turn of the loop has ended, and with it a burst of deliveries.
+  default void flush() {}
 }
