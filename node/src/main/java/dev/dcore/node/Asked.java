@@ -8,8 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,24 +18,31 @@ final class Asked<A> extends CompletableFuture<A> {
   /// Without an end: a timer for each request would cost as much as its answer.
   private static final long FOR_EVER = Long.MAX_VALUE;
 
-  private final Function<Delivery, A> reader;
+  @FunctionalInterface
+  interface Reader<F, A> {
+    A read(F from) throws Exception;
+  }
+
+  private final Reader<Delivery, A> reader;
   private final UnaryOperator<Throwable> failure;
   private final AtomicBoolean read = new AtomicBoolean();
   private volatile @Nullable Delivery delivery;
   private volatile @Nullable Thread waiter;
+  private boolean held;
 
   /// @param reader makes the value; what it throws fails the future
-  /// @param failure makes the reason from that of the node, when there is no answer
-  Asked(Function<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+  /// @param failure makes the reason from that of the reader, or of the node when there is no
+  ///   answer
+  Asked(Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
     this.reader = reader;
     this.failure = failure;
   }
 
   /// On the loop.
-  void answer(Delivery answer) {
+  void answer(Delivery answer, Executor callbacks) {
     delivery = answer;
     if (waiter == null) {
-      Deliveries.CALLBACKS.execute(this::read);
+      callbacks.execute(this::read);
     } else {
       wake();
     }
@@ -51,9 +56,9 @@ final class Asked<A> extends CompletableFuture<A> {
     Delivery answer = delivery;
     if (answer != null && read.compareAndSet(false, true)) {
       try {
-        complete(reader.apply(answer));
+        complete(reader.read(answer));
       } catch (Throwable e) {
-        completeExceptionally(Deliveries.causeOf(e));
+        fail(Deliveries.causeOf(e));
       }
     }
   }
@@ -66,6 +71,10 @@ final class Asked<A> extends CompletableFuture<A> {
         return;
       }
       waiter = Thread.currentThread();
+      if (!held) {
+        held = true;
+        var _ = whenComplete((_, _) -> wake());
+      }
     }
     long began = System.nanoTime();
     while (delivery == null && !isDone() && !Thread.currentThread().isInterrupted()) {
@@ -107,52 +116,5 @@ final class Asked<A> extends CompletableFuture<A> {
     long until = System.nanoTime() + unit.toNanos(timeout);
     hold(unit.toNanos(timeout));
     return super.get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
-  }
-
-  @Override
-  public boolean complete(A value) {
-    boolean completed = super.complete(value);
-    wake();
-    return completed;
-  }
-
-  @Override
-  public boolean completeExceptionally(Throwable reason) {
-    boolean completed = super.completeExceptionally(reason);
-    wake();
-    return completed;
-  }
-
-  /// The inherited one completes the future in a way that wakes only those that wait there.
-  @Override
-  public CompletableFuture<A> completeAsync(Supplier<? extends A> supplier, Executor executor) {
-    executor.execute(
-        () -> {
-          try {
-            complete(supplier.get());
-          } catch (Throwable e) {
-            completeExceptionally(e);
-          }
-        });
-    return this;
-  }
-
-  @Override
-  public void obtrudeValue(A value) {
-    super.obtrudeValue(value);
-    wake();
-  }
-
-  @Override
-  public void obtrudeException(Throwable reason) {
-    super.obtrudeException(reason);
-    wake();
-  }
-
-  @Override
-  public boolean cancel(boolean mayInterrupt) {
-    boolean cancelled = super.cancel(mayInterrupt);
-    wake();
-    return cancelled;
   }
 }

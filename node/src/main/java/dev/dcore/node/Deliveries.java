@@ -52,6 +52,7 @@ final class Deliveries implements Outlet {
   private final Feed<StableView> stableViews =
       new Feed<>(VIEWS_MAX, VIEWS_BYTES_MAX, view -> VIEW_MEMBER_BYTES * view.members().size());
   private final List<RequestListener> listeners = new CopyOnWriteArrayList<>();
+  private final CallbackQueue answers = new CallbackQueue();
   private final AtomicLong nextTicket = new AtomicLong(1);
   private final CompletableFuture<Void> booted = new CompletableFuture<>();
   private final CompletableFuture<Void> up = new CompletableFuture<>();
@@ -95,12 +96,6 @@ final class Deliveries implements Outlet {
   /// A write that was under way when the node stopped may be in the log, and so may yet be done.
   ///
   /// @param unknown makes the exception of such a write from a sentence
-  static <T> CompletableFuture<T> ofWrite(
-      CompletableFuture<T> write, Function<String, Exception> unknown) {
-    return write.exceptionallyCompose(
-        failure -> CompletableFuture.failedFuture(ofWrite(causeOf(failure), unknown)));
-  }
-
   static Throwable ofWrite(Throwable cause, Function<String, Exception> unknown) {
     return cause instanceof StoppedMeanwhile
         ? unknown.apply(String.valueOf(cause.getMessage()))
@@ -220,6 +215,11 @@ final class Deliveries implements Outlet {
     }
   }
 
+  @Override
+  public void flush() {
+    answers.release();
+  }
+
   /// The loop is gone: nothing will be answered any more.
   void stop() {
     end("the node is stopped");
@@ -231,6 +231,7 @@ final class Deliveries implements Outlet {
   private void end(String reason) {
     stopped = stopped.isEmpty() ? reason : stopped;
     phase = Phase.DOWN;
+    flush();
     for (Long ticket : List.copyOf(asked.keySet())) {
       Asked<?> waiting = asked.remove(ticket);
       if (waiting != null) {
@@ -269,7 +270,7 @@ final class Deliveries implements Outlet {
   private void answer(long ticket, Delivery delivery) {
     Asked<?> waiting = asked.remove(ticket);
     if (waiting != null) {
-      waiting.answer(delivery);
+      waiting.answer(delivery, answers::add);
     }
   }
 

@@ -27,9 +27,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
-import dev.dcore.kernel.store.WatchMessages;
-import dev.dcore.kernel.store.WatchNotice;
-import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.Asked.Reader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -45,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The consensus group that a node belongs to: one state machine, replicated. It does not matter
@@ -95,10 +94,7 @@ public final class Group {
   ///
   /// @param timeout after which it is given up; it may still be executed
   public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-    byte[] copy = command.clone();
-    return Deliveries.ofWrite(
-        complete(true, ticket -> new Command.Submit(ticket, copy, timeout.toNanos())),
-        why -> new GroupFailed(why, true));
+    return submit(command.clone(), timeout, body -> body, failure -> failure).copy();
   }
 
   /// Asks the state machine.
@@ -108,16 +104,13 @@ public final class Group {
 
   /// As [#ask(byte[], ReadLevel)].
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level, Duration timeout) {
-    byte[] copy = query.clone();
-    return complete(false, ticket -> new Command.Ask(ticket, copy, level, timeout.toNanos()));
+    return ask(query.clone(), level, timeout, body -> body, failure -> failure).copy();
   }
 
   /// Asks what only the leader knows, perhaps more than once: the companion of its state machine
   /// ([dev.dcore.kernel.store.StateMachine#companion]).
   public CompletableFuture<byte[]> askLeader(byte[] question) {
-    byte[] copy = question.clone();
-    return ask(ticket -> new Command.AskLeader(ticket, copy, TIMEOUT.toNanos()))
-        .thenCompose(delivery -> body(((Delivery.Completed) delivery).outcome()));
+    return askLeader(question.clone(), body -> body, failure -> failure).copy();
   }
 
   /// Keys and values, when the group's state machine is the one that is shipped.
@@ -160,8 +153,8 @@ public final class Group {
   public CompletableFuture<Quorum> quorum() {
     return status()
         .thenCombine(
-            ask(Command.ListMembers::new),
-            (status, members) -> quorum(status, ((Delivery.Members) members).members()));
+            send(Command.ListMembers::new, Delivery.Members.class::cast, failure -> failure),
+            (status, members) -> quorum(status, members.members()));
   }
 
   private static Quorum quorum(GroupAnswer.Status status, List<Member> members) {
@@ -321,40 +314,9 @@ public final class Group {
   }
 
   void written(KvAnswer answer) {
-    switch (answer) {
-      case KvAnswer.Stored stored -> onWritten.accept(stored.revision());
-      case KvAnswer.Decided decided -> onWritten.accept(decided.revision());
-      default -> {
-        // No key got a value.
-      }
+    if (answer instanceof KvAnswer.Stored || answer instanceof KvAnswer.Decided) {
+      onWritten.accept(answer.revision());
     }
-  }
-
-  CompletableFuture<GroupAnswer.Watching> watch(byte[] question) {
-    return request(new GroupRequest.Watch(question), GroupAnswer.Watching.class);
-  }
-
-  /// Done when there is something, or when the watch has ended.
-  CompletableFuture<List<byte[]>> rawNotices(long watch) {
-    return request(new GroupRequest.TakeNotices(watch), GroupAnswer.Noticed.class)
-        .thenApply(GroupAnswer.Noticed::notices);
-  }
-
-  /// As [#rawNotices], of keys and values.
-  CompletableFuture<List<WatchNotice>> notices(long watch) {
-    return rawNotices(watch)
-        .thenCompose(
-            noticed -> {
-              List<WatchNotice> notices = new ArrayList<>();
-              try {
-                for (byte[] notice : noticed) {
-                  notices.add(WatchMessages.NOTICES.decode(notice));
-                }
-              } catch (MalformedFrame e) {
-                return CompletableFuture.failedFuture(new GroupFailed(e.reason(), false));
-              }
-              return CompletableFuture.completedFuture(notices);
-            });
   }
 
   /// No caller waits for it: a node that is stopped has no watches.
@@ -362,47 +324,79 @@ public final class Group {
     var _ = request(new GroupRequest.EndWatch(watch), GroupAnswer.Done.class);
   }
 
-  /// What listeners hear of.
-  private CompletableFuture<byte[]> complete(boolean write, LongFunction<Command> command) {
-    long began = System.nanoTime();
-    return ask(command)
-        .thenCompose(
-            delivery -> {
-              Outcome outcome = ((Delivery.Completed) delivery).outcome();
-              deliveries.answered(write, outcome, System.nanoTime() - began);
-              return body(outcome);
-            });
+  /// The caller gets the loop's own future: no other thread is between the two.
+  <T> CompletableFuture<T> submit(
+      byte[] command,
+      Duration timeout,
+      Reader<byte[], T> reader,
+      UnaryOperator<Throwable> failure) {
+    return send(
+        ticket -> new Command.Submit(ticket, command, timeout.toNanos()),
+        told(true, reader),
+        cause -> failure.apply(Deliveries.ofWrite(cause, why -> new GroupFailed(why, true))));
   }
 
-  private static CompletableFuture<byte[]> body(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Ok(byte[] body) -> CompletableFuture.completedFuture(body);
-      case Outcome.Rejected(String reason) ->
-          CompletableFuture.failedFuture(new GroupFailed(reason, false));
-      case Outcome.Indeterminate(String reason) ->
-          CompletableFuture.failedFuture(new GroupFailed(reason, true));
+  <T> CompletableFuture<T> ask(
+      byte[] query,
+      ReadLevel level,
+      Duration timeout,
+      Reader<byte[], T> reader,
+      UnaryOperator<Throwable> failure) {
+    return send(
+        ticket -> new Command.Ask(ticket, query, level, timeout.toNanos()),
+        told(false, reader),
+        failure);
+  }
+
+  <T> CompletableFuture<T> askLeader(
+      byte[] question, Reader<byte[], T> reader, UnaryOperator<Throwable> failure) {
+    return send(
+        ticket -> new Command.AskLeader(ticket, question, TIMEOUT.toNanos()),
+        delivery -> reader.read(body(delivery)),
+        failure);
+  }
+
+  /// Reads the outcome of a request that begins now, and tells the listeners of it.
+  private <T> Reader<Delivery, T> told(boolean write, Reader<byte[], T> reader) {
+    long began = System.nanoTime();
+    return delivery -> {
+      Outcome outcome = ((Delivery.Completed) delivery).outcome();
+      deliveries.answered(write, outcome, System.nanoTime() - began);
+      return reader.read(body(delivery));
     };
   }
 
-  private <T extends GroupAnswer> CompletableFuture<T> request(
-      GroupRequest request, Class<T> type) {
-    return ask(ticket -> new Command.UseGroup(ticket, request))
-        .thenCompose(
-            delivery ->
-                switch (((Delivery.GroupAnswered) delivery).answer()) {
-                  case GroupAnswer.Replied(ClientReply refused) ->
-                      CompletableFuture.failedFuture(failure(refused));
-                  case GroupAnswer answer -> CompletableFuture.completedFuture(type.cast(answer));
-                });
+  private static byte[] body(Delivery delivery) throws GroupFailed {
+    return switch (((Delivery.Completed) delivery).outcome()) {
+      case Outcome.Ok(byte[] body) -> body;
+      case Outcome.Rejected(String reason) -> throw new GroupFailed(reason, false);
+      case Outcome.Indeterminate(String reason) -> throw new GroupFailed(reason, true);
+    };
   }
 
-  private CompletableFuture<Delivery> ask(LongFunction<Command> command) {
+  <T extends GroupAnswer> CompletableFuture<T> request(GroupRequest request, Class<T> type) {
+    return request(request, type::cast, failure -> failure).copy();
+  }
+
+  <T> CompletableFuture<T> request(
+      GroupRequest request, Reader<GroupAnswer, T> reader, UnaryOperator<Throwable> failure) {
+    return send(
+        ticket -> new Command.UseGroup(ticket, request),
+        delivery ->
+            switch (((Delivery.GroupAnswered) delivery).answer()) {
+              case GroupAnswer.Replied(ClientReply refused) ->
+                  throw new GroupFailed(
+                      refused.reason(), refused instanceof ClientReply.Indeterminate);
+              case GroupAnswer answer -> reader.read(answer);
+            },
+        failure);
+  }
+
+  /// Methods above return a copy: what hangs on theirs gets failures in a `CompletionException`.
+  private <T> CompletableFuture<T> send(
+      LongFunction<Command> command, Reader<Delivery, T> reader, UnaryOperator<Throwable> failure) {
     return refusal.isEmpty()
-        ? deliveries.ask(loop::submit, command)
-        : CompletableFuture.failedFuture(new GroupFailed(refusal, false));
-  }
-
-  private static GroupFailed failure(ClientReply refused) {
-    return new GroupFailed(refused.reason(), refused instanceof ClientReply.Indeterminate);
+        ? deliveries.ask(loop::submit, command, new Asked<>(reader, failure))
+        : CompletableFuture.failedFuture(failure.apply(new GroupFailed(refusal, false)));
   }
 }

@@ -3,6 +3,8 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KeepAlive;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
@@ -14,10 +16,12 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /// A connection to the keys and values of a group, by its node.
 final class GroupStore implements KvStore {
@@ -49,44 +53,42 @@ final class GroupStore implements KvStore {
       return refuse();
     }
     WriteTraces.Ended ended = group.traceWrite();
-    return read(group.submit(KvMessages.MUTATIONS.encode(command)))
-        .whenComplete(
-            (answer, _) -> {
-              switch (answer) {
-                case KvAnswer.Stored stored -> ended.at(stored.revision());
-                case KvAnswer.Deleted deleted -> ended.at(deleted.revision());
-                case KvAnswer.Decided decided -> ended.at(decided.revision());
-                case null, default -> {
-                  // It wrote no key.
-                }
-              }
-            });
+    byte[] body = KvMessages.MUTATIONS.encode(command);
+    return group.submit(body, Group.TIMEOUT, all -> traced(read(all), ended), GroupStore::known);
+  }
+
+  private static KvAnswer traced(KvAnswer answer, WriteTraces.Ended ended) {
+    if (answer instanceof KvAnswer.Stored
+        || answer instanceof KvAnswer.Deleted
+        || answer instanceof KvAnswer.Decided) {
+      ended.at(answer.revision());
+    }
+    return answer;
   }
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
-    return closed ? refuse() : read(group.ask(KvMessages.QUERIES.encode(query), level));
+    byte[] body = KvMessages.QUERIES.encode(query);
+    return closed ? refuse() : group.ask(body, level, Group.TIMEOUT, this::read, GroupStore::known);
   }
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
-    return closed
-        ? refuse()
-        : read(group.askLeader(KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease))));
+    byte[] body = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
+    return closed ? refuse() : group.askLeader(body, this::read, GroupStore::known);
   }
 
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
-    if (closed) {
-      return refuse();
-    }
-    return known(group.watch(WatchMessages.WATCHES.encode(watch)))
-        .thenApply(
-            begun -> {
-              GroupNotices notices = new GroupNotices(begun.watch(), begun.position());
-              open.add(notices);
-              return notices;
-            });
+    GroupRequest request = new GroupRequest.Watch(WatchMessages.WATCHES.encode(watch));
+    return closed ? refuse() : group.request(request, this::begun, GroupStore::known);
+  }
+
+  private Notices begun(GroupAnswer answer) {
+    GroupAnswer.Watching begun = (GroupAnswer.Watching) answer;
+    GroupNotices notices = new GroupNotices(begun.watch(), begun.position());
+    open.add(notices);
+    return notices;
   }
 
   /// Ends its watches; the group goes on.
@@ -103,7 +105,7 @@ final class GroupStore implements KvStore {
   private final class GroupNotices implements Notices {
     private final long watch;
     private final long position;
-    private final CompletableFuture<List<WatchNotice>> ended = new CompletableFuture<>();
+    private volatile CompletableFuture<List<WatchNotice>> last = new CompletableFuture<>();
 
     GroupNotices(long watch, long position) {
       this.watch = watch;
@@ -117,42 +119,53 @@ final class GroupStore implements KvStore {
 
     @Override
     public CompletableFuture<List<WatchNotice>> next() {
-      return ended.isDone() ? ended : known(group.notices(watch)).applyToEither(ended, all -> all);
+      // The group answers for a watch that has ended with a failure of its own.
+      UnaryOperator<Throwable> failure = why -> open.contains(this) ? known(why) : ended();
+      CompletableFuture<List<WatchNotice>> next =
+          open.contains(this)
+              ? group.request(new GroupRequest.TakeNotices(watch), GroupStore::notices, failure)
+              : CompletableFuture.failedFuture(ended());
+      last = next;
+      return next;
     }
 
     @Override
     public void end() {
       if (open.remove(this)) {
-        // First, since the group answers what it still waits for with a failure of its own.
-        ended.completeExceptionally(new IllegalStateException("the watch has ended"));
+        last.completeExceptionally(ended());
         group.endWatch(watch);
       }
     }
   }
 
-  private CompletableFuture<KvAnswer> read(CompletableFuture<byte[]> answer) {
-    return known(answer)
-        .thenCompose(
-            body -> {
-              try {
-                KvAnswer read = KvMessages.ANSWERS.decode(body);
-                group.written(read);
-                return CompletableFuture.completedFuture(read);
-              } catch (MalformedFrame e) {
-                return CompletableFuture.failedFuture(
-                    new KvStoreFailed(
-                        "the group's state machine is not the key-value store: " + e.reason(),
-                        true));
-              }
-            });
+  private static IllegalStateException ended() {
+    return new IllegalStateException("the watch has ended");
   }
 
-  private static <T> CompletableFuture<T> known(CompletableFuture<T> answer) {
-    return answer.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                Deliveries.causeOf(failure) instanceof GroupFailed failed
-                    ? new KvStoreFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
-                    : failure));
+  private static List<WatchNotice> notices(GroupAnswer answer) throws KvStoreFailed {
+    List<WatchNotice> notices = new ArrayList<>();
+    for (byte[] each : ((GroupAnswer.Noticed) answer).notices()) {
+      notices.add(
+          WatchMessages.NOTICES.decodeOrThrow(
+              each, "a notice", why -> new KvStoreFailed(why, false)));
+    }
+    return notices;
+  }
+
+  private KvAnswer read(byte[] body) throws KvStoreFailed {
+    try {
+      KvAnswer read = KvMessages.ANSWERS.decode(body);
+      group.written(read);
+      return read;
+    } catch (MalformedFrame e) {
+      throw new KvStoreFailed(
+          "the group's state machine is not the key-value store: " + e.reason(), true);
+    }
+  }
+
+  private static Throwable known(Throwable failure) {
+    return failure instanceof GroupFailed failed
+        ? new KvStoreFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
+        : failure;
   }
 }

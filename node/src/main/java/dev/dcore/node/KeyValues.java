@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -279,7 +280,7 @@ public final class KeyValues {
 
   /// As [#watch(byte[], long)], of any range.
   public CompletableFuture<KeyWatch> watch(KvWatch watch) {
-    return known(store.watch(watch)).thenApply(KeyWatch::new);
+    return store.watch(watch).handle((notices, failure) -> new KeyWatch(known(notices, failure)));
   }
 
   /// Versions that were replaced up to a revision may be forgotten.
@@ -315,21 +316,24 @@ public final class KeyValues {
 
   private static <T extends KvAnswer> CompletableFuture<T> read(
       CompletableFuture<KvAnswer> answer, Class<T> type) {
-    return known(answer)
-        .thenCompose(
-            given ->
-                given instanceof KvAnswer.Failed failed
-                    ? CompletableFuture.failedFuture(new GroupFailed(failed.message(), false))
-                    : CompletableFuture.completedFuture(type.cast(given)));
+    return answer.handle(
+        (given, failure) -> {
+          if (given instanceof KvAnswer.Failed failed) {
+            throw new CompletionException(new GroupFailed(failed.message(), false));
+          }
+          return type.cast(known(given, failure));
+        });
   }
 
-  /// The same with the exception that callers know.
-  private static <T> CompletableFuture<T> known(CompletableFuture<T> answer) {
-    return answer.exceptionallyCompose(
-        failure ->
-            CompletableFuture.failedFuture(
-                Deliveries.causeOf(failure) instanceof KvStoreFailed failed
-                    ? new GroupFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
-                    : failure));
+  /// The value, or else the exception that callers know.
+  private static <T> T known(T value, @Nullable Throwable failure) {
+    if (failure == null) {
+      return value;
+    }
+    Throwable cause = Deliveries.causeOf(failure);
+    throw new CompletionException(
+        cause instanceof KvStoreFailed failed
+            ? new GroupFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
+            : cause);
   }
 }

@@ -1,10 +1,11 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.NamedMachines;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ final class StoreWaiter implements AutoCloseable {
   private final Group group;
   private final BooleanSupplier isDue;
   private final CompletableFuture<Long> watch;
-  private CompletableFuture<List<byte[]>> notices;
+  private CompletableFuture<GroupAnswer.Noticed> notices;
 
   /// @param found whether the caller has what it waits for
   /// @param nowNanos time of the log
@@ -35,8 +36,9 @@ final class StoreWaiter implements AutoCloseable {
     this.group = group;
     this.isDue = isDue;
     byte[] name = watched.getBytes(StandardCharsets.UTF_8);
+    GroupRequest request = new GroupRequest.Watch(NamedMachines.request(machine, name));
     this.watch =
-        group.watch(NamedMachines.request(machine, name)).thenApply(begun -> begun.watch());
+        group.request(request, GroupAnswer.Watching.class).thenApply(GroupAnswer.Watching::watch);
     this.notices = next();
   }
 
@@ -64,8 +66,9 @@ final class StoreWaiter implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<List<byte[]>> next() {
-    return watch.thenCompose(group::rawNotices);
+  private CompletableFuture<GroupAnswer.Noticed> next() {
+    return watch.thenCompose(
+        id -> group.request(new GroupRequest.TakeNotices(id), GroupAnswer.Noticed.class));
   }
 
   /// Waits until there may be something.
@@ -85,7 +88,7 @@ final class StoreWaiter implements AutoCloseable {
       }
       long wait = Math.min(nanos, due) - passed;
       try {
-        for (byte[] notice : notices.get(wait, TimeUnit.NANOSECONDS)) {
+        for (byte[] notice : notices.get(wait, TimeUnit.NANOSECONDS).notices()) {
           due = Math.min(due, inNanos(Bytes.getLong(notice, 0), last));
         }
         notices = next();

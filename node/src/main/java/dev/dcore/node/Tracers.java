@@ -43,9 +43,10 @@ final class Tracers implements Tracer {
 
   @Override
   public void trace(long nowNanos, TraceEvent event) {
+    TraceEvent.Level level = event.level();
     for (Entry each : all) {
       try {
-        if (each.tracer.wants(event.level())) {
+        if (each.tracer.wants(level)) {
           each.tracer.trace(nowNanos, event);
         }
       } catch (Throwable e) {

@@ -39,7 +39,7 @@ class AskedTest {
                 ran.set(Thread.currentThread());
                 return value;
               });
-      asked.answer(ANSWER);
+      asked.answer(ANSWER, Deliveries.CALLBACKS);
       for (CompletableFuture<String> each : waiting) {
         assertEquals(ANSWER.toString(), each.get());
       }
@@ -65,7 +65,7 @@ class AskedTest {
                 }
               },
               Deliveries.CALLBACKS);
-      asked.answer(ANSWER);
+      asked.answer(ANSWER, Deliveries.CALLBACKS);
       assertEquals(ANSWER.toString(), asked.thenApply(value -> value).get());
       impatient.get();
     }
@@ -82,7 +82,7 @@ class AskedTest {
               throw new IllegalStateException("unreadable");
             },
             failure -> failure);
-    broken.answer(ANSWER);
+    broken.answer(ANSWER, Deliveries.CALLBACKS);
     CompletionException failed = assertThrows(CompletionException.class, broken::join);
     assertInstanceOf(IllegalStateException.class, failed.getCause());
     Asked<String> interrupted = asked();

@@ -4,6 +4,8 @@ import java.util.List;
 
 /// Answer to a command or a question. Revisions are positions of the log.
 public sealed interface KvAnswer {
+  long revision();
+
   /// Answers that a single step of a transaction can have, too.
   sealed interface OfOp extends KvAnswer {}
 
