@@ -35,7 +35,7 @@ final class Belonging {
   private final Consumer<ClusterIds> keep;
   private ClusterIds ids = ClusterIds.NONE;
 
-  /// Of [#ids]: each frame asks for it.
+  /// Of [#ids], which are three objects away: each frame asks for it.
   private long current;
 
   private NodeId self = NodeId.NONE;
@@ -55,7 +55,7 @@ final class Belonging {
 
   /// Whether the node still looks for its cluster.
   boolean isNone() {
-    return ids.equals(ClusterIds.NONE);
+    return current == 0;
   }
 
   /// A directory of an older release knows members and no id: its cluster goes by that of the first
@@ -64,7 +64,7 @@ final class Belonging {
     self = kept.identity().id();
     ids = kept.cluster();
     current = ids.current();
-    if (ids.equals(ClusterIds.NONE) && !remembered.living().isEmpty()) {
+    if (isNone() && !remembered.living().isEmpty()) {
       NodeId first = self;
       for (MembersSnapshot.Living each : remembered.living()) {
         first = each.id().compareTo(first) < 0 ? each.id() : first;
@@ -75,7 +75,7 @@ final class Belonging {
 
   /// The node is up, or lets another one in: if it belongs to no cluster, one begins.
   void begin() {
-    if (ids.equals(ClusterIds.NONE)) {
+    if (isNone()) {
       become(ClusterIds.foundedBy(self));
     }
   }
@@ -125,7 +125,7 @@ final class Belonging {
 
   /// Only where this node knows a member to be.
   private void tell(NodeId sender) {
-    Member member = ids.equals(ClusterIds.NONE) ? null : swim.member(sender);
+    Member member = isNone() ? null : swim.member(sender);
     if (member != null) {
       send.accept(member.address(), ids);
     }

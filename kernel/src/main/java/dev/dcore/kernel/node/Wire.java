@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.base.Slice;
 import dev.dcore.kernel.cluster.ClusterMessages;
@@ -17,8 +18,6 @@ import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.Seals;
 import dev.dcore.kernel.transport.Transport;
 import dev.dcore.kernel.transport.TransportEvent.StreamReceived;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -185,10 +184,8 @@ final class Wire {
     if (marked.length() > bytesMax) {
       return marked.length();
     }
-    ByteBuffer.wrap(body.bytes(), body.end(), GROUP_BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .put(GROUP_TAG)
-        .putLong(group);
+    body.bytes()[body.end()] = GROUP_TAG;
+    Bytes.putLong(body.bytes(), body.end() + 1, Long.reverseBytes(group));
     transport.sendStream(to, ticket, frame(table.typeOf(message), marked).toStreamFrame());
     return 0;
   }
@@ -200,9 +197,7 @@ final class Wire {
     int at = message.end() - GROUP_BYTES;
     return message.length() < GROUP_BYTES || message.bytes()[at] != GROUP_TAG
         ? GroupOrigin.UNKNOWN
-        : ByteBuffer.wrap(message.bytes(), at + 1, Long.BYTES)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .getLong();
+        : Long.reverseBytes(Bytes.getLong(message.bytes(), at + 1));
   }
 
   /// By datagram when the family allows it and the message fits, else on the stream; one that is

@@ -60,8 +60,7 @@ final class QueueState {
 
   /// The keys of one kind that a queue has, or with an empty name the first of that kind.
   static byte[] keys(byte kind, String queue) {
-    byte[] name = queue.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(2 + name.length).put(kind).put(name).put((byte) 0).array();
+    return Bytes.joined(new byte[] {kind}, Bytes.utf8(queue), new byte[1]);
   }
 
   private static byte[] job(String queue, long number) {

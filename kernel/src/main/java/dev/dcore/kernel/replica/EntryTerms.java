@@ -11,7 +11,9 @@ final class EntryTerms {
 
   /// The entry with this index is the last now.
   void put(long index, long term) {
-    terms.tailMap(index, true).clear();
+    if (!terms.isEmpty() && terms.lastKey() >= index) {
+      terms.tailMap(index, true).clear();
+    }
     if (term(index) != term) {
       terms.put(index, term);
     }

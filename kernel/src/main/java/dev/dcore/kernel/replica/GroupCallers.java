@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.SessionDisuse;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,11 +89,7 @@ final class GroupCallers {
 
   private final Deque<Writer> writers = new ArrayDeque<>();
   private final PriorityQueue<Reader> readers =
-      new PriorityQueue<>(
-          (left, right) ->
-              left.index() == right.index()
-                  ? Long.compare(left.order(), right.order())
-                  : Long.compare(left.index(), right.index()));
+      new PriorityQueue<>(Comparator.comparingLong(Reader::index).thenComparingLong(Reader::order));
   private long readersCame;
 
   private final Deque<Early> early = new ArrayDeque<>();

@@ -39,20 +39,23 @@ final class NamedCompanions implements Companion {
   @Override
   public void applied(long nowNanos, Applied applied) {
     keyValues.applied(nowNanos, applied);
-    named.values().forEach(each -> each.companion.applied(nowNanos, of(each.keys, applied)));
+    for (Named each : named.values()) {
+      each.companion.applied(nowNanos, of(each.keys, applied));
+    }
   }
 
   private static Applied of(KeySpace keys, Applied applied) {
     if (!(applied instanceof Applied.Executed(long position, byte[] result, var written))) {
       return applied;
     }
-    List<Entry> own = new ArrayList<>();
+    List<Entry> own = List.of();
     byte[] prefix = keys.prefix();
-    for (Entry entry : written) {
-      byte[] key = entry.key();
+    for (int i = 0; i < written.size(); i++) {
+      byte[] key = written.get(i).key();
       if (key.length >= prefix.length
           && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
-        own.add(keys.out(entry));
+        own = own.isEmpty() ? new ArrayList<>() : own;
+        own.add(keys.out(written.get(i)));
       }
     }
     return new Applied.Executed(position, result, own);

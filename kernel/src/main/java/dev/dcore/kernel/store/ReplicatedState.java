@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A state machine with all that replication needs: it applies the entries of a log, in their
@@ -179,9 +178,7 @@ public final class ReplicatedState {
 
   /// A position that brings a record of the code that runs the replica; it goes with snapshots.
   public void putSystem(long position, String name, byte[] record) {
-    SortedMap<String, byte[]> one = new TreeMap<>();
-    one.put(name, record);
-    putSystem(position, one);
+    write(position, store.nowNanos(), 0, List.of(new Change.Overwrite(systemKey(name), record)));
   }
 
   /// The same with several records, by their names.
@@ -323,9 +320,9 @@ public final class ReplicatedState {
       throws UnknownCommand {
     StateWriter writer = new StateWriter(reader(), position, now, version);
     byte[] result = machine.apply(execute.command(), writer);
-    List<Change> changes = new ArrayList<>(writer.changes());
+    List<Change> changes = writer.changes();
     if (inSession) {
-      changes.addAll(sessions.complete(position, execute, result));
+      sessions.complete(position, execute, result, changes);
     }
     if (retention.counts(execute.command().length)) {
       changes.add(retention.count(position, execute.command().length));

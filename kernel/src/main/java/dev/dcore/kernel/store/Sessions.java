@@ -183,20 +183,18 @@ final class Sessions {
 
   /// Records the result of a new command that was executed.
   ///
-  /// @return what is to be written with it
-  List<Change> complete(long position, Operation.Execute command, byte[] result) {
+  /// @param changes takes what is to be written with it
+  void complete(long position, Operation.Execute command, byte[] result, List<Change> changes) {
     SessionId id = command.session();
     Session session = Invariant.present(byUse.get(id), "a command in a session has one");
     byUse.putLast(id, session);
     session.lastUsed = position;
-    List<Change> changes = new ArrayList<>();
     dropBefore(session, Math.max(session.firstIncomplete, command.firstIncomplete()), changes);
     byte[] value = new byte[Long.BYTES + result.length];
     Bytes.putLong(value, 0, session.firstIncomplete);
     System.arraycopy(result, 0, value, Long.BYTES, result.length);
     heldBytes += session.put(place(command.sequence()), heldBytes(value));
     changes.add(new Change.Overwrite(key(id, command.sequence()), value));
-    return changes;
   }
 
   /// The client has all results before this one.

@@ -9,7 +9,6 @@ import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.RecordCodec;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
@@ -44,8 +43,7 @@ final class TopicState {
 
   /// The keys of one kind that a topic has.
   static byte[] keys(byte kind, String topic) {
-    byte[] name = topic.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(2 + name.length).put(kind).put(name).put((byte) 0).array();
+    return Bytes.joined(new byte[] {kind}, Bytes.utf8(topic), new byte[1]);
   }
 
   private static byte[] batch(String topic, long next) {
