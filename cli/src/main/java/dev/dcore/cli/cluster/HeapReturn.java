@@ -1,10 +1,11 @@
 package dev.dcore.cli.cluster;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
-/// Gives the heap that a burst took back to the system, once the agent is calm.
+/// Gives the heap that a burst took back to the system, once the agent has been calm for a minute.
 ///
 /// A JVM that always kept its heap tight would lose a tenth of its writes. So the heap is tight for
 /// one collection only, which runs beside the agent's work.
@@ -14,11 +15,14 @@ final class HeapReturn {
   /// An agent that allocates less between two looks is calm.
   private static final long CALM_BYTES = 32L << 20;
 
-  /// Less growth of the heap is not worth a collection.
-  private static final long GROWTH_BYTES = 64L << 20;
+  /// Calm looks in a row: a heap takes seconds of slower writes to grow again.
+  private static final int CALM_LOOKS = 3;
 
-  private long lastUsed;
-  private long lastTotal;
+  /// Less growth of the heap is not worth a collection.
+  private static final long GROWTH_BYTES = 16L << 20;
+
+  private long lastAllocated;
+  private int calmLooks;
   private long leastTotal;
 
   /// Runs until the process ends.
@@ -31,7 +35,8 @@ final class HeapReturn {
     try {
       while (true) {
         Thread.sleep(LOOK_EVERY);
-        if (isDue(jvm.totalMemory() - jvm.freeMemory(), jvm.totalMemory())) {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        if (isDue(threads.getTotalThreadAllocatedBytes(), jvm.totalMemory())) {
           collect();
           onCollected(jvm.totalMemory());
         }
@@ -41,13 +46,14 @@ final class HeapReturn {
     }
   }
 
-  /// Takes a look at the heap. Less use than at the last one means a collection, and so work.
-  boolean isDue(long used, long total) {
-    boolean calm = total == lastTotal && used >= lastUsed && used - lastUsed < CALM_BYTES;
-    lastUsed = used;
-    lastTotal = total;
+  /// Takes a look at the heap.
+  ///
+  /// @param allocated bytes since the start
+  boolean isDue(long allocated, long total) {
+    calmLooks = allocated - lastAllocated < CALM_BYTES ? calmLooks + 1 : 0;
+    lastAllocated = allocated;
     leastTotal = Math.min(leastTotal, total);
-    return calm && total - leastTotal > GROWTH_BYTES;
+    return calmLooks >= CALM_LOOKS && total - leastTotal > GROWTH_BYTES;
   }
 
   /// The state needs this much: there is no further collection before the heap has grown again.

@@ -10,23 +10,26 @@ class HeapReturnTest {
 
   @Test
   void aSmallHeapIsLeftAlone() {
-    assertFalse(isDue(20, 40));
-    assertFalse(isDue(21, 40));
+    for (int allocated = 1; allocated < 10; allocated++) {
+      assertFalse(isDue(allocated, 14));
+    }
   }
 
   @Test
   void aGrownHeapIsCollectedOnceWhenTheWorkIsOver() {
-    assertFalse(isDue(300, 700), "it grew");
-    assertFalse(isDue(600, 700), "much was allocated");
-    assertFalse(isDue(250, 700), "the JVM has collected");
-    assertTrue(isDue(251, 700));
+    assertFalse(isDue(3_000, 700), "much was allocated");
+    assertFalse(isDue(3_001, 700));
+    assertFalse(isDue(3_002, 700));
+    assertFalse(isDue(6_000, 700), "the pause was short");
+    assertFalse(isDue(6_001, 700));
+    assertFalse(isDue(6_002, 700));
+    assertTrue(isDue(6_003, 700));
 
     heap.onCollected(200L << 20);
-    assertFalse(isDue(160, 200));
-    assertFalse(isDue(161, 200), "the state needs that much");
+    assertFalse(isDue(6_004, 200), "the state needs that much");
   }
 
-  private boolean isDue(long usedMib, long totalMib) {
-    return heap.isDue(usedMib << 20, totalMib << 20);
+  private boolean isDue(long allocatedMib, long totalMib) {
+    return heap.isDue(allocatedMib << 20, totalMib << 20);
   }
 }
