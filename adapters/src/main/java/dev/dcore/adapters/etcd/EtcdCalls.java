@@ -15,7 +15,7 @@ import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
-import io.grpc.ConnectivityState;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -23,11 +23,11 @@ import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
-import java.util.concurrent.CancellationException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +48,12 @@ final class EtcdCalls implements AutoCloseable {
   /// Time for a connection: a request that waits for it for longer goes to another server.
   private static final long CONNECT_NANOS = 3_000_000_000L;
 
+  /// Time between two looks for requests whose time is over. A deadline of gRPC costs each request
+  /// a timer at both ends, and a header that cannot be compressed.
+  private static final int EXPIRY_MILLIS = 200;
+
+  private static final String NO_ANSWER = "no answer in time";
+
   private static final int PAUSE_MILLIS = 100;
   private static final int PROBE_MILLIS = 2_000;
 
@@ -64,9 +70,12 @@ final class EtcdCalls implements AutoCloseable {
   private final KvServers servers;
   private final @Nullable SslContext tls;
   private final ReentrantLock signingIn = new ReentrantLock();
+  private final Set<Attempt<?, ?>> underWay = ConcurrentHashMap.newKeySet();
+  private final Thread expiry;
   private volatile String token = "";
   private volatile Connection current;
   private int endpoint;
+  private boolean closed;
 
   EtcdCalls(KvServers servers, @Nullable SslContext tls) {
     this.servers = servers;
@@ -74,6 +83,18 @@ final class EtcdCalls implements AutoCloseable {
     // Programs spread over the servers.
     this.endpoint = ThreadLocalRandom.current().nextInt(servers.endpoints().size());
     this.current = next();
+    this.expiry = Thread.ofVirtual().name("dcore-etcd-expiry").start(this::expire);
+  }
+
+  private void expire() {
+    try {
+      while (true) {
+        Thread.sleep(EXPIRY_MILLIS);
+        underWay.forEach(Attempt::expire);
+      }
+    } catch (InterruptedException _) {
+      underWay.forEach(each -> each.call.cancel("the store is closed", null));
+    }
   }
 
   private Connection next() {
@@ -83,7 +104,7 @@ final class EtcdCalls implements AutoCloseable {
 
   /// Has all later calls go to the next server, unless they do already.
   private synchronized void leave(Connection left) {
-    if (left.equals(current)) {
+    if (!closed && left.equals(current)) {
       current = next();
       left.retire();
     }
@@ -91,7 +112,9 @@ final class EtcdCalls implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    closed = true;
     current.close();
+    expiry.interrupt();
   }
 
   // ----------------------------------------------------------------------------------------- calls
@@ -101,7 +124,7 @@ final class EtcdCalls implements AutoCloseable {
   /// @throws StatusException when the server refuses it, or its answer is too large
   <Q, A> A read(MethodDescriptor<Q, A> method, Q request)
       throws KvStoreFailed, StatusException, InterruptedException {
-    return call(method, request, true, began());
+    return end(new Attempt<>(method, request, true, began()));
   }
 
   /// Executes something once, or not at all.
@@ -109,7 +132,16 @@ final class EtcdCalls implements AutoCloseable {
   /// @throws StatusException when the server refuses it
   <Q, A> A write(MethodDescriptor<Q, A> method, Q request)
       throws KvStoreFailed, StatusException, InterruptedException {
-    return call(method, request, false, began());
+    if (System.nanoTime() - began() > CALL_NANOS) {
+      Status late = Status.DEADLINE_EXCEEDED.withDescription(NO_ANSWER);
+      throw new KvStoreFailed(Failures.unreachable(servers, late), false);
+    }
+    return end(beginWrite(method, request));
+  }
+
+  /// The first half of [#write], which does not block.
+  <Q, A> Attempt<Q, A> beginWrite(MethodDescriptor<Q, A> method, Q request) {
+    return new Attempt<>(method, request, false, began());
   }
 
   private static long began() {
@@ -123,47 +155,94 @@ final class EtcdCalls implements AutoCloseable {
         .getRevision();
   }
 
-  private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, boolean repeatable, long began)
-      throws KvStoreFailed, StatusException, InterruptedException {
-    while (true) {
-      Connection connection = current;
-      String as = token;
-      Attempt attempt = new Attempt();
-      long left = CALL_NANOS - (System.nanoTime() - began);
+  /// Waits for the answer to a request, and sends it again while that is safe.
+  <Q, A> A end(Attempt<Q, A> first) throws KvStoreFailed, StatusException, InterruptedException {
+    for (Attempt<Q, A> attempt = first; ; attempt = attempt.again()) {
       Status status;
       try {
-        return repeatable
-            ? attempt.call(
-                connection, method, request, Math.min(left, READ_NANOS), READ_ANSWER_BYTES_MAX)
-            : attempt.call(connection, method, request, left, WRITE_ANSWER_BYTES_MAX);
+        return attempt.answer.get();
       } catch (ExecutionException e) {
         status = Status.fromThrowable(e.getCause());
       }
       Outcome outcome = Outcome.of(status, attempt.sent);
-      boolean tooLarge = repeatable && status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
+      boolean tooLarge = first.repeatable && status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
       if (outcome == Outcome.REFUSED || tooLarge) {
         throw status.asException();
       }
       if (outcome == Outcome.SIGNED_OUT) {
-        signIn(as, began);
+        signIn(attempt.as, first.began);
       } else if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
-        leave(connection);
+        leave(attempt.connection);
       }
-      if (outcome == Outcome.UNKNOWN && !repeatable) {
+      if (outcome == Outcome.UNKNOWN && !first.repeatable) {
         throw new KvStoreFailed(
             "it is not known whether etcd executed this: " + Outcome.sentence(status), true);
       }
-      if (System.nanoTime() - began > AGAIN_NANOS) {
+      if (System.nanoTime() - first.began > AGAIN_NANOS) {
         throw new KvStoreFailed(Failures.unreachable(servers, status), false);
       }
       Thread.sleep(PAUSE_MILLIS);
     }
   }
 
-  /// One request to one server.
-  private static final class Attempt extends ClientStreamTracer.Factory {
+  /// One request on its way to the current server.
+  final class Attempt<Q, A> extends ClientStreamTracer.Factory {
+    private final Connection connection = current;
+    private final String as = token;
+    private final long startNanos = System.nanoTime();
+    private final MethodDescriptor<Q, A> method;
+    private final Q request;
+    private final boolean repeatable;
+    private final long began;
+    private final ClientCall<Q, A> call;
+    private final ListenableFuture<A> answer;
+
     /// Whether a part of the request may have reached the server: false until it has a connection.
     private volatile boolean sent;
+
+    /// @param began the time at which the caller began to wait
+    private Attempt(MethodDescriptor<Q, A> method, Q request, boolean repeatable, long began) {
+      this.method = method;
+      this.request = request;
+      this.repeatable = repeatable;
+      this.began = began;
+      CallOptions options =
+          CallOptions.DEFAULT
+              .withMaxInboundMessageSize(
+                  repeatable ? READ_ANSWER_BYTES_MAX : WRITE_ANSWER_BYTES_MAX)
+              // All that the answer does is to wake or start a thread: it needs none of its own.
+              .withExecutor(Runnable::run)
+              .withStreamTracerFactory(this);
+      // A caller that serves a request of gRPC itself must not lend its deadline to this one.
+      Context callers = Context.ROOT.attach();
+      try {
+        this.call = connection.channel().newCall(method, options);
+        this.answer = ClientCalls.futureUnaryCall(call, request);
+      } finally {
+        Context.ROOT.detach(callers);
+      }
+      underWay.add(this);
+      whenEnded(() -> underWay.remove(this));
+    }
+
+    private Attempt<Q, A> again() {
+      return new Attempt<>(method, request, repeatable, began);
+    }
+
+    /// @param action must not block
+    void whenEnded(Runnable action) {
+      answer.addListener(action, Runnable::run);
+    }
+
+    /// The answer fails only when gRPC has closed the call, so [#sent] does not change after that.
+    private void expire() {
+      long now = System.nanoTime();
+      if (!sent && now - startNanos > CONNECT_NANOS) {
+        call.cancel("no connection in time", null);
+      } else if (now - began > CALL_NANOS || (repeatable && now - startNanos > READ_NANOS)) {
+        call.cancel(NO_ANSWER, null);
+      }
+    }
 
     @Override
     public ClientStreamTracer newClientStreamTracer(
@@ -174,36 +253,6 @@ final class EtcdCalls implements AutoCloseable {
           sent = true;
         }
       };
-    }
-
-    <Q, A> A call(
-        Connection connection, MethodDescriptor<Q, A> method, Q request, long nanos, int bytesMax)
-        throws ExecutionException, InterruptedException {
-      CallOptions options =
-          CallOptions.DEFAULT
-              .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
-              .withMaxInboundMessageSize(bytesMax)
-              // All that the answer does is to wake this thread: it needs none of its own.
-              .withExecutor(Runnable::run)
-              .withStreamTracerFactory(this);
-      ListenableFuture<A> answer =
-          ClientCalls.futureUnaryCall(connection.channel().newCall(method, options), request);
-      try {
-        // The call has a deadline, and a second timer costs as much as to wake a thread twice.
-        return connection.channel().getState(false) == ConnectivityState.READY
-            ? answer.get()
-            : answer.get(CONNECT_NANOS, TimeUnit.NANOSECONDS);
-      } catch (TimeoutException _) {
-        if (!sent) {
-          answer.cancel(true);
-        }
-      }
-      try {
-        return answer.get();
-      } catch (CancellationException e) {
-        throw new ExecutionException(
-            Status.UNAVAILABLE.withDescription("no connection in time").withCause(e).asException());
-      }
     }
   }
 
@@ -229,7 +278,8 @@ final class EtcdCalls implements AutoCloseable {
         token = "";
         AuthenticateRequest request =
             AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
-        token = call(AuthGrpc.getAuthenticateMethod(), request, true, began).getToken();
+        token =
+            end(new Attempt<>(AuthGrpc.getAuthenticateMethod(), request, true, began)).getToken();
       }
     } catch (StatusException e) {
       // Servers that ask for no password take any.
@@ -294,20 +344,14 @@ final class EtcdCalls implements AutoCloseable {
     try {
       while (true) {
         Thread.sleep(PROBE_MILLIS);
-        Connection connection = current;
-        Attempt attempt = new Attempt();
+        Attempt<?, ?> attempt =
+            new Attempt<>(KVGrpc.getRangeMethod(), request, true, System.nanoTime());
         try {
-          var _ =
-              attempt.call(
-                  connection,
-                  KVGrpc.getRangeMethod(),
-                  request,
-                  CONNECT_NANOS,
-                  READ_ANSWER_BYTES_MAX);
+          var _ = attempt.answer.get();
         } catch (ExecutionException e) {
           Outcome outcome = Outcome.of(Status.fromThrowable(e.getCause()), attempt.sent);
           if (outcome == Outcome.NOT_EXECUTED || outcome == Outcome.UNKNOWN) {
-            leave(connection);
+            leave(attempt.connection);
           }
         }
       }

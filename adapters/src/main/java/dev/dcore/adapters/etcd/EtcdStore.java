@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -99,18 +100,29 @@ final class EtcdStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    return run(
-        () -> {
-          String refusal = refusal(command);
-          if (!refusal.isEmpty()) {
-            throw new KvStoreFailed(refusal, false);
-          }
-          try {
-            return apply(command);
-          } catch (StatusException e) {
-            return failed(e, leaseOf(command));
-          }
-        });
+    if (executor.isShutdown()) {
+      return CompletableFuture.failedFuture(closed());
+    }
+    String refusal = refusal(command);
+    if (!refusal.isEmpty()) {
+      return CompletableFuture.failedFuture(new KvStoreFailed(refusal, false));
+    }
+    if (command instanceof KvOp.Put put) {
+      // The most frequent write needs its thread only when the answer is there.
+      var sent = calls.beginWrite(KVGrpc.getPutMethod(), space.put(put));
+      return run(sent::whenEnded, answered(command, () -> stored(calls.end(sent))));
+    }
+    return run(answered(command, () -> apply(command)));
+  }
+
+  private Work<KvAnswer> answered(KvMutation command, Work<KvAnswer> work) {
+    return () -> {
+      try {
+        return work.run();
+      } catch (StatusException e) {
+        return failed(e, leaseOf(command));
+      }
+    };
   }
 
   /// Why a command cannot be executed, or empty. Not of two commands at once, since [MemoryKeys] is
@@ -141,7 +153,10 @@ final class EtcdStore implements KvStore {
 
   private KvAnswer.Stored put(KvOp.Put put)
       throws KvStoreFailed, StatusException, InterruptedException {
-    PutResponse stored = calls.write(KVGrpc.getPutMethod(), space.put(put));
+    return stored(calls.write(KVGrpc.getPutMethod(), space.put(put)));
+  }
+
+  private static KvAnswer.Stored stored(PutResponse stored) {
     return EtcdSpace.stored(stored.getHeader().getRevision(), stored);
   }
 
@@ -378,13 +393,23 @@ final class EtcdStore implements KvStore {
   }
 
   private <T> CompletableFuture<T> run(Work<T> work) {
+    return run(Runnable::run, work);
+  }
+
+  /// @param when starts the thread of the work
+  private <T> CompletableFuture<T> run(Executor when, Work<T> work) {
+    long began = System.nanoTime();
     CompletableFuture<T> answer = new CompletableFuture<>();
+    when.execute(() -> start(work, began, answer));
+    return answer;
+  }
+
+  private <T> void start(Work<T> work, long began, CompletableFuture<T> answer) {
     try {
       executor.execute(
           () -> {
             try {
-              answer.complete(
-                  ScopedValue.where(EtcdCalls.BEGAN, System.nanoTime()).call(work::run));
+              answer.complete(ScopedValue.where(EtcdCalls.BEGAN, began).call(work::run));
             } catch (StatusException e) {
               answer.completeExceptionally(
                   new KvStoreFailed(Failures.refused(e.getStatus()), false));
@@ -397,6 +422,5 @@ final class EtcdStore implements KvStore {
     } catch (RejectedExecutionException _) {
       answer.completeExceptionally(closed());
     }
-    return answer;
   }
 }

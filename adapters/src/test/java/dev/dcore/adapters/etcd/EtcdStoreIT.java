@@ -21,6 +21,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.KVGrpc;
+import io.grpc.Context;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -58,6 +59,16 @@ class EtcdStoreIT extends LinearizableStoreContract {
 
   private static KvAnswer ask(KvStore store, KvQuery query) throws Exception {
     return store.ask(query, ReadLevel.LINEARIZABLE).get();
+  }
+
+  @Test
+  void aPutDoesNotEndWithTheRequestThatItsCallerServes() throws Exception {
+    Context.CancellableContext served = Context.ROOT.withCancellation();
+    served.cancel(null);
+    try (KvStore store = server.connect("served")) {
+      assertInstanceOf(
+          Stored.class, served.call(() -> store.execute(new KvOp.Put(KEY, KEY))).get());
+    }
   }
 
   @Test
