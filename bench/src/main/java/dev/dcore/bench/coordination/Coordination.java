@@ -38,7 +38,7 @@ public final class Coordination {
       - Each coordinator runs as three processes on one host, and syncs a write before it acknowledges it. Each client is a process of its own, and is told the leader: else each would draw a server, and one that follows is slower. All share the processors.
       - Values have 256 bytes. Reads are linearizable. In ZooKeeper each one follows a write, also through Curator: after a `sync` a read can miss a write while the leader is replaced.
       - Each of 16 threads takes and releases a lock of its own, again and again. *jetcd* uses the lock service of etcd's servers.
-      - A watched key is put 200 times a second. The time counts from the call of the put until the watcher has the notice.
+      - A watched key is put 200 times a second, after 45 seconds at 500 that do not count. The time counts from the call of the put until the watcher has the notice.
       - The clients take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
       - *Failover* is the time from `kill -9` of a `./dcore elect` that leads until the next one leads, divided by the 10 seconds of its lease.
       - A handover's messages are all calls of the store from the release of a lock until the next contender has it, with the store in memory.
@@ -57,8 +57,8 @@ public final class Coordination {
   /// Time for the compiler, at each load, before the first turn.
   private static final Duration WARM_UP = Duration.ofSeconds(15);
 
-  /// The servers are JVMs as well, and this is the first load of each.
-  private static final int RAFT_WARM_UPS = 3;
+  /// For Raft, whose servers are JVMs as well, and for watches, which have few operations.
+  private static final int LONG_WARM_UPS = 3;
 
   private static final Duration QUICK_WARM_UP = Duration.ofSeconds(1);
 
@@ -128,8 +128,8 @@ public final class Coordination {
                 .map(access -> Objects.requireNonNull(programs.get(access)))
                 .toList();
         for (Program each : racing) {
-          each.take(
-              load, each.access() == RAFT ? warmUp.multipliedBy(RAFT_WARM_UPS) : warmUp, false);
+          boolean longer = each.access() == RAFT || load == Load.WATCHES;
+          each.take(load, longer ? warmUp.multipliedBy(LONG_WARM_UPS) : warmUp, false);
         }
         for (int round = 0; round < rounds; round++) {
           for (Program each : Rounds.order(racing, round)) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// is out, and says why. Used by one thread.
 ///
 /// ```text
-///   LOAD MILLIS    takes a turn, and answers with what was measured
+///   LOAD MILLIS COUNTS    takes a turn or warms up, and answers with what was measured
 /// ```
 final class Program implements AutoCloseable {
   private static final List<String> JVM =
@@ -52,9 +52,11 @@ final class Program implements AutoCloseable {
   private static String answer(Map<Load, Turn> loads, String[] words)
       throws IOException, InterruptedException {
     Turn turn = loads.get(Load.valueOf(words[0]));
-    return turn == null
-        ? "error: it has no " + words[0]
-        : turn.take(Duration.ofMillis(Long.parseLong(words[1]))).line();
+    if (turn == null) {
+      return "error: it has no " + words[0];
+    }
+    Duration time = Duration.ofMillis(Long.parseLong(words[1]));
+    return (Boolean.parseBoolean(words[2]) ? turn.take(time) : turn.warmUp(time)).line();
   }
 
   Access access() {
@@ -79,7 +81,7 @@ final class Program implements AutoCloseable {
       return;
     }
     try {
-      String line = load + " " + time.toMillis();
+      String line = load + " " + time.toMillis() + " " + counts;
       KvMeasured measured = KvMeasured.parse(process.ask(line, time.plus(MORE)));
       measured.requireAll();
       if (counts) {

@@ -8,4 +8,8 @@ import java.time.Duration;
 @FunctionalInterface
 interface Turn {
   KvMeasured take(Duration time) throws IOException, InterruptedException;
+
+  default KvMeasured warmUp(Duration time) throws IOException, InterruptedException {
+    return take(time);
+  }
 }

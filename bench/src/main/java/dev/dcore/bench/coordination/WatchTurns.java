@@ -20,18 +20,32 @@ import java.util.concurrent.TimeoutException;
 /// Puts at a fixed rate of a key that is watched; each value is the time of its put.
 record WatchTurns(KvStore store) implements Turn {
   private static final int EVERY_MILLIS = 5;
+
+  /// The JVM compiles a method for good after 15,000 calls. At the usual rate that would happen in
+  /// the turns that count, and take one of the processors.
+  private static final int WARM_EVERY_MILLIS = 2;
+
   private static final int NOTICE_SECONDS_MAX = 10;
   private static final byte[] KEY = "watched".getBytes(StandardCharsets.US_ASCII);
 
   @Override
   public KvMeasured take(Duration time) throws IOException, InterruptedException {
-    long puts = time.toMillis() / EVERY_MILLIS;
+    return take(time, EVERY_MILLIS);
+  }
+
+  @Override
+  public KvMeasured warmUp(Duration time) throws IOException, InterruptedException {
+    return take(time, WARM_EVERY_MILLIS);
+  }
+
+  private KvMeasured take(Duration time, int everyMillis) throws IOException, InterruptedException {
+    long puts = time.toMillis() / everyMillis;
     Latencies latencies = new Latencies();
     long began = System.nanoTime();
     try (ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor()) {
       KvStore.Notices notices = store.watch(new KvWatch(KvOp.only(KEY), 0)).get();
       for (int i = 0; i < puts; i++) {
-        var _ = sender.schedule(this::put, (long) i * EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = sender.schedule(this::put, (long) i * everyMillis, TimeUnit.MILLISECONDS);
       }
       while (latencies.count() < puts) {
         for (WatchNotice notice : notices.next().get(NOTICE_SECONDS_MAX, TimeUnit.SECONDS)) {
