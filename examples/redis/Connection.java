@@ -295,8 +295,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
     if (watches && executed > 0) {
       watch(done.calls().getFirst(), answer, from);
     } else if (length > 0) {
-      ByteBuf out = channel.alloc().ioBuffer(length).writeBytes(answer, from, length);
-      channel.write(out, channel.voidPromise());
+      channel.write(Unpooled.wrappedBuffer(answer, from, length));
     }
     advance();
   }
