@@ -51,6 +51,9 @@ public final class Coordination {
   /// Many short turns: the speed of a machine changes within seconds, and the ratios are near 1.
   private static final int ROUNDS = 31;
 
+  /// Watches take so many times the rounds: the 99th percentile of a turn is one of three notices.
+  private static final int WATCH_ROUNDS = 3;
+
   private static final int QUICK_ROUNDS = 3;
   private static final Duration TURN = Duration.ofSeconds(1);
 
@@ -131,7 +134,8 @@ public final class Coordination {
           boolean longer = each.access() == RAFT || load == Load.WATCHES;
           each.take(load, longer ? warmUp.multipliedBy(LONG_WARM_UPS) : warmUp, false);
         }
-        for (int round = 0; round < rounds; round++) {
+        int all = load == Load.WATCHES ? WATCH_ROUNDS * rounds : rounds;
+        for (int round = 0; round < all; round++) {
           for (Program each : Rounds.order(racing, round)) {
             each.take(load, TURN, true);
           }
