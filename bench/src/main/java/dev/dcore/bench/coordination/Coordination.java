@@ -51,8 +51,8 @@ public final class Coordination {
   /// Many short turns: the speed of a machine changes within seconds, and the ratios are near 1.
   private static final int ROUNDS = 31;
 
-  /// Watches take so many times the rounds: the 99th percentile of a turn is one of three notices.
-  private static final int WATCH_ROUNDS = 3;
+  /// More, since the 99th percentile of a turn is its third slowest notice.
+  private static final int WATCH_ROUNDS = 93;
 
   private static final int QUICK_ROUNDS = 3;
   private static final Duration TURN = Duration.ofSeconds(1);
@@ -134,7 +134,7 @@ public final class Coordination {
           boolean longer = each.access() == RAFT || load == Load.WATCHES;
           each.take(load, longer ? warmUp.multipliedBy(LONG_WARM_UPS) : warmUp, false);
         }
-        int all = load == Load.WATCHES ? WATCH_ROUNDS * rounds : rounds;
+        int all = load == Load.WATCHES && rounds == ROUNDS ? WATCH_ROUNDS : rounds;
         for (int round = 0; round < all; round++) {
           for (Program each : Rounds.order(racing, round)) {
             each.take(load, TURN, true);
