@@ -218,6 +218,7 @@ final class AgentChecks {
       String phase = status.text("phase");
       String why = status.textOrNull("phaseDetail");
       chaos(client);
+      stableView(client);
       alerts(check, who, client);
       if (replicated || alone) {
         replica(check, who, client);
@@ -268,6 +269,48 @@ final class AgentChecks {
     } catch (IOException _) {
       // The checks that follow say why it does not answer.
     }
+  }
+
+  private void stableView(AdminClient client) {
+    try {
+      stuck(client.get("/v1/stable-view"))
+          .filter(finding -> said.add(finding.check()))
+          .ifPresent(found::add);
+    } catch (IOException _) {
+      // It has none in its first seconds.
+    }
+  }
+
+  /// A stable view changes only by a majority of its members, and the dead may live behind a split.
+  static Optional<Finding> stuck(JsonObject view) throws IOException {
+    List<JsonObject> members = view.list("members");
+    List<String> silent = new ArrayList<>();
+    int left = 0;
+    for (JsonObject member : members) {
+      String state = member.textOrNull("state");
+      if (state == null) {
+        // Another agent has its name now.
+        silent.add(member.text("id"));
+      } else if (state.equals("dead")) {
+        silent.add(member.text("name"));
+      } else if (state.equals("left")) {
+        left++;
+      }
+    }
+    int living = members.size() - silent.size() - left;
+    if (silent.isEmpty() || 2 * living > members.size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.wrong(
+            "stable view",
+            "it cannot change while "
+                + living
+                + " of its "
+                + members.size()
+                + " members live, and not "
+                + String.join(", ", silent)
+                + ": run `dcore force-leave NODE` for each that will not come back"));
   }
 
   /// What the table of alerts has beside the checks of this class and of [StoreChecks].

@@ -33,6 +33,9 @@ public final class VotersCommand extends AskingCommand {
   /// Longer than a new voter has to catch up.
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
+  /// Of an agent that receives the state.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
   @Option(
       names = "--add",
       paramLabel = "NODE,…",
@@ -111,10 +114,41 @@ public final class VotersCommand extends AskingCommand {
               + leader
               + " as --data-dir");
     }
-    return agent
-        .within(CHANGE_TIMEOUT)
-        .post("/v1/group/voters", "add", add, "remove", remove)
-        .texts("voterIds");
+    while (true) {
+      try {
+        return agent
+            .within(CHANGE_TIMEOUT)
+            .post("/v1/group/voters", "add", add, "remove", remove)
+            .texts("voterIds");
+      } catch (AdminClient.Refused e) {
+        List<String> receivers = receivers(e, agent.get("/v1/group"), add);
+        if (receivers.isEmpty()) {
+          throw e;
+        }
+        System.err.println(
+            "dcore: the data is still on its way to " + String.join(", ", receivers));
+      }
+    }
+  }
+
+  /// The leader waits only for so long, since it makes no other change meanwhile.
+  ///
+  /// @param group what the leader says of its replica after that refusal
+  /// @return names of the agents for which the change is worth another attempt
+  static List<String> receivers(IOException refusal, JsonObject group, List<String> added)
+      throws IOException {
+    if (!String.valueOf(refusal.getMessage()).contains("did not catch up")) {
+      return List.of();
+    }
+    List<String> names = new ArrayList<>();
+    for (JsonObject each : group.list("followers")) {
+      if ((added.contains(each.text("name")) || added.contains(each.text("id")))
+          && each.text("mode").equals("snapshot")
+          && each.number("heardMillis") < SILENCE_MAX.toMillis()) {
+        names.add(each.text("name"));
+      }
+    }
+    return names;
   }
 
   /// Records the voters, so that agents that begin anew know which nodes to ask.

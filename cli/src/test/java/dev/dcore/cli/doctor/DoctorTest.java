@@ -26,6 +26,24 @@ class DoctorTest {
   @TempDir private Path directory;
 
   @Test
+  void aStableViewWithoutALivingMajorityIsWrong() throws Exception {
+    String alive = "{\"name\": \"n1\", \"id\": \"0a\", \"state\": \"alive\"}";
+    String dead = "{\"name\": \"n2\", \"id\": \"0b\", \"state\": \"dead\"}";
+    String replaced = "{\"name\": null, \"id\": \"0c\", \"state\": null}";
+    String left = "{\"name\": \"n4\", \"id\": \"0d\", \"state\": \"left\"}";
+
+    assertEquals("", stuck(alive, alive, dead));
+    assertEquals("", stuck(alive, left, left), "the others begin a lineage");
+    assertTrue(stuck(alive, replaced).contains("1 of its 2 members live, and not 0c: run"));
+    assertTrue(stuck(alive, dead, left).contains("1 of its 3 members live, and not n2: run"));
+  }
+
+  private static String stuck(String... members) throws Exception {
+    JsonObject view = JsonObject.parse("{\"members\": [" + String.join(",", members) + "]}");
+    return AgentChecks.stuck(view).map(Finding::sentence).orElse("");
+  }
+
+  @Test
   void anOldJdkIsWrong() {
     assertEquals(Finding.Level.WRONG, MachineChecks.jdk(21, "h").level());
     assertEquals(Finding.Level.OK, MachineChecks.jdk(25, "h").level());
