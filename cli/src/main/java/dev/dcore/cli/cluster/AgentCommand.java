@@ -218,6 +218,7 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--coordinator",
       paramLabel = "KIND",
+      converter = Word.Kind.class,
       description =
           "etcd or zookeeper: keeps shared keys and values at the servers of --endpoints, in place "
               + "of --voters and --expect.")
@@ -236,7 +237,7 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "KIND",
-      converter = Word.class,
+      converter = Word.Kind.class,
       description =
           "Where the store's state is: memory, or rocksdb for more than memory holds (default: as"
               + " before, at first memory).")

@@ -60,6 +60,7 @@ public final class UpCommand extends AskingCommand {
   @Option(
       names = "--coordinator",
       paramLabel = "KIND",
+      converter = Word.Kind.class,
       description =
           "raft: the agents replicate one store, in which up to five vote. gossip: each agent has a"
               + " store of its own. etcd, zookeeper: the servers of --endpoints, or else one that"
@@ -86,7 +87,7 @@ public final class UpCommand extends AskingCommand {
   @Option(
       names = "--state",
       paramLabel = "KIND",
-      converter = Word.class,
+      converter = Word.Kind.class,
       description =
           "Where each agent has the store's state from its next start on: memory, or rocksdb for"
               + " more than memory holds (default: as before, at first memory).")
@@ -230,6 +231,7 @@ public final class UpCommand extends AskingCommand {
       if (renewed && !running.isEmpty()) {
         replace(now, running, plan.cluster().applications(), dataDirectory);
       } else if (!startsSome) {
+        ClusterFile _ = withCoordinator(cluster, dataDirectory); // Its server may have ended.
         System.err.println("all " + cluster.nodes().size() + " agents are already running");
       }
     }

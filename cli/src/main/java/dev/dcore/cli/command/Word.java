@@ -1,6 +1,7 @@
 package dev.dcore.cli.command;
 
 import dev.dcore.kernel.base.TypedText;
+import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -26,6 +27,14 @@ public final class Word implements ITypeConverter<String> {
         throw new TypeConversionException("it is empty: name one, or leave the option out");
       }
       return word;
+    }
+  }
+
+  /// One of a few words that the command knows, in any letter case.
+  public static final class Kind implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      return new Word().convert(text).toLowerCase(Locale.ROOT);
     }
   }
 

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "KIND",
-      converter = Word.class,
+      converter = Word.Kind.class,
       description =
           "Where the agents that share the store get its state: memory, or rocksdb for more than"
               + " memory holds (default: as before, at first memory).")
@@ -86,7 +85,9 @@ public final class RestoreCommand implements Callable<Integer> {
         return restore(whole);
       } catch (OutOfMemoryError e) {
         throw new CommandFailed(
-            "the backup is too large for the memory: restore it with --state rocksdb", e);
+            "the backup is too large for the memory: restore it again, with --state rocksdb,"
+                + " before an agent starts",
+            e);
       } finally {
         place.discard(whole);
       }
@@ -104,8 +105,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Optional<ClusterFile> recorded = ClusterFile.read(directory.path());
     if (recorded.isPresent() && !recorded.get().voters().isEmpty()) {
       ClusterFile all = recorded.get();
-      return restoreAll(
-          whole, state.isEmpty() ? all : all.withState(state.toLowerCase(Locale.ROOT)));
+      return restoreAll(whole, state.isEmpty() ? all : all.withState(state));
     }
     if (!state.isEmpty()) {
       throw CommandFailed.usage("a store that an agent has for itself is small: leave out --state");
