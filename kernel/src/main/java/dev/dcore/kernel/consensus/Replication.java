@@ -199,7 +199,8 @@ final class Replication {
     }
     boolean learners = any(this::isLate);
     for (Progress peer : peers.values()) {
-      if (!busy && isLate(peer) == learners) {
+      boolean comesFirst = !learners || isLate(peer);
+      if (comesFirst && !busy) {
         noticeNow(peer);
       }
     }

@@ -100,7 +100,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
   /// The node that last served the client: a node without a replica names it to others.
   private NodeId server = NodeId.NONE;
 
-  private @Nullable Address lastTo;
+  private @Nullable Address sharedReplyTo;
   private boolean closed;
 
   /// Of a group that chooses its voters itself.
@@ -315,8 +315,11 @@ final class GroupService implements Part, GroupReplica.Outputs {
   private void onCall(NodeId caller, ClientMessage.Call call, boolean ofAnother) {
     long number = call.call();
     // Thousands of calls may wait: they share one address, and hold nothing else of their message.
-    Address to = lastTo != null && lastTo.equals(call.replyTo()) ? lastTo : call.replyTo();
-    lastTo = to;
+    Address to =
+        sharedReplyTo != null && sharedReplyTo.equals(call.replyTo())
+            ? sharedReplyTo
+            : call.replyTo();
+    sharedReplyTo = to;
     if (ofAnother && replica != null) {
       replica.drop(caller, DroppedMessages.Reason.OTHER_GROUP);
     }
