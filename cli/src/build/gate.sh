@@ -83,7 +83,8 @@ gate_soak() {
   gate soak verify -Dspotless.check.skip=true -Dgroups=soak -Dsurefire.failIfNoSpecifiedTests=false \
     -Dfailsafe.failIfNoSpecifiedTests=false -Ddcore.seeds.times=10 -Ddcore.history.seconds=300 -Ddcore.it.parallel=1 -Ddcore.agents=50 -Ddcore.split=60 -Ddcore.loss=120 -Ddcore.rotations=20 -Ddcore.damages=100 \
     -Ddcore.damages.stride=1 -Ddcore.kills=200 -Ddcore.chaos.runs=100 \
-    -Ddcore.messages=34000 -Ddcore.page.members=1000 -Ddcore.mistakes.stride=1 "$@"
+    -Ddcore.messages=34000 -Ddcore.page.members=1000 -Ddcore.mistakes.stride=1 \
+    -Ddcore.servers=3 -Ddcore.lock.rounds=5000 -Ddcore.faults.rounds=10 "$@"
 }
 
 # gate NAME MAVEN-ARGUMENT…: runs Maven, shows what matters, ends with the counts.

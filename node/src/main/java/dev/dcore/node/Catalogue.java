@@ -72,7 +72,7 @@ public final class Catalogue {
     this.store = store;
     this.duty = new CatalogueDuty(node, this::onChange);
     this.checks = new HealthChecks(node, threads, new HealthCheck(functions), this::onChecked);
-    control.complete(store.control(CatalogueKeys.ALL, duty, false));
+    control.complete(store.control(CatalogueKeys.ALL, duty));
   }
 
   /// On the duty's thread.

@@ -68,7 +68,7 @@ public final class Configuration implements AutoCloseable {
   private synchronized Control control() {
     Control control = begun;
     if (control == null) {
-      control = store.control(ConfigurationKeys.ALL, duty, false);
+      control = store.control(ConfigurationKeys.ALL, duty);
       begun = control;
     }
     return control;

@@ -90,7 +90,7 @@ public final class Resources {
     this.node = node;
     this.store = store;
     this.runs = new ResourceRuns(this, store.store());
-    this.control = store.control(ResourceKeys.ALL, following(), false);
+    this.control = store.control(ResourceKeys.ALL, following());
     this.calls = new ResourceCalls(node, this, runs);
   }
 

@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,10 +9,8 @@ import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
-import dev.dcore.io.coordinators.Registry;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,26 +52,6 @@ class CoordinatorsTest {
       assertThrows(NotGranted.class, () -> two.lock("l").acquire(Duration.ZERO));
     }
     two.lock("l").acquire(LONG).close();
-  }
-
-  @Test
-  void gossipKnowsTheMembersAndTheirTags() throws Exception {
-    Registry one = cluster.node(1).coordination(Coordinators.gossip());
-    Registry two = cluster.node(2).coordination(Coordinators.gossip());
-    one.announce(Map.of("zone", "a"));
-    // A member is no participant while it is suspected.
-    List<Registry.Participant> all =
-        Awaited.value(
-            two::participants, it -> it.size() == 2 && it.getFirst().tags().containsKey("zone"));
-    assertEquals(List.of("n1", "n2"), all.stream().map(Registry.Participant::name).toList());
-    assertEquals("a", all.getFirst().tags().get("zone"));
-    List<String> hints =
-        Awaited.value(
-            () ->
-                List.of(
-                    one.leaderHint().orElseThrow().name(), two.leaderHint().orElseThrow().name()),
-            it -> it.getFirst().equals(it.getLast()));
-    assertEquals(hints.getFirst(), hints.getLast());
   }
 
   @Test

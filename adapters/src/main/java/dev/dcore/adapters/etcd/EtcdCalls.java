@@ -53,6 +53,7 @@ final class EtcdCalls implements AutoCloseable {
   private static final int EXPIRY_MILLIS = 200;
 
   private static final String NO_ANSWER = "no answer in time";
+  private static final String NO_USER = "etcdserver: user name is empty";
 
   private static final int PAUSE_MILLIS = 100;
   private static final int PROBE_MILLIS = 2_000;
@@ -164,7 +165,9 @@ final class EtcdCalls implements AutoCloseable {
       } catch (ExecutionException e) {
         status = Status.fromThrowable(e.getCause());
       }
-      Outcome outcome = Outcome.of(status, attempt.sent);
+      // It went without a token: while one was renewed, or before the servers wanted any.
+      boolean anonymous = servers.user() != null && Outcome.sentence(status).equals(NO_USER);
+      Outcome outcome = anonymous ? Outcome.SIGNED_OUT : Outcome.of(status, attempt.sent);
       boolean tooLarge = first.repeatable && status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
       if (outcome == Outcome.REFUSED || tooLarge) {
         throw status.asException();

@@ -31,6 +31,8 @@ public record EtcdServer(Path directory, int port, int index, List<Integer> peer
         "etcd",
         "--name=" + index,
         "--data-dir=" + directory,
+        // Else its history fills its quota.
+        "--auto-compaction-retention=1h",
         "--listen-client-urls=" + clients,
         "--advertise-client-urls=" + clients,
         "--listen-peer-urls=" + peer(index),

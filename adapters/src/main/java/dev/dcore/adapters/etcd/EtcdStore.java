@@ -342,7 +342,7 @@ final class EtcdStore implements KvStore {
   private long oldest(long now) throws KvStoreFailed, InterruptedException {
     EtcdWatch watch = watch(all, now, 1);
     try {
-      return watch.next().get(OLDEST_SECONDS, TimeUnit.SECONDS).getFirst().revision() + 1;
+      return watch.next().get(OLDEST_SECONDS, TimeUnit.SECONDS).getFirst().revision();
     } catch (ExecutionException | TimeoutException e) {
       throw new KvStoreFailed("the revision was compacted", false);
     } finally {

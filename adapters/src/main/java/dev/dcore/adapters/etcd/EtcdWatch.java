@@ -105,7 +105,7 @@ final class EtcdWatch implements KvStore.Notices {
           cancel();
           latest = stream;
           CompletableFuture.delayedExecutor(afterNanos, TimeUnit.NANOSECONDS, executor)
-              .execute(() -> begin(stream, calls.watch(request(from), new Stream(stream))));
+              .execute(() -> begin(stream, calls.watch(request(stream, from), new Stream(stream))));
         }
         // Whoever waits for it runs elsewhere: it may call this watch.
         case Effect.Give(List<WatchNotice> notices) -> {
@@ -132,12 +132,16 @@ final class EtcdWatch implements KvStore.Notices {
     }
   }
 
-  private WatchRequest request(long from) {
+  /// A stream that begins at the revision of a compaction lacks its deletions, and etcd does not
+  /// say so (its issue 18089). So it begins one earlier, unless that would only delay it: the first
+  /// one of a watch of what is still to come.
+  private WatchRequest request(long stream, long from) {
+    long start = stream == 1 && from > position ? from : Math.max(1, from - 1);
     WatchCreateRequest create =
         WatchCreateRequest.newBuilder()
             .setKey(range.getKey())
             .setRangeEnd(range.getRangeEnd())
-            .setStartRevision(from)
+            .setStartRevision(start)
             .build();
     return WatchRequest.newBuilder().setCreateRequest(create).build();
   }
@@ -152,7 +156,7 @@ final class EtcdWatch implements KvStore.Notices {
     @Override
     public void onNext(WatchResponse response) {
       if (response.getCompactRevision() > 0) {
-        step(new Input.Forgotten(number, response.getCompactRevision() - 1));
+        step(new Input.Forgotten(number, response.getCompactRevision()));
       } else if (response.getCanceled()) {
         examine(false);
       } else {

@@ -93,12 +93,9 @@ final class Call {
       return request.send(client);
     } catch (KeeperException.ConnectionLossException | KeeperException.RequestTimeoutException _) {
       throw unanswered();
-    } catch (KeeperException.SessionExpiredException e) {
-      // What was sent before a session is closed fails in the same way.
-      if (via.isClosed()) {
-        throw new KvStoreFailed("the session was closed before ZooKeeper answered", true);
-      }
-      throw e;
+    } catch (KeeperException.SessionExpiredException _) {
+      // The client says so also of what it had sent, when it closes or gives up its session.
+      throw new KvStoreFailed("the session ended before ZooKeeper answered", true);
     }
   }
 

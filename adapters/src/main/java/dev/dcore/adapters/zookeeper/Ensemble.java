@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
@@ -109,11 +110,12 @@ final class Ensemble implements AutoCloseable {
   /// `auth` would also let in all that have the same certificate.
   private List<ACL> ownAcl() {
     if (servers.user() == null) {
-      return ZooDefs.Ids.OPEN_ACL_UNSAFE;
+      return Collections.unmodifiableList(ZooDefs.Ids.OPEN_ACL_UNSAFE);
     }
     try {
       String digest = DigestAuthenticationProvider.generateDigest(identity());
-      return List.of(new ACL(ZooDefs.Perms.ALL, new Id(DIGEST, digest)));
+      // The client asks whether it contains null, which `List.of` refuses.
+      return Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id(DIGEST, digest)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-1", e);
     }

@@ -4,11 +4,15 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.Lease;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Leases of this program, each a session of its own, which owns its keys.
@@ -19,6 +23,10 @@ final class Leases implements AutoCloseable {
   /// Each takes a connection and two threads. Servers may take fewer connections from one machine:
   /// 60, unless their `maxClientCnxns` says otherwise.
   private static final int LEASES_MAX = 256;
+
+  /// Of all paths of a lease. The end of a session is one record with all of them, and a server
+  /// that finds one of a mebibyte in its log does not start again (ZOOKEEPER-4306).
+  private static final int PATH_BYTES_MAX = 512 << 10;
 
   private static final int SESSION_MILLIS_MAX = 24 * 3_600_000;
 
@@ -33,6 +41,17 @@ final class Leases implements AutoCloseable {
     private final long granted;
     private long endNanos;
     private boolean ended;
+
+    private final ReentrantLock admitting = new ReentrantLock();
+
+    /// At least those of its keys: it does not hear of deletions. Guarded by [#admitting].
+    private long pathBytes;
+
+    /// Those of them that are on their way to the servers.
+    private final AtomicLong comingBytes = new AtomicLong();
+
+    /// The key that it was made for, once that is written.
+    private volatile @Nullable String madeFor;
 
     Held(Connection session, long id, long ttlNanos, long granted, long fromNanos) {
       this.session = session;
@@ -89,7 +108,7 @@ final class Leases implements AutoCloseable {
     boolean granted = false;
     try {
       long now = call.now();
-      Call.Session opened = call.open(session);
+      Call.Session opened = open(session, call);
       long ttl = exact ? ttlNanos : TimeUnit.MILLISECONDS.toNanos(opened.timeoutMillis()) / 4 * 3;
       long id = Space.lease(opened.id());
       Held held = new Held(session, id, ttl, now, begun);
@@ -101,6 +120,22 @@ final class Leases implements AutoCloseable {
       if (!granted) {
         session.close();
       }
+    }
+  }
+
+  /// After the servers have answered another connection.
+  private Call.Session open(Connection session, Call call)
+      throws KvStoreFailed, InterruptedException {
+    try {
+      return call.open(session);
+    } catch (KvStoreFailed e) {
+      throw new KvStoreFailed(
+          "ZooKeeper takes no connection for another lease, beside "
+              + leases.size()
+              + " of this program: look at its maxClientCnxns ("
+              + e.getMessage()
+              + ")",
+          false);
     }
   }
 
@@ -142,6 +177,56 @@ final class Leases implements AutoCloseable {
       held.session.close(); // Also ends keys that were put in the meantime.
     }
     return new KvAnswer.Revoked(call.seen(), part.size());
+  }
+
+  /// Counts keys that a lease is about to get. Unless they are refused, [#arrived] follows.
+  ///
+  /// @return why it cannot have them, or null
+  @Nullable KvAnswer admit(Held held, List<String> paths, Call call)
+      throws KvStoreFailed, InterruptedException {
+    long more = bytes(paths);
+    held.admitting.lockInterruptibly();
+    try {
+      if (held.pathBytes + more > PATH_BYTES_MAX) {
+        long coming = held.comingBytes.get();
+        List<String> keys = Objects.requireNonNullElse(call.owned(held.session), List.of());
+        held.pathBytes = coming + bytes(keys);
+        if (more > 0 && held.pathBytes + more > PATH_BYTES_MAX) {
+          return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, keys.size());
+        }
+      }
+      held.pathBytes += more;
+      held.comingBytes.addAndGet(more);
+      return null;
+    } finally {
+      held.admitting.unlock();
+    }
+  }
+
+  /// The servers have these keys now, or have refused them.
+  void arrived(Held held, List<String> paths) {
+    held.comingBytes.addAndGet(-bytes(paths));
+  }
+
+  private static long bytes(List<String> paths) {
+    return paths.stream()
+        .mapToLong(path -> Integer.BYTES + (long) path.getBytes(StandardCharsets.UTF_8).length)
+        .sum();
+  }
+
+  /// A key was put with a lease of its own: those that it had before take connections in vain.
+  void replace(long lease, String path, Call call) throws InterruptedException {
+    for (Held held : leases.values()) {
+      try {
+        if (held.id == lease) {
+          held.madeFor = path;
+        } else if (path.equals(held.madeFor) && List.of().equals(call.owned(held.session))) {
+          held.end();
+        }
+      } catch (KvStoreFailed _) {
+        // It ends in its time.
+      }
+    }
   }
 
   /// Ends a lease that was not needed.

@@ -194,6 +194,9 @@ final class Transaction {
     private final List<Outcome> outcomes = new ArrayList<>();
     private Leases.@Nullable Held lease;
 
+    /// Keys that it gets.
+    private final List<String> leased = new ArrayList<>();
+
     Plan(Map<String, @Nullable Node> read, List<KvOp> branch) {
       this.read = read;
       this.branch = branch;
@@ -231,7 +234,19 @@ final class Transaction {
             "the command has more than " + REQUEST_BYTES_MAX + " bytes, the most for ZooKeeper",
             false);
       }
-      List<OpResult> results = call.commit(lease == null ? null : lease.session, steps);
+      Leases.Held held = lease;
+      KvAnswer full = held == null ? null : leases.admit(held, leased, call);
+      if (full != null) {
+        return full;
+      }
+      List<OpResult> results;
+      try {
+        results = call.commit(held == null ? null : held.session, steps);
+      } finally {
+        if (held != null) {
+          leases.arrived(held, leased);
+        }
+      }
       if (results == null) {
         return null;
       }
@@ -286,6 +301,9 @@ final class Transaction {
                     Space.version(
                         ((OpResult.SetDataResult) results.get(at)).getStat().getVersion())));
       } else {
+        if (put.lease() != 0) {
+          leased.add(path);
+        }
         // A node keeps its session, so that a key with another lease is another node.
         if (before != ABSENT) {
           writes.add(Op.delete(path, -1));

@@ -76,6 +76,9 @@ final class Writing {
     try {
       KvAnswer answer = only(new KvOp.Put(put.key(), put.value(), granted.lease()));
       stored = answer instanceof KvAnswer.Stored;
+      if (stored) {
+        leases.replace(granted.lease(), space.node(put.key()), call);
+      }
       return answer;
     } finally {
       if (!stored) {

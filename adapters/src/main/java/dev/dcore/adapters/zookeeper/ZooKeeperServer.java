@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// A ZooKeeper server of Debian's package `zookeeper` on this machine, for development and tests.
 ///
@@ -53,7 +54,15 @@ public record ZooKeeperServer(int port, Path directory) {
         autopurge.purgeInterval=1
         %s
         """
-            .formatted(directory.toAbsolutePath(), port, more));
+            .formatted(escaped(directory.toAbsolutePath().toString()), port, more));
+  }
+
+  /// The server reads the file as Java's properties, in Latin-1.
+  private static String escaped(String text) {
+    return text.chars()
+        .mapToObj(
+            c -> c < ' ' || c > '~' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
+        .collect(Collectors.joining());
   }
 
   /// The command that runs it.
@@ -76,7 +85,7 @@ public record ZooKeeperServer(int port, Path directory) {
   /// @return whether it does, in that time
   public boolean awaitReady(Duration atMost) throws InterruptedException {
     long end = System.nanoTime() + atMost.toNanos();
-    while (!serves()) {
+    while (!status().contains("Mode: ")) {
       if (System.nanoTime() - end > 0) {
         return false;
       }
@@ -85,15 +94,15 @@ public record ZooKeeperServer(int port, Path directory) {
     return true;
   }
 
-  private boolean serves() {
+  /// What it says of itself; empty when it does not answer.
+  String status() {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ANSWER_MILLIS);
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-      String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return answer.contains("Mode: ");
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     } catch (IOException _) {
-      return false;
+      return "";
     }
   }
 }

@@ -34,13 +34,9 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
-import dev.dcore.sim.history.HistoryPicture;
-import dev.dcore.sim.history.KeyValueModel;
 import dev.dcore.sim.history.KeyValueModel.Input;
 import dev.dcore.sim.history.KeyValueModel.Output;
-import dev.dcore.sim.history.Linearizability;
 import dev.dcore.sim.history.Operation;
-import dev.dcore.sim.history.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -723,15 +719,7 @@ public abstract class KvStoreContract {
           history.addAll(new RecordingClient(client, mine).run(200));
         });
 
-    KeyValueModel model = new KeyValueModel();
-    Verdict verdict = Linearizability.check(model, history);
-    assertInstanceOf(
-        Verdict.Linearizable.class,
-        verdict,
-        () ->
-            verdict instanceof Verdict.Violation violation
-                ? HistoryPicture.text(model, violation)
-                : "the search took too long");
+    RecordingClient.assertLinearizable(history);
   }
 
   // ---------------------------------------------------------------------------------------- leases

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.io.coordinators.Contender;
 import dev.dcore.io.coordinators.FencedResource;
@@ -15,7 +14,6 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.io.coordinators.Registry;
-import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -25,6 +23,7 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,16 +32,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Locks, elections and the like on a store that passes the contract of stores. Each program has
 /// its own connection and session.
+@Tag("soak")
 public abstract class LinearizableStoreContract extends KvStoreContract {
+  /// Of etcd or ZooKeeper.
+  protected static final int SERVERS = Integer.getInteger("dcore.servers", 1);
+
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration NONE = Duration.ZERO;
 
@@ -52,9 +55,9 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   private LinearizableStore one;
   private LinearizableStore two;
 
-  /// How often two contenders take turns: as many as take a few seconds.
+  /// How often two contenders take turns: as many as take a few seconds, and more in a soak.
   protected int rounds() {
-    return 50;
+    return Integer.getInteger("dcore.lock.rounds", 50);
   }
 
   @BeforeEach
@@ -155,6 +158,55 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  void aHolderWhoseKeyWasDeletedIsTold() throws Exception {
+    Grant held = one.lock("h").acquire(LONG);
+    CountDownLatch lost = new CountDownLatch(1);
+    held.onLoss(lost::countDown);
+
+    KvAnswer _ = ownOfTwo.execute(KvOp.Delete.of(key("dcore/lock/h/", "one").key())).get();
+
+    assertTrue(lost.await(LONG.toSeconds(), TimeUnit.SECONDS));
+    assertFalse(held.held());
+  }
+
+  @Test
+  void aHolderIsToldWhenItsStoreIsClosed() throws Exception {
+    CountDownLatch lost = new CountDownLatch(1);
+    one.lock("s").acquire(LONG).onLoss(lost::countDown);
+
+    one.close();
+
+    assertTrue(lost.await(LONG.toSeconds(), TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aGrantIsOverWhenItIsClosedThoughTheStoreIsSilent() throws Exception {
+    SilentStore silent = new SilentStore(ownOfOne);
+    LinearizableStore cut = new LinearizableStore(silent, "cut");
+    Grant grant = cut.lock("silent").acquire(LONG);
+    silent.silence();
+
+    grant.close();
+
+    assertFalse(grant.held());
+    assertEquals(Duration.ZERO, grant.remaining());
+    cut.abandon();
+  }
+
+  @Test
+  void freePermitsAreTakenWithoutWaitingByAllAtOnce() throws Exception {
+    List<Future<Grant>> all = new ArrayList<>();
+    try (Grant _ = two.semaphore("free", 20).acquire(ChronoUnit.FOREVER.getDuration())) {
+      for (int i = 1; i < 20; i++) {
+        all.add(programs.submit(() -> two.semaphore("free", 20).acquire(NONE)));
+      }
+      for (Future<Grant> each : all) {
+        assertTrue(each.get().held());
+      }
+    }
+  }
+
+  @Test
   void aProgramWaitsOnWhenItHasLostItsSession() throws Exception {
     Grant first = one.semaphore("p", 1).acquire(LONG);
     Future<Grant> waits = programs.submit(() -> two.semaphore("p", 1).acquire(LONG));
@@ -173,7 +225,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     while (true) {
       var found = (KvAnswer.Found) ownOfOne.ask(all, ReadLevel.LINEARIZABLE).get();
       for (KvItem each : found.items()) {
-        if (new String(each.value(), StandardCharsets.UTF_8).equals(program)) {
+        if (new String(each.value(), StandardCharsets.UTF_8).startsWith(program)) {
           return each;
         }
       }
@@ -259,24 +311,44 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
             });
     two.barrier("b", 2).await(LONG);
     waits.get();
-    one.barrier("b", 2).await(LONG);
+    one.barrier("b", 2).await(NONE);
     one.barrier("b", 2).reset();
     assertThrows(NotGranted.class, () -> one.barrier("b", 2).await(Duration.ofMillis(20)));
   }
 
   @Test
   void aBarrierThatIsClosedAtOnceLetsInThoseThatWaited() throws Exception {
-    assumeTrue(ownOfOne.guarantees().watches() == Guarantees.Watches.EVERY_CHANGE);
     Future<?> waits =
         programs.submit(
             () -> {
               one.barrier("r", 2).await(LONG);
               return null;
             });
-    KvItem _ = key("dcore/barrier/r/at/", "");
+    KvItem _ = key("dcore/barrier/r/at/", "2");
+    assertThrows(IllegalArgumentException.class, () -> two.barrier("r", 1).await(LONG));
     two.barrier("r", 2).await(LONG);
     two.barrier("r", 2).reset();
     waits.get();
+  }
+
+  /// As when a party is slow to leave, or its request to is lost.
+  @Test
+  void aPartyOfAnEarlierRoundOfABarrierDoesNotCount() throws Exception {
+    SilentStore silent = new SilentStore(ownOfOne);
+    LinearizableStore slow = new LinearizableStore(silent, "slow");
+    var _ =
+        programs.submit(
+            () -> {
+              slow.barrier("e", 2).await(LONG);
+              return null;
+            });
+    KvItem _ = key("dcore/barrier/e/at/", "2");
+    silent.silence();
+    two.barrier("e", 2).await(LONG);
+    two.barrier("e", 2).reset();
+
+    assertThrows(NotGranted.class, () -> two.barrier("e", 2).await(NONE));
+    slow.abandon();
   }
 
   @Test
@@ -299,19 +371,22 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
-  void participantsSeeEachOther() throws Exception {
-    LinkedBlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
-    Runnable end = two.group("g").subscribe(list -> sizes.add(list.size()));
-    assertEquals(0, sizes.take());
-    one.group("g").announce(Map.of("zone", "a", "text", "x=y"));
-    assertEquals(1, sizes.take());
-    Registry.Participant first = two.group("g").leaderHint().orElseThrow();
-    assertEquals(new Registry.Participant("one", Map.of("zone", "a", "text", "x=y")), first);
-    end.run();
+  void aGroupHasTheLastWordsOfAProgramAlsoInItsNextSession() throws Exception {
+    one.group("g").announce(Map.of("version", "1"));
+    one.group("g").announce(Map.of("version", "2"));
+    var expected = List.of(new Registry.Participant("one", Map.of("version", "2")));
+    assertEquals(expected, two.group("g").participants());
+    assertEquals(List.of(), two.group("other").participants());
+
+    KvItem own = key("dcore/group/g/", "version=2\n");
+    KvAnswer _ = ownOfOne.execute(new KvMutation.RevokeLease(own.lease())).get();
+    var _ = Recovery.await("it is back", two.group("g")::participants, list -> !list.isEmpty());
+    one.lock("g").acquire(LONG).close();
+
+    assertEquals(expected, two.group("g").participants());
+    assertEquals(1, key("dcore/group/g/", "version=2\n").version(), "it is put once");
     one.close();
-    while (!two.group("g").participants().isEmpty()) {
-      Thread.onSpinWait();
-    }
+    var _ = Recovery.await("it is gone", two.group("g")::participants, List::isEmpty);
   }
 
   /// The store is silent, and the holder has to stop before the lease can end.

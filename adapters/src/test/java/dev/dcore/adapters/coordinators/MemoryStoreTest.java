@@ -2,10 +2,18 @@ package dev.dcore.adapters.coordinators;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.io.coordinators.Registry;
+import dev.dcore.node.Coordinator;
+import dev.dcore.node.Coordinators;
 import org.junit.jupiter.api.AfterEach;
 
-class MemoryStoreTest extends LinearizableStoreContract {
+class MemoryStoreTest extends LinearizableStoreContract implements RegistryContract {
   private final MemoryStore first = new MemoryStore();
+
+  @Override
+  public Coordinator<? extends Registry> coordinator() {
+    return Coordinators.named("memory");
+  }
 
   @Override
   protected KvStore open() {

@@ -1,13 +1,16 @@
 package dev.dcore.adapters.coordinators;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.Registry;
+import dev.dcore.node.Coordinator;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.LocalCluster;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /// The store of three nodes; each connection is another node.
-class RaftStoreTest extends LinearizableStoreContract {
+class RaftStoreTest extends LinearizableStoreContract implements RegistryContract {
   private static final AtomicInteger connections = new AtomicInteger();
   private static LocalCluster cluster;
 
@@ -19,6 +22,11 @@ class RaftStoreTest extends LinearizableStoreContract {
   @AfterAll
   static void stop() {
     cluster.close();
+  }
+
+  @Override
+  public Coordinator<? extends Registry> coordinator() {
+    return Coordinators.named("raft");
   }
 
   @Override

@@ -1,10 +1,18 @@
 package dev.dcore.adapters.coordinators;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.store.KvAnswer.Decided;
 import dev.dcore.kernel.store.KvMutation.Txn;
+import dev.dcore.sim.history.HistoryPicture;
+import dev.dcore.sim.history.KeyValueModel;
 import dev.dcore.sim.history.KeyValueModel.Input;
 import dev.dcore.sim.history.KeyValueModel.Output;
+import dev.dcore.sim.history.Linearizability;
 import dev.dcore.sim.history.Operation;
+import dev.dcore.sim.history.Verdict;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,12 +24,20 @@ import java.util.concurrent.ExecutionException;
 final class RecordingClient {
   private static final int KEYS = 3;
 
+  /// Time after which one of them gives way to a new one.
+  private static final long KEY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final long BEGIN_NANOS = System.nanoTime();
+
   private final int number;
   private final Connection store;
   private final Random random;
 
   /// Values that the client saw last, so that some of its comparisons hold.
   private final Map<String, String> seen = new HashMap<>();
+
+  private final List<Operation<Input, Output>> history = new ArrayList<>();
+  private int inputs;
 
   RecordingClient(int number, Connection store) {
     this.number = number;
@@ -30,18 +46,60 @@ final class RecordingClient {
   }
 
   List<Operation<Input, Output>> run(int operations) throws ExecutionException {
-    List<Operation<Input, Output>> history = new ArrayList<>();
     for (int i = 0; i < operations; i++) {
-      Input input = input(number + "." + i);
-      long invoked = System.nanoTime();
-      Output output = execute(input);
-      history.add(new Operation<>(number, input, output, invoked, System.nanoTime()));
+      record(input());
     }
     return history;
   }
 
-  private Input input(String value) {
-    String key = "k" + random.nextInt(KEYS);
+  /// One operation, at a store that may fail.
+  Void attempt() {
+    return attempt(input());
+  }
+
+  Void attemptRead() {
+    return attempt(new Input.Get(input().key()));
+  }
+
+  private Void attempt(Input input) {
+    long invoked = System.nanoTime();
+    try {
+      record(input);
+    } catch (ExecutionException e) {
+      boolean unknown = assertInstanceOf(KvStoreFailed.class, e.getCause()).indeterminate();
+      if (unknown && !(input instanceof Input.Get)) {
+        history.add(Operation.unknown(number, input, invoked));
+      }
+    }
+    return null;
+  }
+
+  List<Operation<Input, Output>> history() {
+    return history;
+  }
+
+  static void assertLinearizable(List<Operation<Input, Output>> history) {
+    KeyValueModel model = new KeyValueModel();
+    Verdict verdict = Linearizability.check(model, history);
+    assertInstanceOf(
+        Verdict.Linearizable.class,
+        verdict,
+        () ->
+            verdict instanceof Verdict.Violation violation
+                ? HistoryPicture.text(model, violation)
+                : "the search took too long");
+  }
+
+  private void record(Input input) throws ExecutionException {
+    long invoked = System.nanoTime();
+    Output output = execute(input);
+    history.add(new Operation<>(number, input, output, invoked, System.nanoTime()));
+  }
+
+  private Input input() {
+    String value = number + "." + inputs++;
+    // An operation of unknown outcome burdens the search for all later ones on its key.
+    String key = "k" + ((System.nanoTime() - BEGIN_NANOS) / KEY_NANOS + random.nextInt(KEYS));
     return switch (random.nextInt(6)) {
       case 0 -> new Input.Put(key, value);
       case 1 -> new Input.Delete(key);

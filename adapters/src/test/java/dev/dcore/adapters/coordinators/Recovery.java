@@ -1,11 +1,15 @@
 package dev.dcore.adapters.coordinators;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 
 /// The time after a fault, in which servers elect a leader and clients connect again.
 public final class Recovery {
@@ -15,6 +19,19 @@ public final class Recovery {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private Recovery() {}
+
+  /// Looks until it sees what is wanted.
+  static <T> T await(String what, Callable<T> look, Predicate<T> wanted) throws Exception {
+    long began = System.nanoTime();
+    while (true) {
+      T seen = look.call();
+      if (wanted.test(seen)) {
+        return seen;
+      }
+      assertTrue(System.nanoTime() - began < LONGEST.toNanos(), () -> what + "; seen: " + seen);
+      Thread.sleep(PAUSE);
+    }
+  }
 
   /// Waits until the store takes a write. It may be executed more than once.
   public static KvAnswer awaitWrite(KvStore store, KvOp.Put put) throws Exception {

@@ -1,5 +1,6 @@
 package dev.dcore.adapters.etcd;
 
+import dev.dcore.adapters.coordinators.Links;
 import dev.dcore.adapters.coordinators.ServerProcess;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
@@ -9,16 +10,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Real servers of etcd on this machine, which tests kill, freeze and start again.
 final class EtcdEnsemble {
-  private final List<EtcdServer> servers;
+  private final List<EtcdServer> servers = new ArrayList<>();
   private final List<ServerProcess> running = new ArrayList<>();
 
   /// Servers without TLS.
   EtcdEnsemble(Path directory, int size, String... options) throws Exception {
-    this(directory, size, endpoints -> KvServers.of(endpoints, ""), options);
+    this(directory, size, EtcdEnsemble::open, options);
+  }
+
+  /// Servers without TLS that reach each other through these links.
+  EtcdEnsemble(Path directory, int size, Links links) throws Exception {
+    this(directory, size, links, EtcdEnsemble::open);
   }
 
   /// @param directory for data and logs
@@ -27,26 +33,38 @@ final class EtcdEnsemble {
   EtcdEnsemble(
       Path directory, int size, Function<List<String>, KvServers> access, String... options)
       throws Exception {
+    this(directory, size, null, access, options);
+  }
+
+  private EtcdEnsemble(
+      Path directory,
+      int size,
+      @Nullable Links links,
+      Function<List<String>, KvServers> access,
+      String... options)
+      throws Exception {
     boolean tls = access.apply(List.of()).authority() != null;
-    List<Integer> ports = ServerProcess.ports(2 * size);
-    this.servers =
-        IntStream.range(0, size)
-            .mapToObj(
-                i ->
-                    new EtcdServer(
-                        directory.resolve("data" + i),
-                        ports.get(i),
-                        i,
-                        ports.subList(size, 2 * size)))
-            .toList();
-    for (EtcdServer server : servers) {
-      Path log = directory.resolve("log" + server.index());
-      running.add(new ServerProcess(command(server, tls, options), log));
+    List<Integer> listening = ServerProcess.ports(size);
+    List<Integer> peers = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      peers.add(links == null ? listening.get(i) : links.toServer(i, listening.get(i)));
+    }
+    for (int i = 0; i < size; i++) {
+      int port = ServerProcess.ports(1).getFirst();
+      servers.add(new EtcdServer(directory.resolve("data" + i), port, i, peers));
+      List<String> command = command(servers.getLast(), tls, options);
+      // The last of two such options counts.
+      command.add("--listen-peer-urls=http://127.0.0.1:" + listening.get(i));
+      running.add(new ServerProcess(command, directory.resolve("log" + i)));
       running.getLast().start();
     }
     for (EtcdServer server : servers) {
       EtcdServer.awaitReady(access.apply(List.of(server.endpoint())), Duration.ofSeconds(30));
     }
+  }
+
+  private static KvServers open(List<String> endpoints) {
+    return KvServers.of(endpoints, "");
   }
 
   /// The command of a server, with the options of this ensemble.
@@ -61,6 +79,14 @@ final class EtcdEnsemble {
 
   ServerProcess server(int index) {
     return running.get(index);
+  }
+
+  List<ServerProcess> processes() {
+    return running;
+  }
+
+  int port(int index) {
+    return servers.get(index).port();
   }
 
   List<String> endpoints() {

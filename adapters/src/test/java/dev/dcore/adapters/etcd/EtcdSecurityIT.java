@@ -56,7 +56,10 @@ class EtcdSecurityIT {
             "--trusted-ca-file=" + own.resolve("authority.pem"),
             "--cert-file=" + own.resolve("node.pem"),
             "--key-file=" + own.resolve("node-key.pem"));
-    KvServers servers = access(server.endpoints(), null, null, own, own);
+    requirePassword(access(server.endpoints(), null, null, own, own));
+  }
+
+  private static void requirePassword(KvServers servers) throws Exception {
     try (EtcdCalls calls = new EtcdCalls(servers, EtcdConnector.tls(servers))) {
       var _ =
           calls.write(
@@ -113,6 +116,20 @@ class EtcdSecurityIT {
         heard = notices.next().get(30, TimeUnit.SECONDS).getLast().revision();
       }
       assertEquals(stored.revision(), heard);
+    }
+  }
+
+  /// As when its token could not be renewed.
+  @Test
+  void aProgramWithoutATokenSignsInWhenTheServerWantsOne(@TempDir Path directory) throws Exception {
+    EtcdEnsemble plain = new EtcdEnsemble(directory, 1);
+    KvServers root = new KvServers(plain.endpoints(), "test", "root", "secret", null, null, null);
+    try (KvStore store = new EtcdConnector().connect(root)) {
+      requirePassword(KvServers.of(plain.endpoints(), ""));
+
+      assertInstanceOf(KvAnswer.Stored.class, store.execute(PUT).get());
+    } finally {
+      plain.close();
     }
   }
 

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.coordinators.LinearizableStoreContract;
+import dev.dcore.adapters.coordinators.RegistryContract;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.Registry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Found;
@@ -19,6 +21,8 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.Coordinator;
+import dev.dcore.node.Coordinators;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.Context;
@@ -31,18 +35,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class EtcdStoreIT extends LinearizableStoreContract {
+class EtcdStoreIT extends LinearizableStoreContract implements RegistryContract {
   private static final byte[] KEY = {1};
   private static EtcdEnsemble server;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    server = new EtcdEnsemble(directory, 1);
+    server = new EtcdEnsemble(directory, SERVERS);
   }
 
   @AfterAll
   static void stop() throws Exception {
     server.close();
+  }
+
+  @Override
+  public Coordinator<? extends Registry> coordinator() {
+    return Coordinators.named("etcd", server.endpoints().toArray(String[]::new));
   }
 
   @Override
@@ -97,8 +106,21 @@ class EtcdStoreIT extends LinearizableStoreContract {
       assertEquals(last.revision(), failed.detail());
 
       KvStore.Notices notices = store.watch(new KvWatch(KeyRange.ALL, first.revision())).get();
-      assertInstanceOf(WatchNotice.Resync.class, next(notices));
-      assertEquals(last.revision(), next(notices).revision());
+      assertEquals(new WatchNotice.Resync(last.revision()), next(notices));
+      assertEquals(store.execute(put).get().revision(), next(notices).revision());
+    }
+  }
+
+  @Test
+  void aDeletionAtTheRevisionOfACompactionIsNotPassedOver() throws Exception {
+    try (KvStore store = server.connect("deleted")) {
+      var _ = store.execute(new KvOp.Put(KEY, KEY)).get();
+      long deleted = store.execute(KvOp.Delete.of(KEY)).get().revision();
+      compact(server.endpoints(), deleted);
+
+      KvStore.Notices notices = store.watch(new KvWatch(KeyRange.ALL, deleted)).get();
+
+      assertEquals(deleted, next(notices).revision());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.adapters.zookeeper;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.adapters.coordinators.Links;
 import dev.dcore.adapters.coordinators.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 final class ZooKeeperProcess extends ServerProcess {
   private static final Duration START = Duration.ofSeconds(40);
 
+  private static final String MEMBER = "server.%d=127.0.0.1:%d:%d";
   private static final String NETTY =
       "/usr/share/java/netty-codec.jar:/usr/share/java/netty-resolver.jar";
 
@@ -46,20 +48,30 @@ final class ZooKeeperProcess extends ServerProcess {
     return started;
   }
 
-  /// Servers of one ensemble, which are not ready yet.
-  static List<ZooKeeperProcess> ensemble(Path directory, int servers) throws IOException {
-    List<Integer> ports = ports(3 * servers);
-    StringBuilder members = new StringBuilder();
+  /// Servers of one ensemble that are ready, and reach each other through these links.
+  static List<ZooKeeperProcess> ensemble(Path directory, int servers, Links links)
+      throws Exception {
+    List<Integer> quorum = ports(servers);
+    List<Integer> election = ports(servers);
+    List<Integer> fronts = new ArrayList<>();
     for (int i = 0; i < servers; i++) {
-      members.append(
-          "server.%d=127.0.0.1:%d:%d\n"
-              .formatted(i + 1, ports.get(3 * i + 1), ports.get(3 * i + 2)));
+      fronts.add(links.toServer(i, election.get(i)));
     }
     List<ZooKeeperProcess> all = new ArrayList<>();
     for (int i = 0; i < servers; i++) {
       Path own = Files.createDirectories(directory.resolve("server" + (i + 1)));
       Files.writeString(own.resolve("myid"), String.valueOf(i + 1));
-      all.add(start(ports.get(3 * i), own, members.toString()));
+      List<String> members = new ArrayList<>();
+      for (int to = 0; to < servers; to++) {
+        members.add(
+            to == i
+                ? MEMBER.formatted(i + 1, quorum.get(i), election.get(i))
+                : MEMBER.formatted(to + 1, links.between(i, to, quorum.get(to)), fronts.get(to)));
+      }
+      all.add(start(ports(1).getFirst(), own, String.join("\n", members)));
+    }
+    for (ZooKeeperProcess each : all) {
+      each.awaitReady();
     }
     return all;
   }

@@ -88,7 +88,7 @@ class ZooKeeperSecurityIT {
   @Test
   void eachReasonThatKeepsAProgramOutIsNamed() throws Exception {
     try (KvStore store = new ZooKeeperConnector().connect(access("secret", own, own))) {
-      KvOp.Put put = new KvOp.Put(new byte[] {1}, new byte[] {2});
+      KvOp.Put put = new KvOp.Put(new byte[] {'d', '/', 1}, new byte[] {2});
       assertInstanceOf(KvAnswer.Stored.class, store.execute(put).get());
     }
     List<String> open = List.of(server.server.endpoint());

@@ -12,15 +12,19 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Writes of which a message comes late, or is lost.
 class ZooKeeperWritesIT {
   private static final long PATIENCE_SECONDS = 20;
+  private static final long LONG_NANOS = 12_000_000_000L;
   private static ZooKeeperProcess server;
 
   private Wire wire;
@@ -148,6 +153,44 @@ class ZooKeeperWritesIT {
     assertEquals(revision, found.items().getFirst().createRevision());
     int messages = wire.requests.get() - before;
     assertTrue(messages < 30, messages + " messages");
+  }
+
+  @Test
+  void aLeaseTakesNoMoreKeysThanAServerCanEndAtOnce() throws Exception {
+    long lease =
+        ((KvAnswer.Granted) get(near.execute(new KvMutation.GrantLease(0, LONG_NANOS)))).lease();
+    String start = text(key) + "/" + "k".repeat(900);
+    int keys = 0;
+    KvAnswer answer;
+    do {
+      KvAnswer _ = get(near.keepAlive(lease));
+      answer = get(near.execute(new KvOp.Put(utf8(start + keys), key, lease)));
+    } while (answer instanceof KvAnswer.Stored && ++keys < 1_000);
+
+    assertEquals(KvFailure.LEASE_FULL, assertInstanceOf(KvAnswer.Failed.class, answer).failure());
+    assertTrue(keys > 500, keys + " keys");
+    execute(KvOp.Delete.of(utf8(start + 0)));
+    execute(new KvOp.Put(utf8(start + 0), key, lease));
+  }
+
+  @Test
+  void aKeyThatIsPutForATimeAgainEndsItsLastLease() throws Exception {
+    execute(new KvMutation.PutForTime(key, utf8("old"), 100 * LONG_NANOS));
+    long old = item().lease();
+    execute(new KvMutation.PutForTime(key, utf8("new"), 100 * LONG_NANOS));
+
+    assertInstanceOf(KvAnswer.Failed.class, get(near.keepAlive(old)));
+    assertEquals("new", text(item().value()));
+  }
+
+  @Test
+  void aServerFindsADirectoryOfAnyName(@TempDir Path directory) throws Exception {
+    Path odd = directory.resolve("a\\tb");
+    new ZooKeeperServer(1, odd).configure();
+
+    Properties read = new Properties();
+    read.load(new ByteArrayInputStream(Files.readAllBytes(odd.resolve("zoo.cfg"))));
+    assertEquals(odd.toString(), read.getProperty("dataDir"));
   }
 
   private void await(Wire.Hold hold) throws InterruptedException {

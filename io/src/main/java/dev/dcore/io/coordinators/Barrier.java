@@ -2,101 +2,148 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvWatch;
-import dev.dcore.kernel.store.WatchNotice;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /// Holds programs back until so many of them have come. It stays open then, until it is reset.
 /// Thread-safe.
+///
+/// ```text
+/// PREFIX open             missing at first, empty while it is open, "reset" after that
+/// PREFIX at/ROUND/ID      a program that waits: for how many, and a name of this call
+/// ```
+///
+/// A round is the revision of `open` while it is closed, and any other revision ends the round. So
+/// nothing that is left of one round counts in the next.
 public final class Barrier {
+  private static final byte[] OPEN = {};
+  private static final byte[] RESET = Bytes.utf8("reset");
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /// Attempts in a row that fail at once: for longer than a change of leaders takes.
+  private static final int REFUSALS_MAX = 100;
+
   private final SessionLoop loop;
   private final String prefix;
+  private final byte[] state;
   private final int parties;
 
   Barrier(SessionLoop loop, String prefix, int parties) {
     this.loop = loop;
     this.prefix = prefix;
+    this.state = Bytes.utf8(prefix + "open");
     this.parties = parties;
   }
 
   /// Waits until it is open. A program that dies while it waits does not count.
   ///
   /// @throws NotGranted when the time is over
+  /// @throws IllegalArgumentException when others wait for another number of programs
   public void await(Duration atMost) throws KvStoreFailed, InterruptedException {
-    long end = System.nanoTime() + atMost.toNanos();
-    boolean open;
-    do {
-      open = await(StoreCalls.await(loop.open()), end);
-    } while (!open);
-  }
-
-  /// @return whether it is open; else the session has ended, and the program comes once more
-  private boolean await(SessionLoop.Open session, long end)
-      throws KvStoreFailed, InterruptedException {
-    awaitDone(session.holder.held, end);
-    if (session.holder.ended.isDone()) {
-      return false;
-    }
-    long lease = StoreCalls.await(session.holder.held);
-    KvStore store = loop.store();
-    byte[] own = Bytes.utf8(prefix + "at/" + loop.contenderId(lease));
-    try {
-      KvOp.Put come = new KvOp.Put(own, new byte[0], lease);
-      long came = StoreCalls.await(store.execute(come), KvAnswer.Stored.class).revision();
-      if (StoreCalls.list(store, Bytes.utf8(prefix + "at/")).size() >= parties) {
-        KvOp.Put open = new KvOp.Put(Bytes.utf8(prefix + "open"), new byte[0]);
-        KvAnswer _ = StoreCalls.await(store.execute(open), KvAnswer.Stored.class);
-        return true;
-      }
-      return awaitOpen(session, came, end);
-    } finally {
-      var _ = store.execute(KvOp.Delete.of(own));
-    }
-  }
-
-  /// @param came the revision at which the program came: of what happens since, it hears, however
-  ///   soon the barrier is closed again
-  private boolean awaitOpen(SessionLoop.Open session, long came, long end)
-      throws KvStoreFailed, InterruptedException {
-    KvStore store = loop.store();
-    byte[] open = Bytes.utf8(prefix + "open");
-    KvStore.Notices notices = StoreCalls.await(store.watch(new KvWatch(KvOp.only(open), came + 1)));
-    try {
-      while (!session.holder.ended.isDone()) {
-        if (StoreCalls.get(store, open).isPresent()) {
-          return true;
+    long end = SessionLoop.after(atMost);
+    // The key of a place that was lost may stay for a while, beside the next one.
+    String call = parties + " " + UUID.randomUUID();
+    long round = -1;
+    int refusals = 0;
+    while (true) {
+      long began = System.nanoTime();
+      try {
+        Optional<KvItem> found = look();
+        boolean open = found.filter(item -> item.value().length == 0).isPresent();
+        if (open || (round >= 0 && round != round(found))) {
+          return;
         }
+        round = round(found);
+        if (takePart(call, round, end)) {
+          return;
+        }
+      } catch (KvStoreFailed e) {
+        long now = System.nanoTime();
+        refusals = now - began < PAUSE.toNanos() ? refusals + 1 : 0;
+        if (e instanceof NotGranted || now >= end || refusals > REFUSALS_MAX) {
+          throw e;
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  private Optional<KvItem> look() throws KvStoreFailed, InterruptedException {
+    if (loop.isClosed()) {
+      throw SessionLoop.closed();
+    }
+    return StoreCalls.get(loop.store(), state);
+  }
+
+  private static long round(Optional<KvItem> state) {
+    return state.map(KvItem::revision).orElse(0L);
+  }
+
+  /// @return whether the round is over; else the program has lost its place, and comes once more
+  private boolean takePart(String call, long round, long end)
+      throws KvStoreFailed, InterruptedException {
+    String at = prefix + "at/" + round + "/";
+    // A queue in which no contender waits for another.
+    Lock.Queue queue = new Lock.Queue(at, prefix + "none/", at, 1);
+    Lock arrivals = new Lock(loop, "the barrier", call, queue, null);
+    try (Grant place = arrivals.acquire(Duration.ofNanos(end - System.nanoTime()))) {
+      if (count(arrivals.contenders()) < parties) {
+        return awaitEnd(round, place, end);
+      }
+      change(KvCompare.revisionIs(state, round), OPEN);
+      return true;
+    }
+  }
+
+  /// The first one has said how many are to come.
+  private long count(List<Contender> arrived) {
+    List<String> calls = arrived.stream().map(Contender::name).distinct().toList();
+    String own = parties + " ";
+    if (!calls.isEmpty() && !calls.getFirst().startsWith(own)) {
+      throw new IllegalArgumentException(
+          "others wait at the barrier for %s programs, not %d: use the same number everywhere"
+              .formatted(calls.getFirst().split(" ", -1)[0], parties));
+    }
+    return calls.stream().filter(each -> each.startsWith(own)).count();
+  }
+
+  private boolean awaitEnd(long round, Grant place, long end)
+      throws KvStoreFailed, InterruptedException {
+    KvStore.Notices notices =
+        StoreCalls.await(loop.store().watch(new KvWatch(KvOp.only(state), 0)));
+    try {
+      while (round(look()) == round) {
         var next = notices.next();
-        awaitDone(CompletableFuture.anyOf(next, session.holder.ended), end);
-        if (next.isDone() && StoreCalls.await(next).stream().anyMatch(Barrier::opens)) {
-          return true;
+        if (!loop.awaitDone(CompletableFuture.anyOf(next, place.ended()), end)) {
+          throw new NotGranted("fewer than " + parties + " programs came to the barrier in time");
         }
+        if (place.ended().isDone()) {
+          return false;
+        }
+        var _ = StoreCalls.await(next);
       }
-      return false;
+      return true;
     } finally {
       notices.end();
     }
   }
 
-  private static boolean opens(WatchNotice notice) {
-    return notice instanceof WatchNotice.Events(long _, var events)
-        && events.stream().anyMatch(event -> !event.deleted());
-  }
-
-  private void awaitDone(CompletableFuture<?> future, long end)
-      throws NotGranted, InterruptedException {
-    if (!loop.awaitDone(future, end)) {
-      throw new NotGranted("fewer than " + parties + " programs came to the barrier in time");
-    }
-  }
-
-  /// Closes it again. Those that wait go on waiting.
+  /// Closes it again, if it is open.
   public void reset() throws KvStoreFailed, InterruptedException {
-    KvAnswer _ =
-        StoreCalls.await(
-            loop.store().execute(KvOp.Delete.of(Bytes.utf8(prefix + "open"))),
-            KvAnswer.Deleted.class);
+    change(KvCompare.valueIs(state, OPEN), RESET);
+  }
+
+  private void change(KvCompare from, byte[] to) throws KvStoreFailed, InterruptedException {
+    KvMutation change =
+        new KvMutation.Txn(List.of(from), List.of(new KvOp.Put(state, to)), List.of());
+    KvAnswer _ = StoreCalls.await(loop.store().execute(change), KvAnswer.Decided.class);
   }
 }

@@ -46,12 +46,10 @@ public final class Counter {
     if (item == null) {
       return 0;
     }
-    String text = Names.text(item.value());
     try {
-      return Long.parseLong(text);
+      return Long.parseLong(Names.text(item.value()));
     } catch (NumberFormatException _) {
-      throw new KvStoreFailed(
-          "the key " + Names.text(item.key()) + " holds no number: \"" + text + "\"", false);
+      throw new KvStoreFailed("the key " + Names.text(item.key()) + " holds no number", false);
     }
   }
 }

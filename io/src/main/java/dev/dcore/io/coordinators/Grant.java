@@ -1,9 +1,11 @@
 package dev.dcore.io.coordinators;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /// Something that this program holds until it closes the grant, or loses contact with the store. It
-/// is told before the store lets another one in. Thread-safe.
+/// is then told before the store lets another one in. When its key is deleted or its store is
+/// closed, the next one may be faster. Thread-safe.
 ///
 /// A program that is stopped for a while, as by its garbage collector or its machine, cannot be
 /// told. So give the [#fencingToken] to what you change, and let that refuse older ones (see
@@ -13,6 +15,7 @@ public final class Grant implements AutoCloseable {
   private final SessionLoop.Open session;
   private final ProtocolRunner claim;
   private final long token;
+  private volatile boolean closed;
 
   Grant(SessionLoop loop, SessionLoop.Open session, ProtocolRunner claim, long token) {
     this.loop = loop;
@@ -29,28 +32,35 @@ public final class Grant implements AutoCloseable {
 
   /// Ask before each step that only the holder may take.
   public boolean held() {
-    return !claim.ended.isDone() && session.lasts();
+    return !closed && !claim.ended.isDone() && session.lasts();
   }
 
   /// Time for which it is certainly held, though the store should not answer any more.
   public Duration remaining() {
-    return claim.ended.isDone() ? Duration.ZERO : session.remaining();
+    return closed || claim.ended.isDone() ? Duration.ZERO : session.remaining();
   }
 
-  /// Calls the listener, on a thread of its own, when it is lost without being closed.
+  /// Calls the listener, on a thread of its own, when it is lost without being closed: also when
+  /// the node or the store that gave it is closed.
   public void onLoss(Runnable listener) {
     var _ =
         claim.ended.thenAccept(
             reason -> {
-              if (!reason.isEmpty()) {
+              if (!reason.isEmpty() && !closed) {
                 Thread.ofVirtual().name("dcore-lost").start(listener);
               }
             });
   }
 
+  /// Done with the reason when it is over.
+  CompletableFuture<String> ended() {
+    return claim.ended;
+  }
+
   /// Lets the next one in. Does not fail: when the store does not answer it lets go later.
   @Override
   public void close() {
+    closed = true;
     loop.leave(claim);
   }
 }

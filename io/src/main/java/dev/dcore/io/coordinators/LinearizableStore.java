@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Locks, elections and the like, on any store of keys and values that is linearizable.
@@ -27,6 +28,7 @@ public final class LinearizableStore implements Registry, AutoCloseable {
 
   private final SessionLoop loop;
   private final String name;
+  private final Map<String, StoreRegistry> announcers = new ConcurrentHashMap<>();
   private final Registry programs;
 
   /// @param store closed by its owner, after this
@@ -103,19 +105,15 @@ public final class LinearizableStore implements Registry, AutoCloseable {
 
   /// Programs that take part in something, such as the workers of one kind.
   public Registry group(String name) {
-    return new StoreRegistry(loop, Names.prefix("group", name), this.name);
+    return new StoreRegistry(loop, Names.prefix("group", name), this.name, announcers);
   }
 
   /// Does a duty on keys that programs share, until it is closed.
   ///
   /// @param range all keys that it depends on
-  /// @param takesPart whether it needs a session, so that others see when this program dies
-  public Control control(KeyRange range, Duty duty, boolean takesPart) {
+  public Control control(KeyRange range, Duty duty) {
     Control control = new Control(loop, range, duty);
     control.begin();
-    if (takesPart) {
-      boolean _ = control.takePart();
-    }
     return control;
   }
 

@@ -18,6 +18,11 @@ public final class Lock {
 
   private static final long GATE_NANOS = 500_000_000L;
 
+  /// Longer than the lease of a program that has died in the gate.
+  private static final long GATE_NANOS_MAX = 20_000_000_000L;
+
+  private static final String TAKEN = "others hold it";
+
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /// Follows the number of permits in the key of a semaphore's contender.
@@ -53,7 +58,7 @@ public final class Lock {
   /// @throws KvStoreFailed when the store refuses it
   /// @throws IllegalArgumentException when others hold a semaphore with another number of permits
   public Grant acquire(Duration atMost) throws KvStoreFailed, InterruptedException {
-    long end = System.nanoTime() + atMost.toNanos();
+    long end = SessionLoop.after(atMost);
     while (true) {
       SessionLoop.Open session = StoreCalls.await(loop.open());
       try {
@@ -78,16 +83,34 @@ public final class Lock {
     if (first == null) {
       return enterQueue(session, end);
     }
-    // Others pass it soon, unless no permit is free.
-    try (Grant _ = first.enter(session, Math.max(end, System.nanoTime() + GATE_NANOS))) {
-      requireSamePermits(Math.max(end, System.nanoTime() + LOOK_NANOS));
+    try (Grant _ = pass(first, session, end)) {
+      var _ = requireSamePermits(end);
       return enterQueue(session, end);
     }
   }
 
-  /// A contender with more permits would break the limit that the holders rely on.
-  private void requireSamePermits(long end) throws KvStoreFailed, InterruptedException {
-    for (KvItem each : holders(end)) {
+  /// Others pass the gate soon, unless no permit is free: so it waits on while one is.
+  private Grant pass(Lock gate, SessionLoop.Open session, long end)
+      throws KvStoreFailed, InterruptedException {
+    long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
+    while (true) {
+      try {
+        return gate.enter(session, Math.max(end, System.nanoTime() + GATE_NANOS));
+      } catch (NotGranted e) {
+        if (!String.valueOf(e.getMessage()).endsWith(TAKEN)
+            || System.nanoTime() >= last
+            || requireSamePermits(end).size() >= queue.permits) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Keys of a semaphore's queue. A contender with more permits would break the limit that the
+  /// holders rely on.
+  private List<KvItem> requireSamePermits(long end) throws KvStoreFailed, InterruptedException {
+    List<KvItem> all = holders(Math.max(end, System.nanoTime() + LOOK_NANOS));
+    for (KvItem each : all) {
       String key = Names.text(each.key());
       int of = key.indexOf(OF_PERMITS, queue.all.length());
       if (of > 0 && !key.startsWith(queue.own)) {
@@ -96,6 +119,7 @@ public final class Lock {
                 .formatted(name, key.substring(queue.all.length(), of), queue.permits));
       }
     }
+    return all;
   }
 
   private List<KvItem> holders(long end) throws NotGranted, InterruptedException {
@@ -137,14 +161,14 @@ public final class Lock {
             queue.permits,
             lease,
             loop.store().guarantees().readsInWrites());
-    ProtocolRunner own = loop.claim(session, new Claim(place));
+    ProtocolRunner own = loop.claim(session, new Claim(place, session.claims()));
     boolean granted = false;
     try {
       if (!loop.awaitDone(own.looked, look)) {
         throw notGranted("the store does not answer", own.trouble);
       }
       if (!loop.awaitDone(own.held, end)) {
-        throw notGranted("others hold it", "");
+        throw notGranted(TAKEN, "");
       }
       Grant grant = new Grant(loop, session, own, StoreCalls.await(own.held));
       granted = grant.held();

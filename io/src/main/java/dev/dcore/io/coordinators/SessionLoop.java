@@ -5,6 +5,7 @@ import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.coordinators.Session;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class SessionLoop implements AutoCloseable {
   static final long NEVER = Long.MAX_VALUE;
   private static final long LEAVE_MILLIS = 2_000;
+  private static final String CLOSED = "the coordination is closed";
+
+  /// A longer wait is for ever, and its end is still a `long`.
+  private static final Duration WAIT_MAX = Duration.ofDays(36_500);
 
   private final KvStore store;
   private final long leaseNanos;
@@ -46,11 +51,16 @@ final class SessionLoop implements AutoCloseable {
 
   /// A session, which may be on its way.
   static final class Open {
-    private final Set<ProtocolRunner> claims = new LinkedHashSet<>();
+    private final Set<ProtocolRunner> claims = Collections.synchronizedSet(new LinkedHashSet<>());
     final ProtocolRunner holder;
 
     Open(ProtocolRunner holder) {
       this.holder = holder;
+    }
+
+    /// How many it has.
+    int claims() {
+      return claims.size();
     }
 
     /// Whether what was held with it is held, as far as this machine's clock runs right.
@@ -126,7 +136,7 @@ final class SessionLoop implements AutoCloseable {
               begin(holder);
             });
     if (!runs) {
-      holder.end("the coordination is closed");
+      holder.end(CLOSED);
     }
     return holder;
   }
@@ -189,7 +199,12 @@ final class SessionLoop implements AutoCloseable {
   }
 
   static IllegalStateException closed() {
-    return new IllegalStateException("the coordination is closed");
+    return new IllegalStateException(CLOSED);
+  }
+
+  /// The end of a wait that begins now.
+  static long after(Duration wait) {
+    return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
   }
 
   /// Waits until a future is done, in whatever way, or this closes.
@@ -216,8 +231,7 @@ final class SessionLoop implements AutoCloseable {
   /// Stops at once; the store lets go when the session's time is over.
   void abandon() {
     if (closing.complete("")) {
-      boolean _ =
-          run(() -> List.copyOf(holders).forEach(each -> each.end("the coordination is closed")));
+      boolean _ = run(() -> List.copyOf(holders).forEach(each -> each.end(CLOSED)));
       loop.shutdown();
     }
   }
@@ -238,6 +252,9 @@ final class SessionLoop implements AutoCloseable {
     Open last = open;
     if (last == null || last.holder.ended.isDone()) {
       return CompletableFuture.completedFuture(null);
+    }
+    for (ProtocolRunner claim : List.copyOf(last.claims)) {
+      claim.step(new HolderInput.Lost(CLOSED));
     }
     last.holder.step(new HolderInput.End());
     return last.holder.asked;

@@ -28,14 +28,20 @@ final class StoreRegistry implements Registry {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRegistry.class);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration ANSWER = Duration.ofSeconds(10);
 
   private final SessionLoop loop;
   private final String prefix;
   private final String name;
+  private final Map<String, StoreRegistry> announcers;
   private final AtomicBoolean takesPart = new AtomicBoolean();
   private volatile Map<String, String> announced = Map.of();
 
-  StoreRegistry(SessionLoop loop, String prefix, String name) {
+  /// @param announcers by their prefixes, those that speak for this program: of two for one group,
+  ///   each would repeat its own words in a new session
+  StoreRegistry(
+      SessionLoop loop, String prefix, String name, Map<String, StoreRegistry> announcers) {
+    this.announcers = announcers;
     this.loop = loop;
     this.prefix = prefix;
     this.name = name;
@@ -43,6 +49,10 @@ final class StoreRegistry implements Registry {
 
   @Override
   public void announce(Map<String, String> tags) throws KvStoreFailed, InterruptedException {
+    announcers.computeIfAbsent(prefix, _ -> this).say(tags);
+  }
+
+  private void say(Map<String, String> tags) throws KvStoreFailed, InterruptedException {
     announced = Metadata.of(tags).asMap();
     SessionLoop.Open session = put();
     if (takesPart.compareAndSet(false, true)) {
@@ -52,7 +62,7 @@ final class StoreRegistry implements Registry {
 
   private SessionLoop.Open put() throws KvStoreFailed, InterruptedException {
     SessionLoop.Open session = StoreCalls.await(loop.open());
-    long lease = StoreCalls.await(session.holder.held);
+    long lease = StoreCalls.await(session.holder.held, ANSWER, () -> session.holder.trouble);
     StringBuilder text = new StringBuilder();
     announced.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
     KvOp.Put put = new KvOp.Put(key(), Bytes.utf8(text.toString()), lease);
@@ -116,11 +126,16 @@ final class StoreRegistry implements Registry {
 
   @Override
   public Runnable subscribe(Consumer<List<Participant>> listener) {
-    Thread watcher = Thread.ofVirtual().name("dcore-registry").start(() -> pump(listener));
-    return watcher::interrupt;
+    // The listener may catch the interrupt.
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    Thread watcher = Thread.ofVirtual().name("dcore-registry").start(() -> pump(listener, wanted));
+    return () -> {
+      wanted.set(false);
+      watcher.interrupt();
+    };
   }
 
-  private void pump(Consumer<List<Participant>> listener) {
+  private void pump(Consumer<List<Participant>> listener, AtomicBoolean wanted) {
     KvWatch watch = new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), 0);
     try {
       while (!loop.isClosed()) {
@@ -129,6 +144,9 @@ final class StoreRegistry implements Registry {
           try {
             while (!loop.isClosed()) {
               tell(listener, participants());
+              if (!wanted.get()) {
+                return;
+              }
               CompletableFuture<?> next = notices.next();
               boolean _ = loop.awaitDone(next, Long.MAX_VALUE);
               if (next.isCompletedExceptionally()) {

@@ -27,6 +27,9 @@ import java.util.List;
 /// others for as long as the session lives. So a contender that leaves after such a request also
 /// writes to the session's guard: a request to enter holds only for the guard that it knows. Other
 /// contenders of the session that are about to enter ask once more.
+///
+/// An operator may delete the key of a holder, which lets the next one in at once. So a holder
+/// looks for its own key now and then. It does not watch it: a store has few watches to give.
 public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private static final long PAUSE_NANOS = 200_000_000L;
 
@@ -35,6 +38,12 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   /// A watch may have died without a word.
   private static final long LOOK_AGAIN_NANOS = 30_000_000_000L;
+
+  /// Time between two looks of a holder for its key.
+  private static final long CHECK_NANOS = 2_000_000_000L;
+
+  /// So many other claims add that time once more.
+  private static final int CHECKING = 100;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -67,6 +76,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   }
 
   private final Place place;
+  private final long checkNanos;
   private State state = State.ENTERING;
   private int request;
   private int watch;
@@ -86,8 +96,14 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private boolean answered = true;
   private boolean waited;
 
-  public Claim(Place place) {
+  /// Why it leaves without being asked to, or empty.
+  private String refusal = "";
+
+  /// @param others how many more claims its session has: the more, the less often each holder looks
+  ///   for its key
+  public Claim(Place place, int others) {
     this.place = place;
+    this.checkNanos = CHECK_NANOS + others * (CHECK_NANOS / CHECKING);
   }
 
   @Override
@@ -212,21 +228,27 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       }
       case LOOKING, WAITING, CONFIRMING -> look(nowNanos, effects);
       case LEAVING -> leave(nowNanos, effects);
-      case HOLDING, GONE -> {}
+      case HOLDING -> askForOwn(nowNanos, effects);
+      case GONE -> {}
     }
   }
 
   private void onTrouble(long nowNanos, String reason, Effects<HolderEffect> effects) {
     effects.add(new HolderEffect.Troubled(reason));
-    wakeAt(nowNanos + PAUSE_NANOS, effects);
+    wakeAt(nowNanos + (state == State.HOLDING ? checkNanos : PAUSE_NANOS), effects);
   }
 
   private void onAnswer(long nowNanos, KvAnswer answer, Effects<HolderEffect> effects) {
     if (answer instanceof KvAnswer.Failed failed) {
-      if (failed.failure() == KvFailure.NO_SUCH_LEASE
-          || failed.failure() == KvFailure.LEASE_FULL
-          || failed.failure() == KvFailure.TOO_MANY_WAIT) {
+      if (failed.failure() == KvFailure.LEASE_FULL && state == State.LEAVING) {
+        uncertain = false; // There is no room for the guard; its key has to go all the same.
+        leave(nowNanos, effects);
+      } else if (failed.failure() == KvFailure.NO_SUCH_LEASE
+          || failed.failure() == KvFailure.LEASE_FULL) {
         end(failed.message(), effects);
+      } else if (failed.failure() == KvFailure.TOO_MANY_WAIT) {
+        refusal = failed.message();
+        leave(nowNanos, effects);
       } else {
         onTrouble(nowNanos, failed.message(), effects);
       }
@@ -235,9 +257,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     switch (state) {
       case ENTERING -> onEntered(nowNanos, (KvAnswer.Decided) answer, effects);
       case LOOKING -> onFound(nowNanos, (KvAnswer.Found) answer, effects);
-      case CONFIRMING -> onConfirmed((KvAnswer.Found) answer, effects);
-      case LEAVING -> end("", effects);
-      case WAITING, HOLDING, GONE -> {}
+      case CONFIRMING, HOLDING -> onOwnFound(nowNanos, (KvAnswer.Found) answer, effects);
+      case LEAVING -> end(refusal, effects);
+      case WAITING, GONE -> {}
     }
   }
 
@@ -268,9 +290,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     long ahead = found.items().stream().filter(item -> item.createRevision() < created).count();
     if (ahead < place.permits() && !found.more()) {
       if (waited) {
-        confirm(nowNanos, effects);
+        // Its own key may have been deleted meanwhile; then those after it do not wait for it.
+        state = State.CONFIRMING;
+        askForOwn(nowNanos, effects);
       } else {
-        hold(effects);
+        hold(nowNanos, effects);
       }
       return;
     }
@@ -288,25 +312,26 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     }
   }
 
-  /// While it waited its own key may have been deleted, as by an operator; then those after it do
-  /// not wait for it.
-  private void confirm(long nowNanos, Effects<HolderEffect> effects) {
-    state = State.CONFIRMING;
+  private void askForOwn(long nowNanos, Effects<HolderEffect> effects) {
     effects.add(new HolderEffect.Ask(++request, new KvQuery.Get(place.key(), 0)));
     awaitAnswer(nowNanos, effects);
   }
 
-  private void onConfirmed(KvAnswer.Found found, Effects<HolderEffect> effects) {
-    if (found.items().stream().anyMatch(own -> own.createRevision() == created)) {
-      hold(effects);
-    } else {
+  private void onOwnFound(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
+    if (found.items().stream().noneMatch(own -> own.createRevision() == created)) {
       end("its key " + new String(place.key(), StandardCharsets.UTF_8) + " was deleted", effects);
+    } else {
+      hold(nowNanos, effects);
     }
   }
 
-  private void hold(Effects<HolderEffect> effects) {
-    state = State.HOLDING;
-    effects.add(new HolderEffect.Held(created));
+  private void hold(long nowNanos, Effects<HolderEffect> effects) {
+    request++; // An answer may come twice.
+    wakeAt(nowNanos + checkNanos, effects);
+    if (state != State.HOLDING) {
+      state = State.HOLDING;
+      effects.add(new HolderEffect.Held(created));
+    }
   }
 
   private void endWatch(Effects<HolderEffect> effects) {

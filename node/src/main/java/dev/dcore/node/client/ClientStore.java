@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -103,10 +104,11 @@ final class ClientStore implements KvStore {
         });
   }
 
-  /// Ends nothing at the agents: leases end by themselves, and watches with their connections.
+  /// Ends its watches; leases end by themselves.
   @Override
   public void close() {
     calls.shutdownNow();
+    streams.forEach(Streamed::end);
   }
 
   private final class Streamed implements Notices {
@@ -125,11 +127,14 @@ final class ClientStore implements KvStore {
 
     @Override
     public CompletableFuture<List<WatchNotice>> next() {
-      return run(
-          () -> {
-            String notice = JsonObject.parse(line(events)).exact("notice");
-            return List.of(WatchMessages.NOTICES.decode(Base64.getDecoder().decode(notice)));
-          });
+      return run(this::read)
+          .exceptionallyCompose(
+              failure -> CompletableFuture.failedFuture(calls.isShutdown() ? closed() : failure));
+    }
+
+    private List<WatchNotice> read() throws IOException, MalformedFrame {
+      String notice = JsonObject.parse(line(events)).exact("notice");
+      return List.of(WatchMessages.NOTICES.decode(Base64.getDecoder().decode(notice)));
     }
 
     @Override
@@ -140,11 +145,11 @@ final class ClientStore implements KvStore {
   }
 
   private static String line(AdminClient.Events events) throws IOException {
-    String line = events.next(Long.MAX_VALUE);
-    if (line == null) {
-      throw new IOException("the agent has ended the watch");
+    try {
+      return Objects.requireNonNull(events.next(Long.MAX_VALUE), "it has no deadline");
+    } catch (IOException e) {
+      throw new IOException("the watch at an agent broke: " + e.getMessage(), e);
     }
-    return line;
   }
 
   private KvAnswer post(
@@ -169,8 +174,12 @@ final class ClientStore implements KvStore {
             }
           });
     } catch (RejectedExecutionException _) {
-      answer.completeExceptionally(new IllegalStateException("the client's store is closed"));
+      answer.completeExceptionally(closed());
     }
     return answer;
+  }
+
+  private static IllegalStateException closed() {
+    return new IllegalStateException("the client's store is closed");
   }
 }

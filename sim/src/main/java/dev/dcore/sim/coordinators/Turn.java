@@ -31,7 +31,7 @@ final class Turn {
     this.checker = checker;
     this.held = held;
     this.lost = lost;
-    this.claim = new Holder(program, new Claim(place), _ -> onHeld(), this::onEnded);
+    this.claim = new Holder(program, new Claim(place, 0), _ -> onHeld(), this::onEnded);
   }
 
   void begin() {

@@ -1,0 +1,37 @@
+package dev.dcore.adapters.coordinators;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.node.Node;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.client.DcoreClient;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The store of a program that is no member, as `dcore lock` is: through an agent's admin API.
+class ClientStoreTest extends LinearizableStoreContract {
+  @TempDir private static Path directory;
+  private static Agent agent;
+
+  @BeforeAll
+  static void start() throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    agent = Agent.start(Node.builder().name("n1").voters(), directory, any);
+  }
+
+  @AfterAll
+  static void stop() {
+    agent.close();
+  }
+
+  @Override
+  protected KvStore open() throws Exception {
+    try (LinearizableStore program = DcoreClient.connect(directory).coordination("program")) {
+      return program.store();
+    }
+  }
+}

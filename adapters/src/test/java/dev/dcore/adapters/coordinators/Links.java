@@ -1,0 +1,154 @@
+package dev.dcore.adapters.coordinators;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// Ports of loopback in front of those of servers, which a test cuts without being root. What is
+/// sent over a link that is cut arrives when it is healed, as with TCP in a real network.
+///
+/// A party is a server's number, or a program's name.
+public final class Links implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final String HOST = "127.0.0.1:";
+
+  /// A port of a server, and the one in front of it.
+  private record Front(int server, int port, int front) {}
+
+  private final List<Front> fronts = new CopyOnWriteArrayList<>();
+  private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+  private final Set<Socket> ofPrograms = ConcurrentHashMap.newKeySet();
+
+  /// Guarded by this.
+  private Set<Object> cut = Set.of();
+
+  /// The port by which all other servers reach this one. Each says in its requests where it listens
+  /// itself, and is known by that.
+  public int toServer(int server, int port) throws IOException {
+    int front = listen(List.of(server), port);
+    fronts.add(new Front(server, port, front));
+    return front;
+  }
+
+  /// The port by which one server reaches another.
+  public int between(int from, int to, int port) throws IOException {
+    return listen(List.of(from, to), port);
+  }
+
+  /// An endpoint for one program.
+  String ofProgram(String program, int port) throws IOException {
+    return HOST + listen(List.of(program), port);
+  }
+
+  /// Cuts a server off from the other servers, or a program from all of them. Programs still reach
+  /// such a server.
+  synchronized void cutOff(Object party) {
+    cut = Set.of(party);
+  }
+
+  synchronized void heal() {
+    cut = Set.of();
+    notifyAll();
+  }
+
+  /// Breaks the connections of all programs, whatever is under way in them.
+  void drop() throws IOException {
+    for (Socket each : ofPrograms) {
+      each.close();
+    }
+  }
+
+  private int listen(List<Object> parties, int target) throws IOException {
+    ServerSocket listener = new ServerSocket(ServerProcess.ports(1).getFirst(), 64, LOOPBACK);
+    listeners.add(listener);
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            while (true) {
+              Socket caller = listener.accept();
+              Thread.startVirtualThread(() -> connect(caller, parties, target));
+            }
+          } catch (IOException _) {
+            // It was closed.
+          }
+        });
+    return listener.getLocalPort();
+  }
+
+  private void connect(Socket caller, List<Object> known, int target) {
+    List<Object> parties = new CopyOnWriteArrayList<>(known);
+    try (caller;
+        Socket server = new Socket(LOOPBACK, target)) {
+      caller.setTcpNoDelay(true);
+      server.setTcpNoDelay(true);
+      if (known.getFirst() instanceof String) {
+        ofPrograms.add(caller);
+      }
+      Thread.startVirtualThread(() -> carry(server, caller, parties, false));
+      carry(caller, server, parties, known.getFirst() instanceof Integer);
+    } catch (IOException _) {
+      // The server is down.
+    } finally {
+      ofPrograms.remove(caller);
+    }
+  }
+
+  /// @param ofServer whether a server calls
+  private void carry(Socket from, Socket to, List<Object> parties, boolean ofServer) {
+    byte[] buffer = new byte[16 << 10];
+    try (from;
+        to) {
+      while (true) {
+        int length = from.getInputStream().read(buffer);
+        byte[] part = Arrays.copyOf(buffer, Math.max(0, length));
+        if (ofServer && parties.size() == 1) {
+          part = recognize(part, parties);
+        }
+        awaitWhole(parties);
+        if (length < 0) {
+          return;
+        }
+        to.getOutputStream().write(part);
+      }
+    } catch (IOException _) {
+      // One of both ends has closed it.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Adds the server that names itself. ZooKeeper is called back at the port that it names, so it
+  /// gets the one in front of that, which has as many digits.
+  private byte[] recognize(byte[] request, List<Object> parties) {
+    String text = Connection.text(request);
+    for (Front each : fronts) {
+      text = text.replace(HOST + each.port, HOST + each.front);
+      boolean other = parties.size() == 1 && !parties.contains(each.server);
+      if (other && text.contains(HOST + each.front)) {
+        parties.add(each.server);
+      }
+    }
+    return Connection.bytes(text);
+  }
+
+  private synchronized void awaitWhole(List<Object> parties) throws InterruptedException {
+    while (parties.stream().anyMatch(cut::contains)) {
+      wait();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    heal();
+    drop();
+    for (ServerSocket each : listeners) {
+      each.close();
+    }
+  }
+}
