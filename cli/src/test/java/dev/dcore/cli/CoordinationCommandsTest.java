@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,7 @@ class CoordinationCommandsTest {
   void aLockNeedsACommandAndALegalName() {
     run("lock", "c").is(2, "name a command to run");
     run("lock", "", "--", "true").is(2, "the name must have 1 to 200 characters");
+    run("lock", "c", "ls", "--show").is(2, "--show runs no command");
     run("lock", "c", "--read", "--permits", "2", "--", "true").is(2, "exclude each other");
     run("lock", "c", "--", "/nonexistent").is(1, "the command cannot be run");
   }
@@ -135,6 +137,42 @@ class CoordinationCommandsTest {
     agent.node().group().orElseThrow().keyValues().put(raw, new byte[1]).get();
     run("coordinator", "import", file.toString()).is(1, "1 key had another value");
     assertEquals(0, run("coordinator", "import", "--replace", file.toString()).exitCode());
+  }
+
+  @Test
+  void nothingIsImportedOfAFileWithABadLine() throws Exception {
+    Map<String, String> refusals =
+        Map.of(
+            "{'key': '', 'value': 'v'}",
+            "in line 3 the key does not have",
+            "{'key': '!!', 'keyEncoding': 'BASE64', 'value': 'v'}",
+            "the key is no base 64",
+            "{'key': 'k', 'value': 'ff', 'encoding': 'hex'}",
+            "neither in utf-8 nor",
+            "{'key': 'k', 'value': '" + "v".repeat(600_000) + "'}",
+            "the value has more than",
+            "{'keys': 1}",
+            "line 4 comes after its end");
+    for (var each : refusals.entrySet()) {
+      String file = exportOf("{'key': 'first', 'value': 'v'}", each.getKey(), "{'keys': 2}");
+      run("coordinator", "import", file).is(1, each.getValue());
+    }
+    assertEquals(1, run("kv", "get", "first").exitCode());
+  }
+
+  @Test
+  void aByteOrderMarkInAValueStays() throws Exception {
+    String file = exportOf("{'key': 'csv', 'value': '\uFEFFid'}", "{'keys': 1}");
+
+    assertEquals(0, run("coordinator", "import", file).exitCode());
+
+    byte[] key = "csv".getBytes(StandardCharsets.UTF_8);
+    assertEquals(5, agent.node().sharedKeyValues().get(key).get().orElseThrow().value().length);
+  }
+
+  private static String exportOf(String... lines) throws Exception {
+    String text = "{'format': 1}\n" + String.join("\n", lines);
+    return Files.writeString(directory.resolve("made.export"), text.replace('\'', '"')).toString();
   }
 
   @Test

@@ -32,6 +32,21 @@ final class CoordinationOptions {
     }
   }
 
+  /// A lock in the store of one agent would keep out no program that asks another.
+  static void requireOneStore(AgentOptions agents) throws CommandFailed, InterruptedException {
+    boolean several =
+        AgentOptions.ask(
+            agents.any(),
+            agent ->
+                !agent.get("/v1/coordinator").flag("shared")
+                    && agent.list("/v1/members").size() > 1);
+    if (several) {
+      throw new CommandFailed(
+          "the agents are coordinated by gossip, which has no locks: begin a cluster with"
+              + " --coordinator raft, etcd or zookeeper");
+    }
+  }
+
   /// @param one whether only the agent is meant that the options name
   private static List<AdminClient> running(AgentOptions agents, boolean one) throws IOException {
     try {

@@ -48,10 +48,12 @@ public final class CoordinatorCommand extends CommandGroup {
     private static String text(JsonObject said) throws IOException {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("coordinator", said.text("coordinator")));
-      rows.add(
-          List.of(
-              "keys and values",
-              said.flag("shared") ? "shared by all agents" : "each agent's own"));
+      if (!said.flag("shared")) {
+        rows.add(List.of("keys and values", "each agent's own, and lost with its disk"));
+        rows.add(List.of("locks and elections", "none among several agents"));
+        return Output.table(rows);
+      }
+      rows.add(List.of("keys and values", "shared by all agents"));
       rows.add(
           List.of(
               "reads",

@@ -2,6 +2,7 @@ package dev.dcore.cli.coordination;
 
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
+import dev.dcore.kernel.base.ShownText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -21,6 +22,6 @@ public final class ElectCommand extends HoldingCommand {
 
   @Override
   @Nullable String without(String name, long token) {
-    return "leads " + name + " with token " + token + "; Ctrl-C ends it";
+    return "leads " + ShownText.of(name) + " with token " + token + "; Ctrl-C ends it";
   }
 }

@@ -4,6 +4,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -12,10 +13,11 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.admin.JsonObject;
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.LineNumberReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +26,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Keys and values as text, a line each.
 ///
@@ -38,7 +42,6 @@ import java.util.List;
 final class ExportFile {
   private static final int PAGE = 500;
   private static final long FORMAT = 1;
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   private ExportFile() {}
 
@@ -113,11 +116,10 @@ final class ExportFile {
     requireWhole(file);
     long keys = 0;
     long different = 0;
-    try (BufferedReader in = reader(file)) {
+    try (LineNumberReader in = reader(file)) {
       JsonObject _ = next(in);
       for (JsonObject item = next(in); item.textOrNull("key") != null; item = next(in)) {
-        if (put(
-            store, bytes(item, "key", "keyEncoding"), bytes(item, "value", "encoding"), replace)) {
+        if (put(store, putting(item), replace)) {
           keys++;
         } else {
           different++;
@@ -128,18 +130,17 @@ final class ExportFile {
   }
 
   /// @return whether the store has this value now
-  private static boolean put(KvStore store, byte[] key, byte[] value, boolean replace)
+  private static boolean put(KvStore store, KvOp.Put put, boolean replace)
       throws KvStoreFailed, InterruptedException {
-    KvOp.Put put = new KvOp.Put(key, value);
     if (replace) {
       KvAnswer _ = StoreCalls.await(store.execute(put), KvAnswer.Stored.class);
       return true;
     }
     KvMutation create =
         new KvMutation.Txn(
-            List.of(KvCompare.absent(key)), List.of(put), List.of(new KvOp.Get(key)));
+            List.of(KvCompare.absent(put.key())), List.of(put), List.of(new KvOp.Get(put.key())));
     KvAnswer.Decided decided = StoreCalls.await(store.execute(create), KvAnswer.Decided.class);
-    return decided.succeeded() || holds((KvAnswer.Found) decided.answers().getFirst(), value);
+    return decided.succeeded() || holds((KvAnswer.Found) decided.answers().getFirst(), put.value());
   }
 
   private static boolean holds(KvAnswer.Found found, byte[] value) {
@@ -148,7 +149,7 @@ final class ExportFile {
 
   /// @throws IOException in one sentence
   private static void requireWhole(Path file) throws IOException {
-    try (BufferedReader in = reader(file)) {
+    try (LineNumberReader in = reader(file)) {
       JsonObject head = next(in);
       if (head.numberOrNull("format") == null) {
         throw new IOException("it is no export of keys and values");
@@ -159,7 +160,11 @@ final class ExportFile {
       long keys = 0;
       JsonObject line = next(in);
       for (; line.textOrNull("key") != null; line = next(in)) {
-        byte[] _ = bytes(line, "value", "encoding");
+        try {
+          KvOp.Put _ = putting(line);
+        } catch (IOException e) {
+          throw new IOException("in line " + in.getLineNumber() + " " + e.getMessage(), e);
+        }
         keys++;
       }
       if (line.number("keys") != keys) {
@@ -169,42 +174,69 @@ final class ExportFile {
                 + " keys, and there are "
                 + keys);
       }
+      if (text(in) != null) {
+        throw new IOException(
+            "line " + in.getLineNumber() + " comes after its end: import one export at a time");
+      }
     } catch (CharacterCodingException e) {
       throw new IOException("it is no text in UTF-8", e);
     }
   }
 
-  private static BufferedReader reader(Path file) throws IOException {
-    return Files.newBufferedReader(file, StandardCharsets.UTF_8);
+  private static LineNumberReader reader(Path file) throws IOException {
+    return new LineNumberReader(Files.newBufferedReader(file, StandardCharsets.UTF_8));
   }
 
-  /// The next line that has something.
-  private static JsonObject next(BufferedReader in) throws IOException {
-    while (true) {
-      String line = in.readLine();
-      if (line == null) {
-        throw new IOException("its end is missing");
-      }
-      String text = line.replace(BYTE_ORDER_MARK, "").strip();
+  /// The next line that has something, or null.
+  private static @Nullable String text(LineNumberReader in) throws IOException {
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      String text = TypedText.word(line);
       if (!text.isEmpty()) {
-        try {
-          return JsonObject.parse(text);
-        } catch (IOException e) {
-          throw new IOException("it is no export of keys and values", e);
-        }
+        return text;
       }
     }
+    return null;
+  }
+
+  private static JsonObject next(LineNumberReader in) throws IOException {
+    String text = text(in);
+    if (text == null) {
+      throw new IOException("its end is missing");
+    }
+    try {
+      return JsonObject.parse(text);
+    } catch (IOException e) {
+      throw new IOException(
+          "it is no export of keys and values, or line " + in.getLineNumber() + " is damaged", e);
+    }
+  }
+
+  private static KvOp.Put putting(JsonObject item) throws IOException {
+    byte[] key = bytes(item, "key", "keyEncoding");
+    byte[] value = bytes(item, "value", "encoding");
+    StoreLimits most = StoreLimits.DEFAULT;
+    if (key.length == 0 || key.length > most.keyBytesMax()) {
+      throw new IOException("the key does not have 1 to " + most.keyBytesMax() + " bytes");
+    }
+    if (value.length > most.valueBytesMax()) {
+      throw new IOException("the value has more than " + most.valueBytesMax() + " bytes");
+    }
+    return new KvOp.Put(key, value);
   }
 
   private static byte[] bytes(JsonObject item, String field, String encoding) throws IOException {
     String text = item.exact(field);
-    if (!"base64".equals(item.textOrNull(encoding))) {
+    String kind = Objects.requireNonNullElse(item.textOrNull(encoding), "utf-8");
+    if (kind.equalsIgnoreCase("utf-8") && StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
       return text.getBytes(StandardCharsets.UTF_8);
+    }
+    if (!kind.equalsIgnoreCase("base64")) {
+      throw new IOException("the " + field + " is neither in utf-8 nor in base64");
     }
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new IOException("a " + field + " in it is no base 64: \"" + text + "\"", e);
+      throw new IOException("the " + field + " is no base 64", e);
     }
   }
 }

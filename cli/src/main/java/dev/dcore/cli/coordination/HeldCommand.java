@@ -12,6 +12,9 @@ final class HeldCommand {
   private static final int KILLED = 128 + 9;
   private static final Duration LOOK = Duration.ofMillis(20);
 
+  /// Variables that the launcher may set for this JVM. It says what they were.
+  private static final List<String> OF_LAUNCHER = List.of("LC_ALL", "JAVA_HOME");
+
   private final Process process;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -25,6 +28,13 @@ final class HeldCommand {
   /// Starts it with the fencing token in `DCORE_FENCING_TOKEN`.
   static HeldCommand start(List<String> command, long fencingToken) throws CommandFailed {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    for (String name : OF_LAUNCHER) {
+      switch (System.getProperty("dcore.given." + name)) {
+        case null -> {}
+        case "" -> builder.environment().remove(name);
+        case String given -> builder.environment().put(name, given);
+      }
+    }
     builder.environment().put("DCORE_FENCING_TOKEN", Long.toString(fencingToken));
     try {
       return new HeldCommand(builder.start());

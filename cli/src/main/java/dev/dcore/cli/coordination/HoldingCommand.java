@@ -26,7 +26,7 @@ abstract class HoldingCommand extends AskingCommand {
   private static final int INTERRUPTED = 128 + 2;
   private static final Duration FOREVER = Duration.ofDays(10_000);
 
-  /// The store lets the next holder in two seconds after a loss is known.
+  /// The store lets the next holder in two seconds after a loss of contact is known.
   private static final Duration END_AFTER_LOSS = Duration.ofMillis(1_500);
 
   /// On Ctrl-C what is held stays so, and a command may clean up.
@@ -67,6 +67,10 @@ abstract class HoldingCommand extends AskingCommand {
     if (!show && command.isEmpty() && without(name, 0) == null) {
       throw CommandFailed.usage("name a command to run, after --; --show prints the holder");
     }
+    if (show && !command.isEmpty()) {
+      throw CommandFailed.usage("--show runs no command: write -- before a command with options");
+    }
+    CoordinationOptions.requireOneStore(agents);
     try (LinearizableStore store = CoordinationOptions.open(agents)) {
       Lock lock = of(store, name);
       return show ? print(lock.contenders()) : hold(store, lock);
@@ -84,6 +88,9 @@ abstract class HoldingCommand extends AskingCommand {
       CountDownLatch lost = new CountDownLatch(1);
       grant.onLoss(
           () -> {
+            if (store.isClosed()) {
+              return; // By Ctrl-C, which has stopped the command.
+            }
             lost.countDown();
             if (stop(END_AFTER_LOSS) != null) {
               System.err.println("dcore: " + name + " was lost, so the command was stopped");
@@ -102,7 +109,8 @@ abstract class HoldingCommand extends AskingCommand {
           return exitCode;
         }
       }
-      throw new CommandFailed(name + " was lost: the cluster did not answer in time");
+      throw new CommandFailed(
+          name + " was lost: the cluster did not answer in time, or its key was deleted");
     }
   }
 

@@ -1,0 +1,97 @@
+package dev.dcore.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.admin.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `dcore up` with other coordinators than Raft, and `dcore lock` on them.
+@Tag("slow")
+class CoordinatorsIT {
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  @TempDir private Path directory;
+  private Dcore dcore;
+
+  @BeforeEach
+  void begin() {
+    dcore = new Dcore(directory);
+  }
+
+  @AfterEach
+  void end() throws Exception {
+    var _ = dcore.run("down");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", "ZooKeeper"})
+  void aCommandIsStoppedWhenTheServerDiesAndUpStartsThatAgain(String system) throws Exception {
+    var _ = dcore.run("up", "--detach", "--nodes", "1", "--coordinator", system).succeeded();
+    String shown = dcore.run("coordinator", "show", "--json").succeeded().out();
+    String name = JsonObject.parse(shown).text("coordinator");
+    assertTrue(system.equalsIgnoreCase(name), name);
+    Dcore.Running holder = dcore.start("lock", "l", "--", "sh", "-c", "echo runs; exec sleep 300");
+    try {
+      Dcore.await("the command runs", SOON, () -> Files.readString(holder.out()).contains("runs"));
+      ProcessHandle command = holder.process().children().findFirst().orElseThrow();
+
+      Path server = directory.resolve(".dcore").resolve(name).resolve("server.json");
+      Dcore.signal("KILL", JsonObject.parse(Files.readString(server)).number("pid"));
+
+      assertTrue(holder.process().waitFor(SOON.toSeconds(), TimeUnit.SECONDS));
+      assertEquals(1, holder.process().exitValue());
+      assertTrue(Files.readString(holder.err()).contains("l was lost"));
+      assertFalse(command.isAlive());
+    } finally {
+      holder.process().destroy();
+    }
+    var _ = dcore.run("up", "--detach").succeeded();
+    Dcore plain = new Dcore(directory, Map.of("LC_ALL", "C"));
+    String locale =
+        plain.run("lock", "another", "--wait", "60s", "--", "printenv", "LC_ALL").succeeded().out();
+    assertEquals("C\n", locale, "the command has the caller's locale");
+  }
+
+  @Test
+  void aPackageThatIsMissingIsNamed() throws Exception {
+    Path programs = Files.createDirectory(directory.resolve("bin"));
+    try (Stream<Path> all = Files.list(Path.of("/usr/bin"))) {
+      for (Path each :
+          all.filter(path -> path.toString().matches("(?!.*/etcd$)\\p{ASCII}*")).toList()) {
+        Files.createSymbolicLink(programs.resolve(each.getFileName()), each);
+      }
+    }
+
+    Dcore.Ended refused =
+        new Dcore(directory, Map.of("PATH", programs.toString()))
+            .run("up", "--detach", "--nodes", "1", "--coordinator", "etcd");
+
+    assertEquals(1, refused.exitCode());
+    assertTrue(refused.err().contains("install the package etcd-server"), refused::err);
+  }
+
+  @Test
+  void gossipHasNoLocksAtAnyAgent() throws Exception {
+    var _ = dcore.run("up", "--detach", "--nodes", "2", "--coordinator", "gossip").succeeded();
+
+    Dcore.Ended refused = dcore.run("lock", "--agent", "n1", "l", "--", "true");
+
+    assertEquals(1, refused.exitCode());
+    assertTrue(refused.err().contains("which has no locks"), refused::err);
+    assertFalse(dcore.run("coordinator", "show").succeeded().out().contains("minority"));
+  }
+}
