@@ -34,6 +34,7 @@ public final class Redis {
       - Three agents run the example as three processes on one host. A write is on the disks of a majority before it is answered, and a read is linearizable.
       - `redis-server` is one process that writes nothing to the disk.
       - The load is `redis-benchmark` with 256 clients, values of 256 bytes and 10,000 keys; for *replicated writes* it is that of `./dcore bench kv`, on the same agents. All share the processors.
+      - That load has its 256 writes under way on one connection. A client of `redis-benchmark` has one on each, unless it pipelines.
       - They take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
       """;
 
@@ -44,6 +45,7 @@ public final class Redis {
   private static final Duration TURN = Duration.ofSeconds(3);
   private static final Duration QUICK_TURN = Duration.ofSeconds(1);
 
+  private static final int PIPELINE = 16;
   private static final double WRITES_MIN = 0.8;
   private static final double READS_MIN = 0.4;
 
@@ -51,6 +53,7 @@ public final class Redis {
   private enum Load {
     KV("replicated writes, 256 under way"),
     SET("SET, 256 clients"),
+    PIPELINED("SET, 16 clients that pipeline 16"),
     GET("GET, 256 clients"),
     REDIS_GET("GET of redis-server, 256 clients");
 
@@ -93,6 +96,7 @@ public final class Redis {
                 switch (load) {
                   case KV -> kv.write(RedisLoad.CLIENTS, turn).perSecond();
                   case SET -> ours.run("set", turn);
+                  case PIPELINED -> ours.run("set", PIPELINE, turn);
                   case GET -> ours.run("get", turn);
                   case REDIS_GET -> real.load().run("get", turn);
                 };
@@ -130,6 +134,10 @@ public final class Redis {
         Row.of(
             Figure.atLeast("SET ÷ replicated writes", "×", WRITES_MIN),
             ratios(taken, Load.SET, Load.KV)));
+    rows.add(
+        Row.of(
+            Figure.atLeast("pipelined SET ÷ replicated writes", "×", Figure.NONE),
+            ratios(taken, Load.PIPELINED, Load.KV)));
     rows.add(
         Row.of(
             Figure.atLeast("GET ÷ GET of redis-server", "×", READS_MIN),

@@ -27,7 +27,7 @@ final class RedisLoad {
 
   private final int port;
 
-  /// By test, of the last turn.
+  /// By test and pipeline, of the last turn.
   private final Map<String, Double> rates = new TreeMap<>();
 
   RedisLoad(int port) {
@@ -62,14 +62,24 @@ final class RedisLoad {
   /// @param turn about how long it takes
   /// @return how many operations a second
   double run(String test, Duration turn) throws BenchFailed {
-    double expected = rates.getOrDefault(test, PER_SECOND) * turn.toMillis() / 1_000;
+    return run(test, 1, turn);
+  }
+
+  /// As [#run(String, Duration)], with as many operations under way.
+  ///
+  /// @param pipeline how many of them each client sends at once
+  double run(String test, int pipeline, Duration turn) throws BenchFailed {
+    String load = test + pipeline;
+    double expected = rates.getOrDefault(load, PER_SECOND) * turn.toMillis() / 1_000;
     List<String> command =
         List.of(
             "redis-benchmark",
             "-p",
             String.valueOf(port),
             "-c",
-            String.valueOf(CLIENTS),
+            String.valueOf(CLIENTS / pipeline),
+            "-P",
+            String.valueOf(pipeline),
             "-n",
             String.valueOf(Math.max(CLIENTS, (long) expected)),
             "-d",
@@ -86,7 +96,7 @@ final class RedisLoad {
       throw new BenchFailed("redis-benchmark says \"" + last + "\"");
     }
     double rate = Double.parseDouble(fields[1]);
-    rates.put(test, rate);
+    rates.put(load, rate);
     return rate;
   }
 }
