@@ -73,6 +73,8 @@
     <dcore.errorprone.off>-Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF</dcore.errorprone.off>
     <!-- Whether a module's test classes run beside each other, a thread for each core. -->
     <dcore.test.parallel>false</dcore.test.parallel>
+    <!-- Whether `./dcore check` runs a module's tests beside those of the others. -->
+    <dcore.test.beside>false</dcore.test.beside>
     <!-- So many classes of integration tests run beside each other. -->
     <dcore.it.parallel>3</dcore.it.parallel>
     <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
@@ -420,6 +422,39 @@
   </build>
 
   <profiles>
+    <!-- `./dcore check` runs Maven twice at once. Neither may compile what the other one tests. -->
+    <profile>
+      <id>side-by-side</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>${dcore.test.beside}</skipMain>
+              <skip>${dcore.test.beside}</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>other-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <skipTests>${dcore.test.beside}</skipTests>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- `./dcore install`: what other projects depend on, with sources and documentation. -->
     <profile>
       <id>install</id>

@@ -17,6 +17,7 @@
   <properties>
     <!-- Each of them is a function of its own input. -->
     <dcore.test.parallel>true</dcore.test.parallel>
+    <dcore.test.beside>true</dcore.test.beside>
   </properties>
 
   <dependencies>
@@ -60,6 +61,8 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <!-- `./dcore check` runs the other tests meanwhile, and each run deletes its own. -->
+              <tempDir>surefire-fuzz</tempDir>
               <includes>
                 <include>**/*FuzzTest.java</include>
               </includes>

@@ -65,7 +65,27 @@ summarize() {
 }
 
 gate_check() {
-  gate check verify -Dspotless.check.skip=true -Ddcore.test.excludedTags=soak-only "$@"
+  local options=(-Dspotless.check.skip=true -Ddcore.test.excludedTags=soak-only "$@")
+  # Arguments for Maven may choose modules.
+  if (($# == 0)); then
+    gate check verify_side_by_side "${options[@]}"
+  else
+    gate check run_maven verify "${options[@]}"
+  fi
+}
+
+# The tests of kernel and sim only compute, and the others wait for sockets and processes much of the
+# time. So the first get the processor time that the others leave.
+verify_side_by_side() {
+  local computing=kernel,sim log=$logs/beside.log status=0
+  run_maven test-compile -pl "$computing" "$@" || return
+  # The pipe carries nothing: it runs both at once, and Ctrl-C would not reach a job in the background.
+  {
+    renice -n 19 -p "$(exec sh -c 'echo $PPID')" || true
+    run_maven test -P side-by-side -pl "$computing" "$@"
+  } >"$log" | run_maven verify -P side-by-side,other-tests "$@" || status=1
+  cat "$log"
+  return "$status"
 }
 
 gate_test() {
@@ -73,21 +93,21 @@ gate_test() {
   case " $* " in
     *' -pl '* | *' -pl='* | *' --projects'*) set -- --also-make "$@" ;;
   esac
-  gate test test -Ddcore.test.excludedTags=slow -Dsurefire.failIfNoSpecifiedTests=false "$@"
+  gate test run_maven test -Ddcore.test.excludedTags=slow -Dsurefire.failIfNoSpecifiedTests=false "$@"
 }
 
 # The long forms of the tests that `check` runs short: ten times the seeds, and real agents that are
 # killed, frozen and cut off for minutes, one test after the other. A test that has no short form is
 # also tagged `soak-only`.
 gate_soak() {
-  gate soak verify -Dspotless.check.skip=true -Dgroups=soak -Dsurefire.failIfNoSpecifiedTests=false \
+  gate soak run_maven verify -Dspotless.check.skip=true -Dgroups=soak -Dsurefire.failIfNoSpecifiedTests=false \
     -Dfailsafe.failIfNoSpecifiedTests=false -Ddcore.seeds.times=10 -Ddcore.history.seconds=300 -Ddcore.it.parallel=1 -Ddcore.agents=50 -Ddcore.split=60 -Ddcore.loss=120 -Ddcore.rotations=20 -Ddcore.damages=100 \
     -Ddcore.damages.stride=1 -Ddcore.kills=200 -Ddcore.chaos.runs=100 \
     -Ddcore.messages=34000 -Ddcore.page.members=1000 -Ddcore.mistakes.stride=1 \
     -Ddcore.servers=3 -Ddcore.lock.rounds=5000 -Ddcore.faults.rounds=10 "$@"
 }
 
-# gate NAME MAVEN-ARGUMENT…: runs Maven, shows what matters, ends with the counts.
+# gate NAME COMMAND…: lets the command run Maven, shows what matters, ends with the counts.
 gate() {
   local name=$1 log=$logs/$1.log started=$logs/$1-started status=0 counts
   shift
@@ -105,7 +125,7 @@ gate() {
     echo 'dcore: to format: ./dcore fmt' >&2
     status=1
   else
-    run_maven --fail-at-end "$@" | tee "$log" | show_gate || status=1
+    "$@" --fail-at-end | tee "$log" | show_gate || status=1
     ((status == 0)) || show_errors "$log"
   fi
   if [[ $name == check && $status == 0 && -f $lib/dcore-cli.jar ]]; then

@@ -186,7 +186,8 @@ final class UntrustedPeersTest {
       assertTrue(toPlain.endsWith(FirstByte.ONLY_ENCRYPTED), toPlain);
       String toEncrypted = encrypted.events(StreamClosed.class).getFirst().reason();
       assertTrue(toEncrypted.contains("node without encryption"), toEncrypted);
-      assertTrue(both.refused("the stream is not encrypted"));
+      // The peer is told first.
+      assertTrue(both.await(() -> both.refused("the stream is not encrypted")));
     } finally {
       both.close();
     }
