@@ -24,9 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keys and values as text, a line each.
@@ -212,8 +210,8 @@ final class ExportFile {
   }
 
   private static KvOp.Put putting(JsonObject item) throws IOException {
-    byte[] key = bytes(item, "key", "keyEncoding");
-    byte[] value = bytes(item, "value", "encoding");
+    byte[] key = item.bytes("key", "keyEncoding");
+    byte[] value = item.bytes("value", "encoding");
     StoreLimits most = StoreLimits.DEFAULT;
     if (key.length == 0 || key.length > most.keyBytesMax()) {
       throw new IOException("the key does not have 1 to " + most.keyBytesMax() + " bytes");
@@ -222,21 +220,5 @@ final class ExportFile {
       throw new IOException("the value has more than " + most.valueBytesMax() + " bytes");
     }
     return new KvOp.Put(key, value);
-  }
-
-  private static byte[] bytes(JsonObject item, String field, String encoding) throws IOException {
-    String text = item.exact(field);
-    String kind = Objects.requireNonNullElse(item.textOrNull(encoding), "utf-8");
-    if (kind.equalsIgnoreCase("utf-8") && StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      return text.getBytes(StandardCharsets.UTF_8);
-    }
-    if (!kind.equalsIgnoreCase("base64")) {
-      throw new IOException("the " + field + " is neither in utf-8 nor in base64");
-    }
-    try {
-      return Base64.getDecoder().decode(text);
-    } catch (IllegalArgumentException e) {
-      throw new IOException("the " + field + " is no base 64", e);
-    }
   }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -139,11 +138,7 @@ public final class ConfigCommand extends CommandGroup {
       if (output.json()) {
         System.out.println(Output.json(found));
       } else {
-        String value = found.exact("value");
-        byte[] bytes =
-            found.exact("encoding").equals("base64")
-                ? Base64.getDecoder().decode(value)
-                : value.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = found.bytes("value", "encoding");
         System.out.writeBytes(Terminal.OUTPUT.isOne() ? KvCommand.Get.shown(bytes) : bytes);
       }
       return 0;

@@ -150,7 +150,7 @@ public final class KvCommand extends CommandGroup {
       if (output.json()) {
         System.out.println(Output.json(found));
       } else {
-        byte[] value = bytes(found, "value", "encoding");
+        byte[] value = found.bytes("value", "encoding");
         System.out.writeBytes(Terminal.OUTPUT.isOne() ? shown(value) : value);
       }
       return 0;
@@ -567,14 +567,6 @@ public final class KvCommand extends CommandGroup {
     return key.startsWith(PREFIX)
         ? Base64.getDecoder().decode(key.substring(PREFIX.length()))
         : key.getBytes(StandardCharsets.UTF_8);
-  }
-
-  /// Bytes in an answer of the admin API.
-  static byte[] bytes(JsonObject item, String field, String encoding) throws IOException {
-    String text = item.exact(field);
-    return isBase64(item.exact(encoding))
-        ? Base64.getDecoder().decode(text)
-        : text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static boolean isBase64(@Nullable String encoding) {

@@ -80,7 +80,7 @@ public final class ReconcileCommand extends AskingCommand {
       keys.addAll(step.list("keys"));
       silent.putAll(step.object("silent"));
       agreed += step.number("agreed");
-      after = KvCommand.bytes(step, "next", "nextEncoding");
+      after = step.bytes("next", "nextEncoding");
     } while (after.length > 0);
     JsonObject all =
         new JsonObject().with("keys", keys).with("agreed", agreed).with("silent", silent);

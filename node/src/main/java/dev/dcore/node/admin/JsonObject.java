@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,23 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     String text = textOrNull(bytes);
     return with(field, text == null ? Base64.getEncoder().encodeToString(bytes) : text)
         .with(encoding, text == null ? "base64" : "utf-8");
+  }
+
+  /// Reads what [#withBytes] has added. Without the field `encoding` it is text.
+  public byte[] bytes(String field, String encoding) throws IOException {
+    String text = exact(field);
+    String kind = Objects.requireNonNullElse(textOrNull(encoding), "utf-8");
+    if (kind.equalsIgnoreCase("utf-8") && StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+      return text.getBytes(StandardCharsets.UTF_8);
+    }
+    if (!kind.equalsIgnoreCase("base64")) {
+      throw new IOException("the " + field + " is neither in utf-8 nor in base64");
+    }
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the " + field + " is no base 64", e);
+    }
   }
 
   /// Null for bytes that are not UTF-8.

@@ -21,7 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -460,9 +459,6 @@ public final class DcoreClient {
   }
 
   private static byte[] bytes(JsonObject json, String field) throws IOException {
-    String text = json.exact(field);
-    return json.exact("encoding").equals("base64")
-        ? Base64.getDecoder().decode(text)
-        : text.getBytes(StandardCharsets.UTF_8);
+    return json.bytes(field, "encoding");
   }
 }
