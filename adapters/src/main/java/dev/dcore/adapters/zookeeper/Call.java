@@ -337,9 +337,7 @@ final class Call {
     if (!step.getPath().startsWith(space.keys() + "/")) {
       makeSpace();
     } else if (step.getType() == ZooDefs.OpCode.create) {
-      for (String directory : space.above(step.getPath()).reversed()) {
-        makeDirectory(directory);
-      }
+      makeDirectories(space.above(step.getPath()).reversed());
     }
   }
 
@@ -363,14 +361,38 @@ final class Call {
     }
   }
 
-  private void makeDirectory(String path) throws KvStoreFailed, InterruptedException {
+  /// Asks for all at once: a server executes them in their order, and syncs them together.
+  private void makeDirectories(List<String> paths) throws KvStoreFailed, InterruptedException {
     try {
-      repeat(client -> client.create(path, NO_BYTES, ensemble.acl(), CreateMode.CONTAINER));
-    } catch (KeeperException.NodeExistsException | KeeperException.NoNodeException _) {
-      // Another program was faster, or the servers removed the one above it.
+      repeat(
+          client -> {
+            for (var each : paths.stream().map(path -> makeDirectory(client, path)).toList()) {
+              var _ = answer(each);
+            }
+            return true;
+          });
     } catch (KeeperException e) {
       throw failed(e);
     }
+  }
+
+  /// Succeeds also when the directory exists, or the servers have removed the one above it.
+  private CompletableFuture<Boolean> makeDirectory(ZooKeeper client, String path) {
+    CompletableFuture<Boolean> made = new CompletableFuture<>();
+    client.create(
+        path,
+        NO_BYTES,
+        ensemble.acl(),
+        CreateMode.CONTAINER,
+        (number, _, _, _, _) -> {
+          KeeperException.Code code = KeeperException.Code.get(number);
+          switch (code) {
+            case OK, NODEEXISTS, NONODE -> made.complete(true);
+            default -> made.completeExceptionally(KeeperException.create(code, path));
+          }
+        },
+        null);
+    return made;
   }
 
   /// Deletes keys, some after others.

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
   /// Keys that one transaction deletes by ranges: with long names they fill a request.
   private static final int DELETED_MAX = 1_000;
+
+  /// Each makes a directory, which costs every scan two requests. The servers remove one level of
+  /// empty ones a minute.
+  static final int SLASHES_MAX = 64;
 
   /// A server breaks the connection when a request has a mebibyte.
   private static final int REQUEST_BYTES_MAX = 1_000_000;
@@ -126,6 +131,15 @@ final class Transaction {
   private void add(byte[] key, Set<String> paths) {
     paths.add(space.node(key));
     paths.add(space.guard(key));
+  }
+
+  private static void requireShallow(byte[] key) throws KvStoreFailed {
+    long slashes = IntStream.range(0, key.length).filter(at -> key[at] == '/').count();
+    if (slashes > SLASHES_MAX) {
+      throw new KvStoreFailed(
+          "the key has %d slashes; with ZooKeeper the limit is %d".formatted(slashes, SLASHES_MAX),
+          false);
+    }
   }
 
   private static boolean isKey(KeyRange range) {
@@ -301,6 +315,7 @@ final class Transaction {
                     Space.version(
                         ((OpResult.SetDataResult) results.get(at)).getStat().getVersion())));
       } else {
+        requireShallow(put.key());
         if (put.lease() != 0) {
           leased.add(path);
         }

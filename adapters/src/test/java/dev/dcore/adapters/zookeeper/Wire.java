@@ -16,6 +16,7 @@ final class Wire implements AutoCloseable {
   private static final int SET_DATA = 5;
 
   private static final int MULTI = 14;
+  private static final int CREATE_CONTAINER = 19;
   private static final int TYPE_OFFSET = 4;
 
   private final int port;
@@ -26,6 +27,8 @@ final class Wire implements AutoCloseable {
 
   private volatile Hold hold;
   private volatile boolean loses;
+  private volatile CountDownLatch directories = new CountDownLatch(0);
+  private volatile boolean holdsAnswers;
 
   /// The next answer is that of the write.
   private volatile boolean executes;
@@ -62,6 +65,11 @@ final class Wire implements AutoCloseable {
     loses = true;
   }
 
+  /// After a directory was asked for, holds all answers back until so many were.
+  void holdAnswersFor(int count) {
+    directories = new CountDownLatch(count);
+  }
+
   private void accept() {
     try {
       while (true) {
@@ -91,6 +99,12 @@ final class Wire implements AutoCloseable {
           hold = null;
           held.came.countDown();
           held.released.await();
+        }
+        if (type == CREATE_CONTAINER) {
+          holdsAnswers = true;
+          directories.countDown();
+        } else if (holdsAnswers && !toServer) {
+          directories.await();
         }
         if (loses && (type == MULTI || type == SET_DATA)) {
           loses = false;

@@ -130,6 +130,24 @@ class ZooKeeperWritesIT {
   }
 
   @Test
+  void directoriesAreAskedForWithoutWaitingForEach() throws Exception {
+    key = utf8(text(key) + "/".repeat(Transaction.SLASHES_MAX));
+    wire.holdAnswersFor(Transaction.SLASHES_MAX);
+
+    assertInstanceOf(KvAnswer.Stored.class, get(far.execute(new KvOp.Put(key, utf8("deep")))));
+    assertEquals("deep", text(item().value()));
+  }
+
+  @Test
+  void aKeyWithTooManySlashesIsRefused() {
+    var put = near.execute(new KvOp.Put(utf8("/".repeat(Transaction.SLASHES_MAX + 1)), key));
+
+    Throwable failure = assertThrows(ExecutionException.class, () -> get(put)).getCause();
+    assertFalse(assertInstanceOf(KvStoreFailed.class, failure).indeterminate());
+    assertEquals("the key has 65 slashes; with ZooKeeper the limit is 64", failure.getMessage());
+  }
+
+  @Test
   void aLongQueueIsSearchedWithFewMessages() throws Exception {
     // Their names have more bytes than ZooKeeper's client takes by default.
     String queue = text(key) + "/" + "a".repeat(900);
