@@ -219,6 +219,18 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     waits.get().close();
   }
 
+  @Test
+  void aContenderThatFindsItsLeaseGoneComesWithAnotherSession() throws Exception {
+    Grant first = one.lock("gone").acquire(LONG);
+    KvItem own = key("dcore/lock/gone/", "one");
+    KvAnswer _ = ownOfOne.execute(new KvMutation.RevokeLease(own.lease())).get();
+
+    try (Grant next = one.lock("next").acquire(LONG)) {
+      assertTrue(next.held());
+      assertFalse(first.held());
+    }
+  }
+
   private KvItem key(String prefix, String program) throws Exception {
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
     KvQuery all = new KvQuery.Scan(KeyRange.ofPrefix(start), 100, false, 0);
@@ -329,6 +341,23 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     two.barrier("r", 2).await(LONG);
     two.barrier("r", 2).reset();
     waits.get();
+  }
+
+  @Test
+  void aPartyOfABarrierWaitsOnWhenItsStoreFailsForAWhile() throws Exception {
+    SilentStore failing = new SilentStore(ownOfOne);
+    try (LinearizableStore shaky = new LinearizableStore(failing, "shaky")) {
+      Future<?> waits =
+          programs.submit(
+              () -> {
+                shaky.barrier("f", 2).await(LONG);
+                return null;
+              });
+      KvItem _ = key("dcore/barrier/f/at/", "2");
+      failing.refuse(3);
+      two.barrier("f", 2).await(LONG);
+      waits.get();
+    }
   }
 
   /// As when a party is slow to leave, or its request to is lost.

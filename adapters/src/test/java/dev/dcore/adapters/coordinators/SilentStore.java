@@ -1,6 +1,7 @@
 package dev.dcore.adapters.coordinators;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
@@ -8,10 +9,12 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A store that can be cut off: then it answers nothing, as behind a broken link.
 final class SilentStore implements KvStore {
   private final KvStore store;
+  private final AtomicInteger refusals = new AtomicInteger();
   private volatile boolean silent;
 
   SilentStore(KvStore store) {
@@ -20,6 +23,11 @@ final class SilentStore implements KvStore {
 
   void silence() {
     silent = true;
+  }
+
+  /// Fails so many questions, as when an agent is gone.
+  void refuse(int questions) {
+    refusals.set(questions);
   }
 
   @Override
@@ -34,6 +42,9 @@ final class SilentStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+    if (refusals.getAndDecrement() > 0) {
+      return CompletableFuture.failedFuture(new KvStoreFailed("no agent answers", false));
+    }
     return silent ? new CompletableFuture<>() : store.ask(query, level);
   }
 

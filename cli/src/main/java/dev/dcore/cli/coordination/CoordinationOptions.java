@@ -18,32 +18,38 @@ final class CoordinationOptions {
   ///
   /// @throws CommandFailed also when each agent has a store of its own
   static LinearizableStore open(AgentOptions agents) throws CommandFailed, InterruptedException {
-    AdminClient first = agents.any();
-    boolean one = agents.meanOne();
-    if (!one && !AgentOptions.ask(first, agent -> agent.get("/v1/coordinator").flag("shared"))) {
+    if (!agents.meanOne() && !isShared(agents)) {
       throw new CommandFailed(
           "the agents are coordinated by gossip, and each has a store of its own: choose one with "
               + "--agent, or begin a cluster with --coordinator raft, etcd or zookeeper");
     }
+    return connect(agents);
+  }
+
+  /// As [#open]. A lock in the store of one agent would keep out no program that asks another.
+  static LinearizableStore openForLocks(AgentOptions agents)
+      throws CommandFailed, InterruptedException {
+    if (isShared(agents)) {
+      return connect(agents);
+    }
+    if (AgentOptions.ask(agents.any(), agent -> agent.list("/v1/members").size() > 1)) {
+      throw new CommandFailed(
+          "the agents are coordinated by gossip, which has no locks: begin a cluster with"
+              + " --coordinator raft, etcd or zookeeper");
+    }
+    return open(agents);
+  }
+
+  private static boolean isShared(AgentOptions agents) throws CommandFailed, InterruptedException {
+    return AgentOptions.ask(agents.any(), agent -> agent.get("/v1/coordinator").flag("shared"));
+  }
+
+  private static LinearizableStore connect(AgentOptions agents) throws CommandFailed {
+    boolean one = agents.meanOne();
     try {
       return DcoreClient.of(() -> running(agents, one)).coordination(name());
     } catch (IOException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  /// A lock in the store of one agent would keep out no program that asks another.
-  static void requireOneStore(AgentOptions agents) throws CommandFailed, InterruptedException {
-    boolean several =
-        AgentOptions.ask(
-            agents.any(),
-            agent ->
-                !agent.get("/v1/coordinator").flag("shared")
-                    && agent.list("/v1/members").size() > 1);
-    if (several) {
-      throw new CommandFailed(
-          "the agents are coordinated by gossip, which has no locks: begin a cluster with"
-              + " --coordinator raft, etcd or zookeeper");
     }
   }
 

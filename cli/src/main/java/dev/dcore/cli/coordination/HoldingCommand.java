@@ -70,8 +70,7 @@ abstract class HoldingCommand extends AskingCommand {
     if (show && !command.isEmpty()) {
       throw CommandFailed.usage("--show runs no command: write -- before a command with options");
     }
-    CoordinationOptions.requireOneStore(agents);
-    try (LinearizableStore store = CoordinationOptions.open(agents)) {
+    try (LinearizableStore store = CoordinationOptions.openForLocks(agents)) {
       Lock lock = of(store, name);
       return show ? print(lock.contenders()) : hold(store, lock);
     } catch (KvStoreFailed e) {

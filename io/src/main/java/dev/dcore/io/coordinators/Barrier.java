@@ -123,7 +123,8 @@ public final class Barrier {
       while (round(look()) == round) {
         var next = notices.next();
         if (!loop.awaitDone(CompletableFuture.anyOf(next, place.ended()), end)) {
-          throw new NotGranted("fewer than " + parties + " programs came to the barrier in time");
+          throw new NotGranted(
+              "fewer than " + parties + " programs came to the barrier in time", false);
         }
         if (place.ended().isDone()) {
           return false;

@@ -21,8 +21,6 @@ public final class Lock {
   /// Longer than the lease of a program that has died in the gate.
   private static final long GATE_NANOS_MAX = 20_000_000_000L;
 
-  private static final String TAKEN = "others hold it";
-
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /// Follows the number of permits in the key of a semaphore's contender.
@@ -97,7 +95,7 @@ public final class Lock {
       try {
         return gate.enter(session, Math.max(end, System.nanoTime() + GATE_NANOS));
       } catch (NotGranted e) {
-        if (!String.valueOf(e.getMessage()).endsWith(TAKEN)
+        if (!e.taken()
             || System.nanoTime() >= last
             || requireSamePermits(end).size() >= queue.permits) {
           throw e;
@@ -128,7 +126,7 @@ public final class Lock {
         return StoreCalls.list(loop.store(), Bytes.utf8(queue.all));
       } catch (KvStoreFailed e) {
         if (System.nanoTime() >= end) {
-          throw notGranted("the store does not answer", String.valueOf(e.getMessage()));
+          throw unanswered(String.valueOf(e.getMessage()));
         }
         Thread.sleep(PAUSE);
       }
@@ -148,7 +146,7 @@ public final class Lock {
       throws KvStoreFailed, InterruptedException {
     long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
     if (!loop.awaitDone(session.holder.held, look)) {
-      throw notGranted("the store does not answer", session.holder.trouble);
+      throw unanswered(session.holder.trouble);
     }
     long lease = StoreCalls.await(session.holder.held);
     String id = loop.contenderId(lease);
@@ -165,10 +163,10 @@ public final class Lock {
     boolean granted = false;
     try {
       if (!loop.awaitDone(own.looked, look)) {
-        throw notGranted("the store does not answer", own.trouble);
+        throw unanswered(own.trouble);
       }
       if (!loop.awaitDone(own.held, end)) {
-        throw notGranted(TAKEN, "");
+        throw new NotGranted(name + " was not granted in time: others hold it", true);
       }
       Grant grant = new Grant(loop, session, own, StoreCalls.await(own.held));
       granted = grant.held();
@@ -183,11 +181,11 @@ public final class Lock {
     }
   }
 
-  private NotGranted notGranted(String reason, String detail) {
+  private NotGranted unanswered(String detail) {
     return new NotGranted(
         name
-            + " was not granted in time: "
-            + reason
-            + (detail.isEmpty() ? "" : " (" + detail + ")"));
+            + " was not granted in time: the store does not answer"
+            + (detail.isEmpty() ? "" : " (" + detail + ")"),
+        false);
   }
 }

@@ -4,7 +4,15 @@ package dev.dcore.io.coordinators;
 public final class NotGranted extends KvStoreFailed {
   private static final long serialVersionUID = 1;
 
-  NotGranted(String sentence) {
+  private final boolean taken;
+
+  NotGranted(String sentence, boolean taken) {
     super(sentence, false);
+    this.taken = taken;
+  }
+
+  /// Whether the store answered, and others held it.
+  boolean taken() {
+    return taken;
   }
 }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.ReadLevel;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,9 @@ final class ProtocolRunner {
 
   /// Done with the reason when it has nothing any more.
   final CompletableFuture<String> ended = new CompletableFuture<>();
+
+  /// Done with the store's words when that does not know the lease, before the holder hears of it.
+  final CompletableFuture<String> leaseMissed = new CompletableFuture<>();
 
   /// When a session ends unless the store answers; 0 before it has begun.
   volatile long endNanos;
@@ -96,14 +100,18 @@ final class ProtocolRunner {
 
   private void await(int request, CompletableFuture<KvAnswer> answer) {
     asked =
-        answer.whenComplete(
-            (given, failure) ->
-                loop.run(
-                    () ->
-                        step(
-                            failure == null
-                                ? new HolderInput.Answered(request, given)
-                                : failed(request, failure))));
+        answer.whenComplete((given, failure) -> loop.run(() -> onAnswer(request, given, failure)));
+  }
+
+  private void onAnswer(int request, KvAnswer given, @Nullable Throwable failure) {
+    if (failure != null) {
+      step(failed(request, failure));
+      return;
+    }
+    if (given instanceof KvAnswer.Failed refused && refused.failure() == KvFailure.NO_SUCH_LEASE) {
+      leaseMissed.complete(refused.message());
+    }
+    step(new HolderInput.Answered(request, given));
   }
 
   private void onBegun(int request, KvStore.@Nullable Notices begun, @Nullable Throwable failure) {

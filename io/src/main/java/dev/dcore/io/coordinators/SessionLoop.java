@@ -133,6 +133,9 @@ final class SessionLoop implements AutoCloseable {
               }
               in.claims.add(holder);
               var _ = holder.ended.thenAccept(_ -> in.claims.remove(holder));
+              // So the contender comes again with another session, and holders are told at once.
+              var _ =
+                  holder.leaseMissed.thenAccept(why -> in.holder.step(new HolderInput.Lost(why)));
               begin(holder);
             });
     if (!runs) {

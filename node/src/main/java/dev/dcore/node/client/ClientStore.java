@@ -27,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /// The coordinator of a cluster, through any of its agents.
 final class ClientStore implements KvStore {
@@ -35,15 +37,28 @@ final class ClientStore implements KvStore {
   /// Others are asked while the session lasts.
   private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofMillis(1_500);
 
+  /// Commands and questions under way. Each takes a connection, and an agent that gets thousands
+  /// closes some: also that of the request which keeps the session alive.
+  static final int CALLS_MAX = 64;
+
   private final DcoreClient client;
+  private final Duration timeout;
+  private final Duration keepAliveTimeout;
   private final Guarantees guarantees;
   private final Set<Streamed> streams = ConcurrentHashMap.newKeySet();
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
+  private volatile Semaphore turns = newTurns();
 
   /// @throws ClientFailed when no agent answers
   ClientStore(DcoreClient client) throws ClientFailed {
+    this(client, TIMEOUT, KEEP_ALIVE_TIMEOUT);
+  }
+
+  ClientStore(DcoreClient client, Duration timeout, Duration keepAliveTimeout) throws ClientFailed {
+    this.timeout = timeout;
+    this.keepAliveTimeout = keepAliveTimeout;
     this.client = client;
-    JsonObject said = client.ask(true, TIMEOUT, agent -> agent.get("/v1/coordinator"));
+    JsonObject said = client.ask(true, timeout, agent -> agent.get("/v1/coordinator"));
     this.guarantees =
         DcoreClient.read(
             () ->
@@ -64,14 +79,14 @@ final class ClientStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
     byte[] body = KvMessages.MUTATIONS.encode(command);
-    return run(() -> post(false, TIMEOUT, "/v1/coordinator/execute", body));
+    return inTurn(() -> post(false, timeout, "/v1/coordinator/execute", body));
   }
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
     byte[] body = KvMessages.QUERIES.encode(query);
     String read = level.name().toLowerCase(Locale.ROOT);
-    return run(() -> post(true, TIMEOUT, "/v1/coordinator/ask", body, "read", read));
+    return inTurn(() -> post(true, timeout, "/v1/coordinator/ask", body, "read", read));
   }
 
   @Override
@@ -80,10 +95,11 @@ final class ClientStore implements KvStore {
         () -> {
           try {
             String path = "/v1/coordinator/keep-alive";
-            return post(true, KEEP_ALIVE_TIMEOUT, path, new byte[0], "lease", lease);
+            return post(true, keepAliveTimeout, path, new byte[0], "lease", lease);
           } catch (ClientFailed e) {
             // It may be cut off from the others, and its watches silent.
             client.leaveAgent();
+            turns = newTurns(); // Calls that hang there keep none from the next agent.
             streams.forEach(Streamed::end);
             throw e;
           }
@@ -97,7 +113,7 @@ final class ClientStore implements KvStore {
         () -> {
           AdminClient.Events events =
               client.ask(
-                  true, TIMEOUT, agent -> agent.stream("/v1/coordinator/watch", "watch", asked));
+                  true, timeout, agent -> agent.stream("/v1/coordinator/watch", "watch", asked));
           Streamed begun = new Streamed(events, JsonObject.parse(line(events)).number("position"));
           streams.add(begun);
           return begun;
@@ -158,6 +174,34 @@ final class ClientStore implements KvStore {
     JsonObject said =
         client.ask(repeatable, timeout, agent -> agent.send("POST", path, body, parameters));
     return KvMessages.ANSWERS.decode(Base64.getDecoder().decode(said.exact("answer")));
+  }
+
+  private static Semaphore newTurns() {
+    return new Semaphore(CALLS_MAX, true);
+  }
+
+  private <T> CompletableFuture<T> inTurn(Callable<T> call) {
+    return run(
+        () -> {
+          Semaphore taken = awaitTurn();
+          try {
+            return call.call();
+          } finally {
+            taken.release();
+          }
+        });
+  }
+
+  private Semaphore awaitTurn() throws ClientFailed {
+    Semaphore now = turns;
+    try {
+      if (now.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        return now;
+      }
+    } catch (InterruptedException e) {
+      throw new ClientFailed("the client's store was closed before the request was sent", false, e);
+    }
+    throw new ClientFailed("too many requests of this client wait for an agent", false, null);
   }
 
   private <T> CompletableFuture<T> run(Callable<T> call) {
