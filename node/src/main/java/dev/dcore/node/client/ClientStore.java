@@ -95,7 +95,9 @@ final class ClientStore implements KvStore {
         () -> {
           try {
             String path = "/v1/coordinator/keep-alive";
-            return post(true, keepAliveTimeout, path, new byte[0], "lease", lease);
+            // Where a lease is its agent's own, to ask the next agent is to give the lease up.
+            boolean own = guarantees.leases() == Guarantees.Leases.OWN;
+            return post(true, own ? timeout : keepAliveTimeout, path, new byte[0], "lease", lease);
           } catch (ClientFailed e) {
             // It may be cut off from the others, and its watches silent.
             client.leaveAgent();

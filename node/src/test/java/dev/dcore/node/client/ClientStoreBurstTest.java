@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
@@ -30,19 +31,22 @@ import org.junit.jupiter.api.Test;
 class ClientStoreBurstTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final long REFUSED_LEASE = 2;
+  private static final long HELD_LEASE = 3;
   private static final KvOp.Put PUT = new KvOp.Put(new byte[] {1}, new byte[0]);
   private static final KvAnswer STORED = new KvAnswer.Stored(1, 1);
   private static final String ANSWER =
       """
       {"reads": "LINEARIZABLE", "transactionSteps": 1, "readsInWrites": true,
-       "watches": "EVERY_CHANGE", "leases": "SHARED", "durability": "MAJORITY", "answer": "%s"}
+       "watches": "EVERY_CHANGE", "leases": "LEASES", "durability": "MAJORITY", "answer": "%s"}
       """
           .formatted(Base64.getEncoder().encodeToString(KvMessages.ANSWERS.encode(STORED)));
 
   private final Semaphore came = new Semaphore(0);
   private final CountDownLatch released = new CountDownLatch(1);
   private final List<CompletableFuture<KvAnswer>> puts = new ArrayList<>();
+  private volatile Guarantees.Leases leases = Guarantees.Leases.SHARED;
   private HttpServer agent;
+  private DcoreClient.Agent known;
   private ClientStore store;
 
   @BeforeEach
@@ -51,7 +55,7 @@ class ClientStoreBurstTest {
     agent.setExecutor(Thread::startVirtualThread);
     agent.createContext("/", this::answer);
     agent.start();
-    var known = new DcoreClient.Agent("127.0.0.1:" + agent.getAddress().getPort(), "token");
+    known = new DcoreClient.Agent("127.0.0.1:" + agent.getAddress().getPort(), "token");
     store = new ClientStore(DcoreClient.connect(known), PATIENCE, PATIENCE);
     for (int i = 0; i < ClientStore.CALLS_MAX; i++) {
       puts.add(store.execute(PUT));
@@ -86,13 +90,31 @@ class ClientStoreBurstTest {
     assertTrue(came.tryAcquire(PATIENCE.toSeconds() / 2, TimeUnit.SECONDS));
   }
 
+  @Test
+  void aSlowAgentIsLeftOnlyWhereAnotherCanKeepTheLease() throws Exception {
+    Duration brief = Duration.ofMillis(20);
+    try (var shared = new ClientStore(DcoreClient.connect(known), PATIENCE, brief)) {
+      leases = Guarantees.Leases.OWN;
+      try (var own = new ClientStore(DcoreClient.connect(known), PATIENCE, brief)) {
+        CompletableFuture<KvAnswer> kept = own.keepAlive(HELD_LEASE);
+        assertThrows(ExecutionException.class, shared.keepAlive(HELD_LEASE)::get);
+
+        released.countDown();
+        assertEquals(STORED, kept.get());
+      }
+    }
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       if (exchange.getRequestURI().getPath().endsWith("/execute")) {
         came.release();
         released.await();
       }
-      byte[] body = ANSWER.getBytes(StandardCharsets.UTF_8);
+      if (("lease=" + HELD_LEASE).equals(exchange.getRequestURI().getQuery())) {
+        released.await();
+      }
+      byte[] body = ANSWER.replace("LEASES", leases.name()).getBytes(StandardCharsets.UTF_8);
       boolean refused = ("lease=" + REFUSED_LEASE).equals(exchange.getRequestURI().getQuery());
       exchange.sendResponseHeaders(refused ? 503 : 200, body.length);
       exchange.getResponseBody().write(body);
