@@ -24,7 +24,9 @@
     <module>adapters</module>
     <module>node</module>
     <module>cli</module>
+    <module>testbed</module>
     <module>bench</module>
+    <module>checks</module>
   </modules>
 
   <properties>
@@ -110,7 +112,7 @@
         <artifactId>dcore-kernel</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- The contract suites: every implementation of a port runs them. -->
+      <!-- The contract suites, which every implementation of a port runs, and what all tests share. -->
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-kernel</artifactId>
@@ -141,6 +143,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-testbed</artifactId>
         <version>${project.version}</version>
       </dependency>
 

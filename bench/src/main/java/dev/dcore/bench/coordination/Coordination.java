@@ -15,8 +15,8 @@ import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -163,7 +163,7 @@ public final class Coordination {
         servers.put(access.servers(), system);
       }
       program.start(dcore, system);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       program.fail(e);
     }
     return program;

@@ -6,10 +6,10 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +35,17 @@ final class Failover implements AutoCloseable {
 
   /// @param led done with the time at which it leads
   private record Candidate(Child process, CompletableFuture<Long> led) {
-    long awaitLed() throws BenchFailed, InterruptedException {
+    long awaitLed() throws TestbedFailed, InterruptedException {
       try {
         return led.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
         process.requireRunning();
-        throw new BenchFailed("a candidate does not lead in " + LIMIT.toSeconds() + " s", e);
+        throw new TestbedFailed("a candidate does not lead in " + LIMIT.toSeconds() + " s", e);
       }
     }
   }
 
-  private Failover(Dcore dcore) throws BenchFailed {
+  private Failover(Dcore dcore) throws TestbedFailed {
     this.dcore = dcore;
     this.place = new KvPlace(dcore, KvKind.DCORE);
     this.servers = new KvSystem(place);
@@ -57,14 +57,14 @@ final class Failover implements AutoCloseable {
       failover.servers.start();
       long _ = failover.stand().awaitLed();
       leases = Samples.times(KILLS, failover::leasesAfterKill);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       leases = Samples.failed(e);
     }
     return Row.of(Figure.atMost("failover of an election ÷ lease", "ratio", LEASES_MAX), leases);
   }
 
   /// Kills the leader while another candidate waits.
-  private double leasesAfterKill() throws BenchFailed, InterruptedException {
+  private double leasesAfterKill() throws TestbedFailed, InterruptedException {
     Child leader = candidates.getLast().process();
     Candidate next = stand();
     Child.await(
@@ -89,7 +89,7 @@ final class Failover implements AutoCloseable {
     return words.toArray(String[]::new);
   }
 
-  private Candidate stand() throws BenchFailed {
+  private Candidate stand() throws TestbedFailed {
     CompletableFuture<Long> led = new CompletableFuture<>();
     Child process =
         Child.start(

@@ -5,9 +5,9 @@ import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.kv.KvMeasured;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class Program implements AutoCloseable {
     return access;
   }
 
-  void start(Dcore dcore, KvSystem servers) throws BenchFailed, InterruptedException {
+  void start(Dcore dcore, KvSystem servers) throws TestbedFailed, InterruptedException {
     servers.start();
     List<String> arguments = new ArrayList<>(List.of(access.name()));
     arguments.addAll(servers.knownLeader());
@@ -87,12 +87,12 @@ final class Program implements AutoCloseable {
       if (counts) {
         turns.computeIfAbsent(load, _ -> new ArrayList<>()).add(load.value(measured));
       }
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       fail(e);
     }
   }
 
-  void fail(BenchFailed failure) {
+  void fail(TestbedFailed failure) {
     error = failure.sentence();
     close();
   }

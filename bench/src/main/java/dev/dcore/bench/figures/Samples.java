@@ -1,6 +1,6 @@
 package dev.dcore.bench.figures;
 
-import dev.dcore.bench.process.BenchFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -33,7 +33,7 @@ public record Samples(List<Double> taken, @Nullable String error) {
   /// One measurement.
   @FunctionalInterface
   public interface Sample {
-    double take() throws BenchFailed, InterruptedException;
+    double take() throws TestbedFailed, InterruptedException;
   }
 
   /// Ends at the first that fails: what follows would wait for the same thing in vain.
@@ -42,7 +42,7 @@ public record Samples(List<Double> taken, @Nullable String error) {
     for (int i = 0; i < runs; i++) {
       try {
         values.add(sample.take());
-      } catch (BenchFailed e) {
+      } catch (TestbedFailed e) {
         return new Samples(values, e.sentence());
       }
     }

@@ -7,13 +7,13 @@ import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
 import dev.dcore.bench.figures.Table;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.bench.process.Dcore;
-import dev.dcore.bench.process.Machine;
-import dev.dcore.bench.process.OnExit;
 import dev.dcore.bench.process.SimulatorRun;
 import dev.dcore.cli.cluster.JvmFlags;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.OnExit;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +104,7 @@ public final class Ground {
   }
 
   /// A JVM that does nothing and ends, with flags that a short command has.
-  private double emptySeconds() throws BenchFailed {
+  private double emptySeconds() throws TestbedFailed {
     return Child.run(COMMAND_MAX, empty(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")))
         .seconds();
   }
@@ -117,11 +117,11 @@ public final class Ground {
   @FunctionalInterface
   private interface WithCluster<T> {
     /// @param up the command, which ended when all agents saw each other
-    T measure(Child.Ended up) throws BenchFailed, InterruptedException;
+    T measure(Child.Ended up) throws TestbedFailed, InterruptedException;
   }
 
   /// The cluster is a new one, which `down` stops, also after Ctrl-C.
-  private <T> T withCluster(WithCluster<T> work) throws BenchFailed, InterruptedException {
+  private <T> T withCluster(WithCluster<T> work) throws TestbedFailed, InterruptedException {
     Path directory = dcore.scratch().resolve("cluster-" + ++clusters);
     String nodes = "--nodes=" + AGENTS;
     String data = "--data-dir=" + directory;
@@ -133,7 +133,7 @@ public final class Ground {
   private void down(String data) {
     try {
       dcore.run(COMMAND_MAX, "down", data);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       System.err.println("dcore: " + e.sentence());
     }
   }
@@ -146,16 +146,16 @@ public final class Ground {
             empty(JvmFlags.ofAgents(), "stay"),
             dcore.scratch().resolve("bare"))) {
       return withCluster(up -> idle(pidsIn(up.out()), bare.pid()));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return List.of(Row.of(PROCESSOR, Samples.failed(e)), Row.of(MEMORY, Samples.failed(e)));
     }
   }
 
   /// Each agent is a run.
   private static List<Row> idle(List<Long> agents, long bare)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     if (agents.size() != AGENTS) {
-      throw new BenchFailed("of " + AGENTS + " agents " + agents.size() + " run");
+      throw new TestbedFailed("of " + AGENTS + " agents " + agents.size() + " run");
     }
     Thread.sleep(SETTLING);
     long began = System.nanoTime();
@@ -182,7 +182,7 @@ public final class Ground {
   }
 
   /// @param status as `dcore status --json` prints it
-  static List<Long> pidsIn(String status) throws BenchFailed {
+  static List<Long> pidsIn(String status) throws TestbedFailed {
     List<Long> pids = new ArrayList<>();
     try {
       if (JSON.std.mapFrom(status).get("nodes") instanceof List<?> nodes) {
@@ -194,7 +194,7 @@ public final class Ground {
       }
       return pids;
     } catch (IOException e) {
-      throw new BenchFailed("what dcore up printed is not JSON", e);
+      throw new TestbedFailed("what dcore up printed is not JSON", e);
     }
   }
 

@@ -1,10 +1,10 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.cluster.Agent;
-import dev.dcore.bench.cluster.ThisHost;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +19,7 @@ final class DcoreServers implements KvServers {
   private final FileSyncs syncs = new FileSyncs();
   private int clients;
 
-  DcoreServers(KvPlace place) throws BenchFailed {
+  DcoreServers(KvPlace place) throws TestbedFailed {
     this.place = place;
     this.agents =
         Agent.at(
@@ -50,7 +50,7 @@ final class DcoreServers implements KvServers {
   }
 
   @Override
-  public Role role(int node, Child server) throws BenchFailed {
+  public Role role(int node, Child server) throws TestbedFailed {
     JsonObject group = agents.get(node).group();
     return group.get("leader") instanceof String
         ? Role.of("leader".equals(group.get("role")))
@@ -58,7 +58,7 @@ final class DcoreServers implements KvServers {
   }
 
   @Override
-  public long syncs(int node, Child server) throws BenchFailed {
+  public long syncs(int node, Child server) throws TestbedFailed {
     return syncs.count(server.pid(), place.dcore().java(), place.home());
   }
 

@@ -1,9 +1,9 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.cluster.ThisHost;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
-import dev.dcore.bench.process.Machine;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,11 +28,11 @@ final class EtcdServers implements KvServers {
   private final List<String> clientUrls;
   private final List<String> peerUrls;
 
-  /// @throws BenchFailed when there is no etcd on this machine
-  EtcdServers(KvPlace place) throws BenchFailed {
+  /// @throws TestbedFailed when there is no etcd on this machine
+  EtcdServers(KvPlace place) throws TestbedFailed {
     this.place = place;
     if (Machine.find(COMMAND).isEmpty()) {
-      throw new BenchFailed("the command `etcd` is missing: install the package etcd-server");
+      throw new TestbedFailed("the command `etcd` is missing: install the package etcd-server");
     }
     String said = Child.run(ANSWER_MAX, List.of(COMMAND, "--version")).out();
     this.version = said.lines().findFirst().orElse("").replace("etcd Version:", "etcd");
@@ -45,7 +45,7 @@ final class EtcdServers implements KvServers {
   }
 
   @Override
-  public String version() throws BenchFailed {
+  public String version() throws TestbedFailed {
     String client = ", jetcd " + place.versionOf("jetcd-core");
     return version + ", --snapshot-count " + SNAPSHOT_COUNT + client;
   }
@@ -74,7 +74,7 @@ final class EtcdServers implements KvServers {
   }
 
   @Override
-  public Role role(int node, Child server) throws BenchFailed {
+  public Role role(int node, Child server) throws TestbedFailed {
     String metrics = metrics(node);
     return metric(metrics, "etcd_server_has_leader") == 0
         ? Role.NONE
@@ -82,7 +82,7 @@ final class EtcdServers implements KvServers {
   }
 
   @Override
-  public long syncs(int node, Child server) throws BenchFailed {
+  public long syncs(int node, Child server) throws TestbedFailed {
     String metrics = metrics(node);
     return (long)
         (metric(metrics, "etcd_disk_wal_fsync_duration_seconds_count")
@@ -94,7 +94,7 @@ final class EtcdServers implements KvServers {
     return nodes.stream().map(clientUrls::get).toList();
   }
 
-  private String metrics(int node) throws BenchFailed {
+  private String metrics(int node) throws TestbedFailed {
     try {
       URLConnection connection =
           URI.create(clientUrls.get(node) + "/metrics").toURL().openConnection();
@@ -104,16 +104,16 @@ final class EtcdServers implements KvServers {
         return new String(body.readAllBytes(), StandardCharsets.UTF_8);
       }
     } catch (IOException e) {
-      throw new BenchFailed("etcd n" + node + " does not answer: " + e, e);
+      throw new TestbedFailed("etcd n" + node + " does not answer: " + e, e);
     }
   }
 
-  private static double metric(String metrics, String name) throws BenchFailed {
+  private static double metric(String metrics, String name) throws TestbedFailed {
     return metrics
         .lines()
         .filter(line -> line.startsWith(name + " "))
         .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
         .findFirst()
-        .orElseThrow(() -> new BenchFailed("etcd has no metric " + name));
+        .orElseThrow(() -> new TestbedFailed("etcd has no metric " + name));
   }
 }

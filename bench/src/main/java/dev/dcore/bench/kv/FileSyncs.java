@@ -1,7 +1,7 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ final class FileSyncs {
 
   /// @param java beside which the JDK's tools are
   /// @param directory for a file that is deleted again
-  long count(long pid, String java, Path directory) throws BenchFailed {
+  long count(long pid, String java, Path directory) throws TestbedFailed {
     if (recording.add(pid)) {
       tell(
           java,
@@ -50,11 +50,11 @@ final class FileSyncs {
       Files.delete(file);
       return all;
     } catch (IOException e) {
-      throw new BenchFailed("what was recorded of " + pid + " cannot be read: " + e, e);
+      throw new TestbedFailed("what was recorded of " + pid + " cannot be read: " + e, e);
     }
   }
 
-  private static void tell(String java, long pid, String... words) throws BenchFailed {
+  private static void tell(String java, long pid, String... words) throws TestbedFailed {
     List<String> command = new ArrayList<>();
     command.add(Path.of(java).resolveSibling("jcmd").toString());
     command.add(String.valueOf(pid));

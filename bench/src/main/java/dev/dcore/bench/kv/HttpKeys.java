@@ -1,8 +1,8 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,13 +19,13 @@ final class HttpKeys implements KvClient {
   private final String token;
 
   /// @param home the agent's data directory
-  HttpKeys(Path home) throws BenchFailed {
+  HttpKeys(Path home) throws TestbedFailed {
     try {
       AgentFacts facts = AgentFacts.read(home).orElseThrow();
       address = facts.admin();
       token = AdminClient.of(facts, home).token();
     } catch (IOException e) {
-      throw new BenchFailed("an agent does not say where it listens: " + e.getMessage(), e);
+      throw new TestbedFailed("an agent does not say where it listens: " + e.getMessage(), e);
     }
   }
 

@@ -16,7 +16,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Describer;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.ByteBuffer;

@@ -6,9 +6,9 @@ import dev.dcore.bench.figures.Rounds;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Table;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -143,7 +143,7 @@ public final class Kv {
         progress.accept(contender.version());
       }
       return race.rows(contenders);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       Figure figure = Figure.atLeast("replicated writes", "writes/s", Figure.NONE);
       return List.of(Row.of(figure, Samples.failed(e)));
     } finally {

@@ -1,7 +1,7 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Machine;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ final class KvContender implements AutoCloseable {
   /// One turn.
   @FunctionalInterface
   interface Turn {
-    KvMeasured take(KvLoader loader) throws BenchFailed, InterruptedException;
+    KvMeasured take(KvLoader loader) throws TestbedFailed, InterruptedException;
   }
 
   /// Work of the servers, counted during a turn of its own.
@@ -144,7 +144,7 @@ final class KvContender implements AutoCloseable {
   /// A step that may fail, and puts the contender out.
   @FunctionalInterface
   interface Step {
-    void run() throws BenchFailed, InterruptedException;
+    void run() throws TestbedFailed, InterruptedException;
   }
 
   void attempt(Step step) throws InterruptedException {
@@ -153,14 +153,14 @@ final class KvContender implements AutoCloseable {
     }
     try {
       step.run();
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       error = e.sentence();
       close();
     }
   }
 
   /// Its client talks to the leader; when that changes it is started again.
-  private KvLoader loader() throws BenchFailed, InterruptedException {
+  private KvLoader loader() throws TestbedFailed, InterruptedException {
     int leader = system.leader();
     if (loader == null || leader != led) {
       closeLoader();

@@ -4,8 +4,8 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ record KvFailures(Consumer<String> progress) {
   @FunctionalInterface
   private interface Failure {
     /// @return the seconds until writes went on
-    double seconds(KvSystem system) throws BenchFailed, InterruptedException;
+    double seconds(KvSystem system) throws TestbedFailed, InterruptedException;
   }
 
   private static List<Samples> inTurns(List<KvContender> contenders, int times, Failure failure)
@@ -93,7 +93,7 @@ record KvFailures(Consumer<String> progress) {
         etcd.isEmpty() ? null : statistic.of(etcd));
   }
 
-  private static double killLeader(KvSystem system) throws BenchFailed, InterruptedException {
+  private static double killLeader(KvSystem system) throws TestbedFailed, InterruptedException {
     try (KvLoader loader = system.loaderOfAll()) {
       loader.beginFailover();
       Thread.sleep(QUIET);
@@ -122,14 +122,14 @@ record KvFailures(Consumer<String> progress) {
         : row.with("oursSeconds", ours.median()).with("etcdSeconds", etcd.median());
   }
 
-  private static void fill(KvSystem system) throws BenchFailed, InterruptedException {
+  private static void fill(KvSystem system) throws TestbedFailed, InterruptedException {
     try (KvLoader loader = system.loader()) {
       loader.fill(LOG_WRITES, LOG_KEYS, LOG_VALUE_BYTES).requireAll();
     }
   }
 
   /// From the start of the three processes until a write has succeeded.
-  static double restart(KvSystem system, boolean cold) throws BenchFailed, InterruptedException {
+  static double restart(KvSystem system, boolean cold) throws TestbedFailed, InterruptedException {
     try (KvLoader loader = system.loaderOfAll()) {
       loader.beginFailover();
       Thread.sleep(QUIET);
@@ -144,13 +144,13 @@ record KvFailures(Consumer<String> progress) {
   }
 
   /// Takes what is on the disk out of memory, file by file, which needs no rights.
-  private static void evict(Path directory) throws BenchFailed {
+  private static void evict(Path directory) throws TestbedFailed {
     String each = "sync; for f; do dd if=\"$f\" iflag=nocache count=0; done";
     List<String> command = new ArrayList<>(List.of("sh", "-c", each, "sh"));
     try (Stream<Path> files = Files.walk(directory)) {
       files.filter(Files::isRegularFile).map(Path::toString).forEach(command::add);
     } catch (IOException e) {
-      throw new BenchFailed("the page cache cannot be emptied: " + e.getMessage(), e);
+      throw new TestbedFailed("the page cache cannot be emptied: " + e.getMessage(), e);
     }
     var _ = Child.run(EVICT_MAX, command);
   }

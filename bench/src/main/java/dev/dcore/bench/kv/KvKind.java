@@ -1,6 +1,6 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,7 +28,7 @@ public enum KvKind {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  KvServers servers(KvPlace place) throws BenchFailed {
+  KvServers servers(KvPlace place) throws TestbedFailed {
     return switch (this) {
       case DCORE -> new DcoreServers(place);
       case ETCD -> new EtcdServers(place);

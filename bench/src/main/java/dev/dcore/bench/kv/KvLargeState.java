@@ -4,8 +4,8 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -51,7 +51,7 @@ record KvLargeState(Dcore dcore, Consumer<String> progress) {
           Row.of(MEMORY, Samples.of(large / small), Statistic.MEDIAN).with("mib", large),
           Row.of(PAUSE, Samples.of(whole.longestNanos() / 1e9)).with("writes/s", whole.perSecond()),
           Row.of(RESTART, Samples.of(restart)));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return List.of(Row.of(RESTART, Samples.failed(e)));
     }
   }

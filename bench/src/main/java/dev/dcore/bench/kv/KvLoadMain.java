@@ -1,6 +1,6 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.Child;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

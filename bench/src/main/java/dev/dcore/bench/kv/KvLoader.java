@@ -1,7 +1,7 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 
 /// The process that loads a store. Used by one thread.
@@ -20,33 +20,35 @@ public final class KvLoader implements AutoCloseable {
   }
 
   /// Writes every key once, so that reads find something.
-  public KvMeasured writeAll() throws BenchFailed, InterruptedException {
+  public KvMeasured writeAll() throws TestbedFailed, InterruptedException {
     return fill(KvRecords.KEYS, KvRecords.KEYS, KvRecords.VALUE_BYTES);
   }
 
   /// @param keys that are written in turns
   public KvMeasured fill(int writes, int keys, int valueBytes)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     return measured(
         "fill " + FILL_OUTSTANDING + " " + writes + " " + keys + " " + valueBytes, FILL_MAX);
   }
 
-  public KvMeasured write(int outstanding, Duration turn) throws BenchFailed, InterruptedException {
+  public KvMeasured write(int outstanding, Duration turn)
+      throws TestbedFailed, InterruptedException {
     return measured("write " + outstanding + " " + turn.toMillis(), turn.plus(MORE));
   }
 
-  public KvMeasured read(int outstanding, Duration turn) throws BenchFailed, InterruptedException {
+  public KvMeasured read(int outstanding, Duration turn)
+      throws TestbedFailed, InterruptedException {
     return measured("read " + outstanding + " " + turn.toMillis(), turn.plus(MORE));
   }
 
   /// From now on it writes every few milliseconds.
-  public void beginFailover() throws BenchFailed, InterruptedException {
+  public void beginFailover() throws TestbedFailed, InterruptedException {
     var _ = process.ask("failover", MORE);
   }
 
   /// @param killed `System.nanoTime()` of the moment the leader was killed
   /// @return until the first write had succeeded that began later
-  public Duration endFailover(long killed) throws BenchFailed, InterruptedException {
+  public Duration endFailover(long killed) throws TestbedFailed, InterruptedException {
     return Duration.ofNanos(Long.parseLong(process.ask("killed " + killed, FAILOVER_MAX)));
   }
 
@@ -56,7 +58,7 @@ public final class KvLoader implements AutoCloseable {
   }
 
   private KvMeasured measured(String line, Duration limit)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     return KvMeasured.parse(process.ask(line, limit));
   }
 }

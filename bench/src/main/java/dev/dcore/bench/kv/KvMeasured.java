@@ -1,6 +1,6 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.stream.Stream;
 
 /// The result of a turn of load.
@@ -25,10 +25,10 @@ public record KvMeasured(
     return operations * NANOS_PER_SECOND / nanos;
   }
 
-  /// @throws BenchFailed when one failed
-  public void requireAll() throws BenchFailed {
+  /// @throws TestbedFailed when one failed
+  public void requireAll() throws TestbedFailed {
     if (errors > 0) {
-      throw new BenchFailed(errors + " operations failed: " + firstError);
+      throw new TestbedFailed(errors + " operations failed: " + firstError);
     }
   }
 

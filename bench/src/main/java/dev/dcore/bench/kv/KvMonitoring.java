@@ -5,8 +5,8 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Rounds;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -83,7 +83,7 @@ final class KvMonitoring {
       return List.of(
           Row.of(COST, new Samples(ratios)).with("plainMicros", plain.last * 1e6),
           Row.of(TRACED, Samples.of(100.0 * traces.sum() / monitored.writes)));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return List.of(Row.of(COST, Samples.failed(e)));
     } finally {
       collector.stop(0);
@@ -105,7 +105,7 @@ final class KvMonitoring {
     }
 
     static Loaded start(Dcore dcore, String name, List<String> options)
-        throws BenchFailed, InterruptedException {
+        throws TestbedFailed, InterruptedException {
       Dcore own =
           new Dcore(dcore.root(), dcore.java(), dcore.classPath(), dcore.scratch().resolve(name));
       KvSystem system = new KvSystem(new KvPlace(own, KvKind.DCORE), options);
@@ -122,7 +122,7 @@ final class KvMonitoring {
       }
     }
 
-    void take(Duration turn) throws BenchFailed, InterruptedException {
+    void take(Duration turn) throws TestbedFailed, InterruptedException {
       double before = system.cpuSeconds();
       KvMeasured measured =
           KvLoad.run(client, records, KvLoad.Kind.WRITE, OUTSTANDING, turn.toNanos());

@@ -1,7 +1,7 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +35,11 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   }
 
   /// A main beside a peer's libraries.
-  List<String> peer(String main, List<String> arguments) throws BenchFailed {
+  List<String> peer(String main, List<String> arguments) throws TestbedFailed {
     return dcore.jvm(JVM, dcore.peersClassPath(), main, arguments);
   }
 
-  List<String> loader(List<String> servers) throws BenchFailed {
+  List<String> loader(List<String> servers) throws TestbedFailed {
     List<String> arguments = new ArrayList<>(List.of(kind.name()));
     arguments.addAll(servers);
     String path = kind == KvKind.DCORE ? dcore.classPath() : dcore.peersClassPath();
@@ -56,13 +56,13 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   }
 
   /// Of a peer's library, by the name of its jar.
-  String versionOf(String library) throws BenchFailed {
+  String versionOf(String library) throws TestbedFailed {
     Pattern jar = Pattern.compile(".*/" + Pattern.quote(library) + "-(\\d[^/]*)\\.jar");
     return Stream.of(dcore.peersClassPath().split(":", -1))
         .map(jar::matcher)
         .filter(Matcher::matches)
         .map(matcher -> matcher.group(1))
         .findFirst()
-        .orElseThrow(() -> new BenchFailed("there is no " + library + " in bench/target/peers"));
+        .orElseThrow(() -> new TestbedFailed("there is no " + library + " in bench/target/peers"));
   }
 }

@@ -1,9 +1,9 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.cluster.Agent;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
-import dev.dcore.bench.process.Machine;
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,12 +26,12 @@ public final class KvSystem implements AutoCloseable {
   private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
 
-  public KvSystem(KvPlace place) throws BenchFailed {
+  public KvSystem(KvPlace place) throws TestbedFailed {
     this(place, List.of());
   }
 
   /// @param options that each server gets beside the usual ones
-  KvSystem(KvPlace place, List<String> options) throws BenchFailed {
+  KvSystem(KvPlace place, List<String> options) throws TestbedFailed {
     this.place = place;
     this.options = options;
     this.servers = place.kind().servers(place);
@@ -41,7 +41,7 @@ public final class KvSystem implements AutoCloseable {
     return place;
   }
 
-  String version() throws BenchFailed {
+  String version() throws TestbedFailed {
     return servers.version();
   }
 
@@ -51,7 +51,7 @@ public final class KvSystem implements AutoCloseable {
 
   /// Starts those that do not run, with the data they have; returns when there is a leader and all
   /// three answer.
-  public void start() throws BenchFailed, InterruptedException {
+  public void start() throws TestbedFailed, InterruptedException {
     for (int node : ALL) {
       if (!running.containsKey(node)) {
         String name = place.kind().title() + " n" + node;
@@ -77,7 +77,7 @@ public final class KvSystem implements AutoCloseable {
         });
   }
 
-  private KvServers.Role role(int node) throws BenchFailed, InterruptedException {
+  private KvServers.Role role(int node) throws TestbedFailed, InterruptedException {
     return servers.role(node, running(node));
   }
 
@@ -95,13 +95,13 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// From 0 on.
-  public int leader() throws BenchFailed, InterruptedException {
+  public int leader() throws TestbedFailed, InterruptedException {
     for (int node : running.keySet()) {
       if (role(node) == KvServers.Role.LEADER) {
         return node;
       }
     }
-    throw new BenchFailed(place.kind().title() + " has no leader");
+    throw new TestbedFailed(place.kind().title() + " has no leader");
   }
 
   /// With SIGKILL; returns when it is gone.
@@ -111,7 +111,7 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Processor time of all servers since their start.
-  double cpuSeconds() throws BenchFailed {
+  double cpuSeconds() throws TestbedFailed {
     double sum = 0;
     for (Child server : running.values()) {
       sum += Machine.cpuSeconds(server.pid());
@@ -120,7 +120,7 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Memory of the server that has most.
-  double residentMib() throws BenchFailed {
+  double residentMib() throws TestbedFailed {
     double most = 0;
     for (Child server : running.values()) {
       most = Math.max(most, Machine.residentMib(server.pid()));
@@ -129,7 +129,7 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Of each server, see [KvServers#syncs]; at most [#COUNTS_LATE] late.
-  List<Long> syncs() throws BenchFailed, InterruptedException {
+  List<Long> syncs() throws TestbedFailed, InterruptedException {
     List<Long> syncs = new ArrayList<>();
     for (int node : ALL) {
       syncs.add(servers.syncs(node, running(node)));
@@ -138,26 +138,26 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Starts the process that loads it through the leader.
-  public KvLoader loader() throws BenchFailed, InterruptedException {
+  public KvLoader loader() throws TestbedFailed, InterruptedException {
     return loader(List.of(leader()));
   }
 
   /// The same, where the client is to find a new leader by itself.
-  KvLoader loaderOfAll() throws BenchFailed {
+  KvLoader loaderOfAll() throws TestbedFailed {
     return loader(ALL);
   }
 
   /// What a client needs to know to reach all of them.
-  public List<String> known() throws BenchFailed {
+  public List<String> known() throws TestbedFailed {
     return servers.known(ALL);
   }
 
   /// What a client needs to know to reach the leader.
-  public List<String> knownLeader() throws BenchFailed, InterruptedException {
+  public List<String> knownLeader() throws TestbedFailed, InterruptedException {
     return servers.known(List.of(leader()));
   }
 
-  private KvLoader loader(List<Integer> nodes) throws BenchFailed {
+  private KvLoader loader(List<Integer> nodes) throws TestbedFailed {
     return new KvLoader(
         Child.start(
             "the load of " + place.kind().title(),

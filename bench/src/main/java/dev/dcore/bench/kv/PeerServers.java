@@ -1,8 +1,8 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.cluster.ThisHost;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ final class PeerServers implements KvServers {
   private final List<String> servers;
   private final FileSyncs syncs = new FileSyncs();
 
-  PeerServers(KvPlace place) throws BenchFailed {
+  PeerServers(KvPlace place) throws TestbedFailed {
     this.place = place;
     this.ratis = place.kind() == KvKind.RATIS;
     this.servers =
@@ -24,7 +24,7 @@ final class PeerServers implements KvServers {
   }
 
   @Override
-  public String version() throws BenchFailed {
+  public String version() throws TestbedFailed {
     return ratis
         ? "Ratis " + place.versionOf("ratis-server") + " over gRPC, a map as its state"
         : "SOFAJRaft " + place.versionOf("jraft-core") + " with sync=true, a map as its state";
@@ -36,7 +36,7 @@ final class PeerServers implements KvServers {
   }
 
   @Override
-  public List<String> command(int node) throws BenchFailed {
+  public List<String> command(int node) throws TestbedFailed {
     List<String> arguments = new ArrayList<>();
     arguments.add(place.data(node).toString());
     arguments.add(String.valueOf(node));
@@ -47,12 +47,12 @@ final class PeerServers implements KvServers {
   }
 
   @Override
-  public Role role(int node, Child server) throws BenchFailed, InterruptedException {
+  public Role role(int node, Child server) throws TestbedFailed, InterruptedException {
     return Role.of(server.ask("leader", ANSWER_MAX).equals("true"));
   }
 
   @Override
-  public long syncs(int node, Child server) throws BenchFailed, InterruptedException {
+  public long syncs(int node, Child server) throws TestbedFailed, InterruptedException {
     return ratis
         ? syncs.count(server.pid(), place.dcore().java(), place.home())
         : Long.parseLong(server.ask("syncs", ANSWER_MAX));

@@ -1,8 +1,8 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.cluster.ThisHost;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,12 +19,12 @@ final class ZooKeeperServers implements KvServers {
   private final KvPlace place;
   private final List<Integer> ports = ThisHost.freePorts(3 * KvSystem.NODES);
 
-  ZooKeeperServers(KvPlace place) throws BenchFailed {
+  ZooKeeperServers(KvPlace place) throws TestbedFailed {
     this.place = place;
   }
 
   @Override
-  public String version() throws BenchFailed {
+  public String version() throws TestbedFailed {
     return "ZooKeeper " + place.versionOf("zookeeper") + ", forceSync yes, snapCount 100000";
   }
 
@@ -34,7 +34,7 @@ final class ZooKeeperServers implements KvServers {
   }
 
   @Override
-  public List<String> command(int node) throws BenchFailed {
+  public List<String> command(int node) throws TestbedFailed {
     Path data = place.data(node);
     Path configuration = data.resolve("zoo.cfg");
     try {
@@ -42,7 +42,7 @@ final class ZooKeeperServers implements KvServers {
       Files.writeString(data.resolve("myid"), String.valueOf(node + 1));
       Files.writeString(configuration, configuration(node, data));
     } catch (IOException e) {
-      throw new BenchFailed(data + " cannot be written: " + e.getMessage(), e);
+      throw new TestbedFailed(data + " cannot be written: " + e.getMessage(), e);
     }
     return place.peer(
         "org.apache.zookeeper.server.quorum.QuorumPeerMain", List.of(configuration.toString()));
@@ -71,7 +71,7 @@ final class ZooKeeperServers implements KvServers {
   }
 
   @Override
-  public Role role(int node, Child server) throws BenchFailed {
+  public Role role(int node, Child server) throws TestbedFailed {
     return switch (value(node, "zk_server_state")) {
       case "leader" -> Role.LEADER;
       case "follower" -> Role.FOLLOWER;
@@ -80,7 +80,7 @@ final class ZooKeeperServers implements KvServers {
   }
 
   @Override
-  public long syncs(int node, Child server) throws BenchFailed {
+  public long syncs(int node, Child server) throws TestbedFailed {
     return Math.round(Double.parseDouble(value(node, "zk_cnt_fsynctime")));
   }
 
@@ -90,7 +90,7 @@ final class ZooKeeperServers implements KvServers {
   }
 
   /// Of one line of what the server says to `mntr`.
-  private String value(int node, String name) throws BenchFailed {
+  private String value(int node, String name) throws TestbedFailed {
     try (Socket socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(node)),
@@ -102,9 +102,9 @@ final class ZooKeeperServers implements KvServers {
           .filter(line -> line.startsWith(name + "\t"))
           .map(line -> line.substring(name.length() + 1))
           .findFirst()
-          .orElseThrow(() -> new BenchFailed("ZooKeeper says nothing of " + name));
+          .orElseThrow(() -> new TestbedFailed("ZooKeeper says nothing of " + name));
     } catch (IOException e) {
-      throw new BenchFailed("ZooKeeper n" + node + " does not answer: " + e, e);
+      throw new TestbedFailed("ZooKeeper n" + node + " does not answer: " + e, e);
     }
   }
 }

@@ -1,22 +1,22 @@
 package dev.dcore.bench.membership;
 
-import dev.dcore.bench.cluster.Agent;
-import dev.dcore.bench.cluster.Board;
-import dev.dcore.bench.cluster.DcoreCluster;
-import dev.dcore.bench.cluster.Namespace;
-import dev.dcore.bench.cluster.RealCluster;
-import dev.dcore.bench.cluster.Seen;
-import dev.dcore.bench.cluster.SerfCluster;
-import dev.dcore.bench.cluster.Traffic;
 import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
 import dev.dcore.bench.figures.Table;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
-import dev.dcore.bench.process.Machine;
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.cluster.Board;
+import dev.dcore.testbed.cluster.DcoreCluster;
+import dev.dcore.testbed.cluster.Namespace;
+import dev.dcore.testbed.cluster.RealCluster;
+import dev.dcore.testbed.cluster.Seen;
+import dev.dcore.testbed.cluster.SerfCluster;
+import dev.dcore.testbed.cluster.Traffic;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,12 +144,12 @@ public final class RealMembership {
     try (Namespace namespace = Namespace.make();
         RealCluster cluster = cluster(kind, plan, namespace)) {
       seconds.add(joined(cluster, plan));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       progress.accept(e.sentence());
     }
   }
 
-  private RealCluster cluster(String kind, Plan plan, Namespace namespace) throws BenchFailed {
+  private RealCluster cluster(String kind, Plan plan, Namespace namespace) throws TestbedFailed {
     Path directory = dcore.scratch().resolve("real-" + kind + "-" + ++clusters);
     return kind.equals("serf")
         ? new SerfCluster(namespace, directory, plan.nodes)
@@ -161,7 +161,7 @@ public final class RealMembership {
   ///
   /// @return from when the last had its port until all saw all
   private static double joined(RealCluster cluster, Plan plan)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     cluster.start();
     long bound = cluster.awaitBound(plan.nodes);
     return seconds(bound, cluster.awaitAllSeeAll(RealCluster.names(1, plan.nodes), LIMIT));
@@ -186,7 +186,7 @@ public final class RealMembership {
       left = new ArrayList<>(left);
       taken.put(Aspect.KILLED, losses(cluster, left, "KILL", plan.losses));
       taken.put(Aspect.FROZEN, losses(cluster, left, "STOP", plan.losses));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       for (Aspect aspect : Aspect.values()) {
         if (!plan.idle.isZero() || !aspect.whileIdle()) {
           taken.putIfAbsent(aspect, Samples.failed(e));
@@ -202,7 +202,7 @@ public final class RealMembership {
       Traffic traffic,
       Duration time,
       Map<Aspect, Samples> taken)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     cluster.unwatch();
     Thread.sleep(time.multipliedBy(2));
     long began = System.nanoTime();
@@ -230,7 +230,7 @@ public final class RealMembership {
 
   /// @param left members that live; lost ones are taken out
   private static Samples losses(RealCluster cluster, List<String> left, String signal, int losses)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     List<Double> seconds = new ArrayList<>();
     Board board = cluster.board();
     for (int i = 0; i < losses; i++) {

@@ -4,10 +4,10 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
-import dev.dcore.bench.process.Machine;
 import dev.dcore.bench.process.SimulatorRun;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +26,7 @@ record SimulatorRows(Dcore dcore) {
       SimulatorRun run =
           SimulatorRun.onOneCore(dcore, "membership", 5_000, "--seconds=60", "--quiet");
       return row(figure, run.speed(), run);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return failed(figure, e);
     }
   }
@@ -43,7 +43,7 @@ record SimulatorRows(Dcore dcore) {
               .with("bytesPerNode", run.json().get("bytesPerNode")),
           row(wall, run.number("wallSeconds"), run),
           row(memory, run.number("peakMib"), run));
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return List.of(failed(virtual, e), failed(wall, e), failed(memory, e));
     }
   }
@@ -55,7 +55,7 @@ record SimulatorRows(Dcore dcore) {
         .with("onOneCore", !Machine.onOneCore().isEmpty());
   }
 
-  private static Row failed(Figure figure, BenchFailed failure) {
+  private static Row failed(Figure figure, TestbedFailed failure) {
     return Compared.alone(figure, Samples.failed(failure), Statistic.MEDIAN, 0);
   }
 }

@@ -1,9 +1,9 @@
 package dev.dcore.bench.messaging;
 
 import dev.dcore.bench.figures.Latencies;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,13 +51,13 @@ final class Pair implements AutoCloseable {
     try {
       String address = pair.process(dcore, "receive", "").ask("address", MORE);
       var _ = pair.process(dcore, "send", address);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       pair.fail(e);
     }
     return pair;
   }
 
-  private Child process(Dcore dcore, String role, String address) throws BenchFailed {
+  private Child process(Dcore dcore, String role, String address) throws TestbedFailed {
     Path home = dcore.scratch().resolve(system.name()).resolve(role);
     List<String> arguments = List.of(system.name(), role, home.toString(), address);
     String path = system.isPeer() ? dcore.peersClassPath() : dcore.classPath();
@@ -114,12 +114,12 @@ final class Pair implements AutoCloseable {
             .computeIfAbsent(inFlight, _ -> new ArrayList<>())
             .add(new Turn(Double.parseDouble(words[0]), Double.parseDouble(words[1]) / 1e3));
       }
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       fail(e);
     }
   }
 
-  private void fail(BenchFailed failure) {
+  private void fail(TestbedFailed failure) {
     error = system.title() + ": " + failure.sentence();
     close();
   }

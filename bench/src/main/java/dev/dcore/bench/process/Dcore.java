@@ -1,6 +1,8 @@
 package dev.dcore.bench.process;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,7 +29,7 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
     return new Dcore(Path.of(home), java, System.getProperty("dcore.classpath", ""), scratch);
   }
 
-  public Child.Ended run(Duration limit, String... arguments) throws BenchFailed {
+  public Child.Ended run(Duration limit, String... arguments) throws TestbedFailed {
     return Child.run(limit, command(arguments));
   }
 
@@ -49,14 +51,14 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
 
   /// Of the systems that the product is measured beside. What is only in target/lib is used by them
   /// as well.
-  public String peersClassPath() throws BenchFailed {
+  public String peersClassPath() throws TestbedFailed {
     List<String> all = new ArrayList<>(List.of(benchClasses()));
     for (String folder : List.of("peers", "lib")) {
       Path jars = root.resolve("bench/target").resolve(folder);
       try (Stream<Path> each = Files.list(jars)) {
         each.map(Path::toString).filter(jar -> jar.endsWith(".jar")).sorted().forEach(all::add);
       } catch (IOException e) {
-        throw new BenchFailed(jars + " cannot be read: build the benchmarks again", e);
+        throw new TestbedFailed(jars + " cannot be read: build the benchmarks again", e);
       }
     }
     return String.join(":", all);

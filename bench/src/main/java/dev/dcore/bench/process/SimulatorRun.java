@@ -1,6 +1,9 @@
 package dev.dcore.bench.process;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.Machine;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,18 +22,18 @@ public record SimulatorRun(Map<String, Object> json) {
 
   /// As a user runs it: one simulation has one thread, and the JVM's compilers another core.
   public static SimulatorRun of(Dcore dcore, String scenario, int nodes, String... more)
-      throws BenchFailed {
+      throws TestbedFailed {
     return of(List.of(), dcore, scenario, nodes, more);
   }
 
   public static SimulatorRun onOneCore(Dcore dcore, String scenario, int nodes, String... more)
-      throws BenchFailed {
+      throws TestbedFailed {
     return of(Machine.onOneCore(), dcore, scenario, nodes, more);
   }
 
   private static SimulatorRun of(
       List<String> launcher, Dcore dcore, String scenario, int nodes, String... more)
-      throws BenchFailed {
+      throws TestbedFailed {
     List<String> command = new ArrayList<>(launcher);
     command.addAll(dcore.command("sim", scenario, "--nodes", String.valueOf(nodes)));
     command.addAll(List.of("--seed", "7", "--json"));
@@ -38,23 +41,23 @@ public record SimulatorRun(Map<String, Object> json) {
     return parse(Child.run(LIMIT, command, SCENARIO_FAILED, "").out());
   }
 
-  public static SimulatorRun parse(String printed) throws BenchFailed {
+  public static SimulatorRun parse(String printed) throws TestbedFailed {
     try {
       return new SimulatorRun(JSON.std.mapFrom(printed));
     } catch (IOException e) {
-      throw new BenchFailed("what dcore sim printed is not JSON", e);
+      throw new TestbedFailed("what dcore sim printed is not JSON", e);
     }
   }
 
-  public double number(String name) throws BenchFailed {
+  public double number(String name) throws TestbedFailed {
     if (json.get(name) instanceof Number number) {
       return number.doubleValue();
     }
-    throw new BenchFailed("dcore sim printed no " + name);
+    throw new TestbedFailed("dcore sim printed no " + name);
   }
 
   /// How many times as fast as real time it was.
-  public double speed() throws BenchFailed {
+  public double speed() throws TestbedFailed {
     return number("virtualSeconds") / number("wallSeconds");
   }
 

@@ -1,6 +1,6 @@
-/// Processes that a benchmark starts, and what the machine says of them. Start with [Child].
+/// The built product and its simulator, as a benchmark runs them. Start with [Dcore].
 ///
-/// Invariant: this package never leaves a process that it started, and never ends another one.
+/// Invariant: this package never writes outside the benchmark's scratch directory.
 @NullMarked
 package dev.dcore.bench.process;
 

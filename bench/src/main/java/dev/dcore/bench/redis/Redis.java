@@ -10,10 +10,10 @@ import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvLoader;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.cli.applications.ApplicationFiles;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,13 +106,13 @@ public final class Redis {
           }
         }
       }
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       return List.of(Row.of(Figure.atLeast(Load.SET.title, "/s", Figure.NONE), Samples.failed(e)));
     }
     return rows(taken);
   }
 
-  private static KvPlace place(Dcore dcore) throws BenchFailed {
+  private static KvPlace place(Dcore dcore) throws TestbedFailed {
     try {
       // Compiled once, so that the agents need not.
       Path example =
@@ -121,7 +121,7 @@ public final class Redis {
               dcore.scratch().resolve(ApplicationFiles.FOLDER));
       return new KvPlace(dcore, KvKind.DCORE, List.of(example));
     } catch (CommandFailed e) {
-      throw new BenchFailed(String.valueOf(e.getMessage()), e);
+      throw new TestbedFailed(String.valueOf(e.getMessage()), e);
     }
   }
 

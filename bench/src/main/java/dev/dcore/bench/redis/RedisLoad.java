@@ -1,10 +1,10 @@
 package dev.dcore.bench.redis;
 
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,11 +35,11 @@ final class RedisLoad {
   }
 
   /// @param home data directory of an agent that runs the example
-  static RedisLoad ofAgent(Path home) throws BenchFailed, InterruptedException {
+  static RedisLoad ofAgent(Path home) throws TestbedFailed, InterruptedException {
     return Child.await("an agent that serves Redis", START_MAX, List.of(), () -> find(home));
   }
 
-  private static Optional<RedisLoad> find(Path home) throws BenchFailed {
+  private static Optional<RedisLoad> find(Path home) throws TestbedFailed {
     try {
       AgentFacts facts = AgentFacts.read(home).orElseThrow();
       JsonObject overview = AdminClient.of(facts, home).get("/v1/overview");
@@ -54,21 +54,21 @@ final class RedisLoad {
       }
       return Optional.empty();
     } catch (IOException e) {
-      throw new BenchFailed("an agent does not say what it runs: " + e.getMessage(), e);
+      throw new TestbedFailed("an agent does not say what it runs: " + e.getMessage(), e);
     }
   }
 
   /// @param test `set` or `get`
   /// @param turn about how long it takes
   /// @return how many operations a second
-  double run(String test, Duration turn) throws BenchFailed {
+  double run(String test, Duration turn) throws TestbedFailed {
     return run(test, 1, turn);
   }
 
   /// As [#run(String, Duration)], with as many operations under way.
   ///
   /// @param pipeline how many of them each client sends at once
-  double run(String test, int pipeline, Duration turn) throws BenchFailed {
+  double run(String test, int pipeline, Duration turn) throws TestbedFailed {
     String load = test + pipeline;
     double expected = rates.getOrDefault(load, PER_SECOND) * turn.toMillis() / 1_000;
     List<String> command =
@@ -93,7 +93,7 @@ final class RedisLoad {
     String last = Child.run(LIMIT, command).out().lines().reduce("", (_, line) -> line);
     String[] fields = last.replace("\"", "").split(",", -1);
     if (fields.length < 2) {
-      throw new BenchFailed("redis-benchmark says \"" + last + "\"");
+      throw new TestbedFailed("redis-benchmark says \"" + last + "\"");
     }
     double rate = Double.parseDouble(fields[1]);
     rates.put(load, rate);

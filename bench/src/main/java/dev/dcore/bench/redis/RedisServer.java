@@ -1,8 +1,8 @@
 package dev.dcore.bench.redis;
 
-import dev.dcore.bench.cluster.ThisHost;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -17,7 +17,7 @@ import java.util.Optional;
 record RedisServer(Child process, RedisLoad load) implements AutoCloseable {
   private static final Duration START_MAX = Duration.ofSeconds(20);
 
-  static RedisServer start(Path directory) throws BenchFailed, InterruptedException {
+  static RedisServer start(Path directory) throws TestbedFailed, InterruptedException {
     int port = ThisHost.freePorts(1).getFirst();
     List<String> command =
         List.of(

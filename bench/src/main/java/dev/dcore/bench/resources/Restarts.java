@@ -7,8 +7,8 @@ import dev.dcore.bench.kv.DcoreClient;
 import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import dev.dcore.testbed.process.Child;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
@@ -56,7 +56,7 @@ final class Restarts {
     Samples error = Samples.of(0);
     try {
       restarts.run(dcore);
-    } catch (BenchFailed e) {
+    } catch (TestbedFailed e) {
       error = Samples.failed(e);
     }
     boolean failed = error.error() != null;
@@ -81,7 +81,7 @@ final class Restarts {
     return sorted.get((int) Math.ceil(sorted.size() * 0.99) - 1);
   }
 
-  private void run(Dcore dcore) throws BenchFailed, InterruptedException {
+  private void run(Dcore dcore) throws TestbedFailed, InterruptedException {
     KvPlace place = new KvPlace(dcore, KvKind.DCORE);
     Deque<Child> members = new ArrayDeque<>();
     try (KvSystem servers = new KvSystem(place)) {
@@ -112,7 +112,7 @@ final class Restarts {
         Thread.sleep(SETTLED);
         over.set(true);
       } catch (NodeFailed | KvStoreFailed e) {
-        throw new BenchFailed(String.valueOf(e.getMessage()), e);
+        throw new TestbedFailed(String.valueOf(e.getMessage()), e);
       } finally {
         over.set(true);
       }
@@ -126,7 +126,7 @@ final class Restarts {
   ///
   /// @return the flag of the JVM that uses it
   private static String rehearse(Dcore dcore, List<String> known, Node node)
-      throws BenchFailed, KvStoreFailed, InterruptedException {
+      throws TestbedFailed, KvStoreFailed, InterruptedException {
     Path cache = dcore.scratch().resolve("member.aot");
     try (Child first = started(dcore, known, 2 * MEMBERS, "-XX:AOTCacheOutput=" + cache);
         Child _ = started(dcore, known, 2 * MEMBERS + 1, "-Xshare:auto")) {
@@ -153,7 +153,7 @@ final class Restarts {
 
   /// A cluster that is restarted has run for a while: agents and members have compiled their code.
   private static void warmUp(Node node, Deque<Child> members)
-      throws BenchFailed, KvStoreFailed, InterruptedException {
+      throws TestbedFailed, KvStoreFailed, InterruptedException {
     List<String> names = new ArrayList<>();
     for (Child member : members) {
       names.add(member.ask("name", LIMIT));
@@ -166,7 +166,7 @@ final class Restarts {
   }
 
   private static Child started(Dcore dcore, List<String> known, int number, String cache)
-      throws BenchFailed, InterruptedException {
+      throws TestbedFailed, InterruptedException {
     Child member = Member.start(dcore, known, number, cache);
     String _ = member.ask("name", LIMIT);
     return member;

@@ -5,11 +5,11 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Table;
-import dev.dcore.bench.process.BenchFailed;
-import dev.dcore.bench.process.Child;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.bench.process.Scratch;
 import dev.dcore.cli.cluster.JvmFlags;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public final class Wal {
             Child.start("the part " + part, command, directory.resolve("said"), Wal::print)) {
       String rows = jvm.ask(part + " " + extent + " " + scratch.directory(), LIMIT);
       return Row.parse(rows);
-    } catch (BenchFailed | IOException e) {
+    } catch (TestbedFailed | IOException e) {
       Figure figure = Figure.atLeast(part, "-", Figure.NONE);
       return List.of(Row.of(figure, Samples.failed(e)));
     }

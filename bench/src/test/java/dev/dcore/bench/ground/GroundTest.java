@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.bench.BenchCommand;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
-import dev.dcore.bench.process.BenchFailed;
 import dev.dcore.bench.process.SimulatorRun;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -47,7 +47,7 @@ class GroundTest {
             5,
             () -> {
               if (!values.hasNext()) {
-                throw new BenchFailed("no more");
+                throw new TestbedFailed("no more");
               }
               return values.next();
             });
@@ -55,7 +55,7 @@ class GroundTest {
   }
 
   @Test
-  void agentsThatRunAreThoseWithAPid() throws BenchFailed {
+  void agentsThatRunAreThoseWithAPid() throws TestbedFailed {
     String status =
         """
         {"cluster":"dcore","leader":null,
@@ -65,21 +65,21 @@ class GroundTest {
   }
 
   @Test
-  void aSeedWithTwoTracesIsAnError() throws BenchFailed {
+  void aSeedWithTwoTracesIsAnError() throws TestbedFailed {
     assertEquals(null, simulated("a", "pass", "a", "pass").error());
     assertEquals(
         "two runs of one seed gave different traces", simulated("a", "pass", "b", "pass").error());
   }
 
   @Test
-  void aScenarioThatFailsIsAnErrorHoweverFast() throws BenchFailed {
+  void aScenarioThatFailsIsAnErrorHoweverFast() throws TestbedFailed {
     Row row = simulated("a", "fail", "a", "fail");
     assertEquals("the scenario's verdict is fail", row.error());
     assertFalse(row.met());
   }
 
   private static Row simulated(String hash1, String verdict1, String hash2, String verdict2)
-      throws BenchFailed {
+      throws TestbedFailed {
     List<SimulatorRun> runs =
         List.of(
             SimulatorRun.parse(printed(hash1, verdict1)),

@@ -1,0 +1,43 @@
+package dev.dcore.checks.architecture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Main code that fits on a screen.
+class TidyTest {
+  private static final int METHOD_LINES_MAX = 60;
+
+  @Test
+  void methodsFitOnAScreen() {
+    assertEquals("", String.join("\n", longMethods(Project.mainClasses(), METHOD_LINES_MAX)));
+  }
+
+  @Test
+  void aLongMethodIsFound() {
+    List<ClassFacts> classes = Project.mainClasses();
+    assertEquals(false, longMethods(classes, 30).isEmpty(), "no method has over 30 lines");
+  }
+
+  private static List<String> longMethods(List<ClassFacts> classes, int linesMax) {
+    List<String> broken = new ArrayList<>();
+    for (ClassFacts each : classes) {
+      each.methodLines()
+          .forEach(
+              (method, lines) -> {
+                if (lines > linesMax) {
+                  broken.add(
+                      each.name()
+                          + "."
+                          + method
+                          + " has "
+                          + lines
+                          + " lines: keep the branches and move what they do into methods");
+                }
+              });
+    }
+    return broken;
+  }
+}

@@ -1,0 +1,175 @@
+package dev.dcore.checks.cluster;
+
+import dev.dcore.sim.history.HistoryPicture;
+import dev.dcore.sim.history.KeyValueModel;
+import dev.dcore.sim.history.KeyValueModel.Input;
+import dev.dcore.sim.history.KeyValueModel.Output;
+import dev.dcore.sim.history.Linearizability;
+import dev.dcore.sim.history.Operation;
+import dev.dcore.sim.history.Verdict;
+import dev.dcore.testbed.cluster.Namespace;
+import dev.dcore.testbed.cluster.Place;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Real agents under faults drawn from a seed, while clients record a history; then whether that is
+/// linearizable. The seed settles the faults and what clients ask; the rest is the real world's.
+///
+/// @param duration for so long faults begin; a round of them, one of each kind, is always finished
+/// @param directory for all that agents and clients keep and log
+/// @param noCuts why agents cannot be cut off from each other here, if so
+record HistoryRun(
+    int agents, long seed, Duration duration, Path directory, Optional<String> noCuts) {
+  /// From the start of all agents, and from the end of the last fault: JVMs that start at once
+  /// share few cores, perhaps with others.
+  private static final Duration PROGRESS_MAX = Duration.ofSeconds(90);
+
+  /// Longer than a failover.
+  private static final Duration SLOW = Duration.ofSeconds(3);
+
+  /// What was done and seen.
+  ///
+  /// @param faults how often each was done
+  /// @param onLeader how many of them hit the leader
+  /// @param operations of clients
+  /// @param unknown of how many nobody knows whether they were done, by the reason
+  /// @param slowest how long an operation took
+  record Summary(
+      Map<Fault.Kind, Integer> faults,
+      int onLeader,
+      int operations,
+      Map<String, Integer> unknown,
+      Duration slowest) {}
+
+  /// @throws TestbedFailed in one sentence, when clients saw what cannot be, or agents or clients
+  ///   did not do what they promise
+  Summary run() throws TestbedFailed, IOException, InterruptedException {
+    Path root = Path.of("").toAbsolutePath().getParent();
+    try (Namespace namespace = noCuts.isEmpty() ? Namespace.make() : null) {
+      Place place = namespace == null ? new ThisHost() : namespace;
+      try (StoreAgents cluster = new StoreAgents(root, directory, place, agents)) {
+        cluster.start(cluster.names());
+        cluster.awaitLeader();
+        try (RecordingClients clients = new RecordingClients(cluster, place, directory, seed)) {
+          return run(cluster, clients);
+        }
+      }
+    }
+  }
+
+  private Summary run(StoreAgents cluster, RecordingClients clients)
+      throws TestbedFailed, IOException, InterruptedException {
+    clients.begin();
+    clients.awaitProgress(PROGRESS_MAX);
+    Map<Fault.Kind, Integer> faults = new EnumMap<>(Fault.Kind.class);
+    int onLeader = 0;
+    long end = System.nanoTime() + duration.toNanos();
+    for (int round = 1; round == 1 || System.nanoTime() - end < 0; round++) {
+      for (Fault fault : Fault.round(seed, round, agents, noCuts.isEmpty())) {
+        String leader = cluster.awaitLeader();
+        List<String> victims = victims(cluster.names(), leader, fault);
+        note(fault.kind() + " " + victims + " for " + fault.lasts().toMillis() + " ms");
+        strike(cluster, fault, victims);
+        faults.merge(fault.kind(), 1, Integer::sum);
+        onLeader += victims.contains(leader) ? 1 : 0;
+      }
+    }
+    clients.awaitProgress(PROGRESS_MAX);
+    List<Operation<Input, Output>> history = clients.end();
+    noteSlow(history);
+    cluster.requireRunning();
+    check(history);
+    return new Summary(
+        faults,
+        onLeader,
+        history.size(),
+        clients.unknown(),
+        Duration.ofNanos(
+            history.stream()
+                .filter(Operation::returned)
+                .mapToLong(each -> each.returnedNanos() - each.invokedNanos())
+                .max()
+                .orElse(0)));
+  }
+
+  private void check(List<Operation<Input, Output>> history) throws TestbedFailed, IOException {
+    KeyValueModel model = new KeyValueModel();
+    switch (Linearizability.check(model, history)) {
+      case Verdict.Linearizable _ -> {}
+      case Verdict.Violation violation -> {
+        Path picture = directory.resolve("history.html");
+        Files.writeString(picture, HistoryPicture.html(model, violation));
+        throw new TestbedFailed(
+            "no order explains what clients saw of " + violation.part() + ": see " + picture);
+      }
+      case Verdict.Unknown(Object part, long steps) ->
+          throw new TestbedFailed(
+              "whether " + part + " is linearizable is not settled in " + steps + " steps");
+    }
+  }
+
+  /// Beside the logs of the agents, by the same clock.
+  private void note(String what) throws IOException {
+    Files.writeString(
+        directory.resolve("run.log"),
+        Instant.now() + " " + what + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+
+  /// Who looks for a reason finds when they were asked.
+  private void noteSlow(List<Operation<Input, Output>> history) throws IOException {
+    long now = System.nanoTime();
+    for (Operation<Input, Output> each : history) {
+      long took = (each.returned() ? each.returnedNanos() : now) - each.invokedNanos();
+      if (took > SLOW.toNanos()) {
+        Instant asked = Instant.now().minusNanos(now - each.invokedNanos());
+        String end = each.returned() ? " took " + took / 1_000_000 + " ms" : " was given up";
+        note(each.input() + " of client " + each.client() + ", asked at " + asked + "," + end);
+      }
+    }
+  }
+
+  private static List<String> victims(List<String> names, String leader, Fault fault) {
+    int first = fault.leader() ? names.indexOf(leader) : fault.first();
+    List<String> victims = new ArrayList<>();
+    for (int i = 0; i < fault.victims(); i++) {
+      victims.add(names.get((first + i) % names.size()));
+    }
+    return victims;
+  }
+
+  private static void strike(StoreAgents cluster, Fault fault, List<String> victims)
+      throws TestbedFailed, InterruptedException {
+    cluster.requireRunning();
+    switch (fault.kind()) {
+      case KILL, KILL_ALL -> {
+        cluster.kill(victims);
+        Thread.sleep(fault.lasts());
+        cluster.start(victims);
+      }
+      case FREEZE -> {
+        cluster.signal(victims, "STOP");
+        Thread.sleep(fault.lasts());
+        cluster.signal(victims, "CONT");
+      }
+      case CUT_OFF, MUTE -> {
+        cluster.cut(victims, fault.kind() == Fault.Kind.CUT_OFF);
+        Thread.sleep(fault.lasts());
+        cluster.heal();
+      }
+    }
+    Thread.sleep(fault.calm());
+  }
+}

@@ -1,0 +1,60 @@
+package dev.dcore.checks.cluster;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What clients see of a replicated store is linearizable while its agents are killed, frozen and
+/// cut off. `-Ddcore.history.seconds=300` makes it last, and `-Ddcore.history.seed=7` has the
+/// faults of an earlier run.
+@Tag("slow")
+@Tag("soak")
+class RealHistoryIT {
+  /// One round of faults, as long as that takes.
+  private static final int SECONDS_DEFAULT = 0;
+
+  private static final int SEEDS = 1_000_000;
+
+  /// Five agents take part in the long form only.
+  static IntStream sizes() {
+    return System.getProperty("dcore.history.seconds") == null
+        ? IntStream.of(3)
+        : IntStream.of(3, 5);
+  }
+
+  @ParameterizedTest
+  @MethodSource("sizes")
+  void whatClientsSeeIsLinearizable(
+      int agents, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+    int seconds = Integer.getInteger("dcore.history.seconds", SECONDS_DEFAULT);
+    // The gate has the same faults each time, and a long run has new ones.
+    long fresh = seconds == SECONDS_DEFAULT ? 1 : System.currentTimeMillis() % SEEDS;
+    long seed = Long.getLong("dcore.history.seed", fresh);
+    Optional<String> noCuts = Namespaces.missing();
+    HistoryRun run = new HistoryRun(agents, seed, Duration.ofSeconds(seconds), directory, noCuts);
+    try {
+      HistoryRun.Summary summary = run.run();
+      System.out.println(agents + " agents, seed " + seed + ": " + summary);
+    } catch (TestbedFailed | IOException e) {
+      throw new AssertionError(
+          e.getMessage()
+              + "; all logs are in "
+              + directory
+              + ", and -Ddcore.history.seed="
+              + seed
+              + " has the same faults",
+          e);
+    }
+    assumeTrue(noCuts.isEmpty(), () -> "all but cuts was tried: " + noCuts.orElseThrow());
+  }
+}

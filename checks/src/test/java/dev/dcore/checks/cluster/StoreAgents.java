@@ -1,0 +1,186 @@
+package dev.dcore.checks.cluster;
+
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.cluster.Namespace;
+import dev.dcore.testbed.cluster.Place;
+import dev.dcore.testbed.cluster.RealCluster;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Real agents that keep one replicated store, started with what is shipped. Each has an address of
+/// its own where there is a namespace for them, so that they can be cut off from each other.
+/// Confined to one thread.
+final class StoreAgents implements AutoCloseable {
+  private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
+
+  private final Place place;
+  private final Map<String, Agent> agents = new LinkedHashMap<>();
+  private final List<String> voters = new ArrayList<>();
+  private final Map<String, Child> running = new LinkedHashMap<>();
+
+  /// @param root of the project, which is built
+  /// @param directory for their data and for what they print
+  StoreAgents(Path root, Path directory, Place place, int count) throws TestbedFailed {
+    this.place = place;
+    for (int number = 1; number <= count; number++) {
+      String host = place instanceof ThisHost ? "127.0.0.1" : "127.0.1." + number;
+      Agent agent = Agent.at(root, directory, place, host, number, number).getFirst();
+      agents.put(agent.name(), agent);
+      voters.add(agent.voter());
+    }
+  }
+
+  List<String> names() {
+    return List.copyOf(agents.keySet());
+  }
+
+  List<String> addresses() {
+    return agents.values().stream().map(Agent::address).toList();
+  }
+
+  /// Their ids.
+  List<String> voters() {
+    return voters;
+  }
+
+  /// Starts these, and does not wait for them.
+  void start(List<String> names) throws TestbedFailed {
+    for (String name : names) {
+      Agent agent = agents.get(name);
+      List<String> others = RealCluster.without(addresses(), List.of(agent.address()));
+      Path said = agent.home().resolve("agent.out");
+      running.put(name, Child.start(name, agent.command(others, voters), said));
+    }
+  }
+
+  /// With SIGKILL, all at once; returns when they are gone.
+  void kill(List<String> names) {
+    names.parallelStream().forEach(name -> running.get(name).close());
+  }
+
+  /// @param signal `STOP` or `CONT`
+  void signal(List<String> names, String signal) throws TestbedFailed {
+    for (String name : names) {
+      running.get(name).signal(signal);
+    }
+  }
+
+  /// Drops what these send to the others.
+  ///
+  /// @param back also what the others send to them
+  void cut(List<String> names, boolean back) throws TestbedFailed {
+    String these = hosts(names);
+    String others = hosts(RealCluster.without(names(), names));
+    drop(back ? dropped(these, others) + "\n" + dropped(others, these) : dropped(these, others));
+  }
+
+  /// Drops what each sends to any other.
+  void cutAll() throws TestbedFailed {
+    List<String> rules = new ArrayList<>();
+    for (String name : names()) {
+      rules.add(dropped(hosts(List.of(name)), hosts(RealCluster.without(names(), List.of(name)))));
+    }
+    drop(String.join("\n", rules));
+  }
+
+  private static String dropped(String from, String to) {
+    return "ip saddr { %s } ip daddr { %s } counter drop".formatted(from, to);
+  }
+
+  private void drop(String rules) throws TestbedFailed {
+    namespace()
+        .filter(
+            """
+            table inet cut {
+              chain in {
+                type filter hook input priority 0
+                %s
+              }
+            }
+            """
+                .formatted(rules));
+  }
+
+  /// Ends a cut when it has dropped something: an agent that starts or stands still sends nothing.
+  ///
+  /// @throws TestbedFailed when nothing is dropped
+  void heal() throws TestbedFailed, InterruptedException {
+    var _ =
+        Child.await(
+            "the loss of a packet in a cut",
+            Agent.START_MAX,
+            running.values(),
+            () -> DROPPED.matcher(namespace().filter("list table inet cut")).results().findAny());
+    namespace().filter("delete table inet cut");
+  }
+
+  /// @throws TestbedFailed when one has ended by itself
+  void requireRunning() throws TestbedFailed {
+    for (Child agent : running.values()) {
+      agent.requireRunning();
+    }
+  }
+
+  String awaitLeader() throws TestbedFailed, InterruptedException {
+    return Child.await("an election", Agent.START_MAX, running.values(), this::leader);
+  }
+
+  /// The one that says so of itself in the highest term.
+  private Optional<String> leader() {
+    String leader = null;
+    long highest = 0;
+    for (Agent agent : agents.values()) {
+      try {
+        JsonObject group = agent.group();
+        if ("leader".equals(group.get("role"))
+            && group.get("term") instanceof Number term
+            && term.longValue() > highest) {
+          leader = agent.name();
+          highest = term.longValue();
+        }
+      } catch (TestbedFailed _) {
+        // It does not answer.
+      }
+    }
+    return Optional.ofNullable(leader);
+  }
+
+  /// Writes one key through this agent.
+  ///
+  /// @return whether that was acknowledged soon
+  boolean write(String name) {
+    try {
+      byte[] value = {'v'};
+      agents.get(name).ask(agent -> agent.send("PUT", "/v1/kv", value, "key", "k"));
+      return true;
+    } catch (TestbedFailed _) {
+      return false;
+    }
+  }
+
+  private Namespace namespace() {
+    if (place instanceof Namespace namespace) {
+      return namespace;
+    }
+    throw new IllegalStateException("cuts are made in a namespace of our own");
+  }
+
+  private String hosts(List<String> names) {
+    return String.join(
+        ", ", names.stream().map(name -> agents.get(name).address().split(":", 2)[0]).toList());
+  }
+
+  @Override
+  public void close() {
+    kill(List.copyOf(running.keySet()));
+  }
+}

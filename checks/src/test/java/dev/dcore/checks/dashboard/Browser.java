@@ -1,0 +1,274 @@
+package dev.dcore.checks.dashboard;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// Chromium without a window, driven by its DevTools protocol. It reaches this machine only.
+public final class Browser implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  /// Collects in `failures` what a page does wrong, and in `longTasks` what it keeps the user
+  /// waiting for.
+  private static final String WATCH =
+      """
+      window.failures = [];
+      window.longTasks = [];
+      const fail = event => failures.push(String(event.message ?? event.reason?.stack
+          ?? event.violatedDirective));
+      addEventListener('error', fail);
+      addEventListener('unhandledrejection', fail);
+      addEventListener('securitypolicyviolation', fail);
+      new PerformanceObserver(list => longTasks.push(...list.getEntries().map(
+          task => Math.round(task.duration)))).observe({ type: 'longtask', buffered: true });
+      """;
+
+  private final Process process;
+  private final WebSocket socket;
+  private final AtomicInteger numbers = new AtomicInteger();
+  private final Map<Integer, CompletableFuture<JsonObject>> calls = new ConcurrentHashMap<>();
+
+  private final List<JsonObject> trace = new ArrayList<>();
+  private final Semaphore traced = new Semaphore(0);
+
+  private Browser(Process process, URI address) {
+    this.process = process;
+    this.socket =
+        HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(address, new Answers()).join();
+  }
+
+  /// @param directory for its profile
+  public static Browser start(Path directory) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(
+                "chromium",
+                "--headless=new",
+                "--no-sandbox",
+                "--disable-gpu",
+                "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--remote-debugging-port=0",
+                "--user-data-dir=" + directory)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("chromium.log").toFile())
+            .start();
+    Path port = directory.resolve("DevToolsActivePort");
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!Files.exists(port) || Files.readAllLines(port).size() < 2) {
+      if (System.nanoTime() > end || !process.isAlive()) {
+        process.destroyForcibly();
+        throw new IOException("chromium does not start: see chromium.log");
+      }
+      Thread.sleep(PAUSE);
+    }
+    List<String> lines = Files.readAllLines(port);
+    return new Browser(process, URI.create("ws://127.0.0.1:" + lines.get(0) + lines.get(1)));
+  }
+
+  private final class Answers implements WebSocket.Listener {
+    private final StringBuilder text = new StringBuilder();
+
+    @Override
+    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
+      text.append(part);
+      if (last) {
+        String whole = text.toString();
+        text.setLength(0);
+        try {
+          JsonObject answer = JsonObject.parse(whole);
+          CompletableFuture<JsonObject> call =
+              answer.get("id") instanceof Number number ? calls.remove(number.intValue()) : null;
+          if (call != null) {
+            call.complete(answer);
+          } else if ("Tracing.dataCollected".equals(answer.get("method"))) {
+            trace.addAll(answer.object("params").list("value"));
+          } else if ("Tracing.tracingComplete".equals(answer.get("method"))) {
+            traced.release();
+          }
+        } catch (IOException e) {
+          throw new IllegalStateException(whole, e);
+        }
+      }
+      from.request(1);
+      return null;
+    }
+  }
+
+  private JsonObject call(@Nullable String session, String method, JsonObject parameters)
+      throws IOException {
+    int number = numbers.incrementAndGet();
+    CompletableFuture<JsonObject> answer = new CompletableFuture<>();
+    calls.put(number, answer);
+    JsonObject call =
+        new JsonObject().with("id", number).with("method", method).with("params", parameters);
+    if (session != null) {
+      call.put("sessionId", session);
+    }
+    socket.sendText(JSON.std.asString(call), true).join();
+    JsonObject answered = answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    if (answered.containsKey("error")) {
+      throw new IOException(method + " failed: " + answered);
+    }
+    return answered.object("result");
+  }
+
+  /// The processor time of each task of the pages in this time, in milliseconds, the longest first:
+  /// while one runs, a page neither moves nor answers.
+  List<Double> tasks(Duration time) throws IOException, InterruptedException {
+    JsonObject config = new JsonObject().with("includedCategories", List.of("toplevel"));
+    call(
+        null,
+        "Tracing.start",
+        new JsonObject().with("transferMode", "ReportEvents").with("traceConfig", config));
+    Thread.sleep(time);
+    call(null, "Tracing.end", new JsonObject());
+    if (!traced.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      throw new IOException("chromium gives no trace");
+    }
+    List<String> pages = new ArrayList<>();
+    for (JsonObject event : trace) {
+      if (event.get("args") instanceof Map<?, ?> args
+          && "CrRendererMain".equals(args.get("name"))) {
+        pages.add(thread(event));
+      }
+    }
+    List<Double> tasks =
+        trace.stream()
+            .filter(event -> String.valueOf(event.get("name")).endsWith("RunTask"))
+            .filter(event -> pages.contains(thread(event)))
+            .map(event -> event.get("tdur") instanceof Number micros ? micros.doubleValue() : 0.0)
+            .map(micros -> micros / 1_000)
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    trace.clear();
+    return tasks;
+  }
+
+  private static String thread(JsonObject event) {
+    return event.get("pid") + " " + event.get("tid");
+  }
+
+  /// Opens an address in a tab of this size.
+  public Tab open(String address, int width, int height) throws IOException {
+    String target =
+        call(null, "Target.createTarget", new JsonObject().with("url", "about:blank"))
+            .exact("targetId");
+    String session =
+        call(
+                null,
+                "Target.attachToTarget",
+                new JsonObject().with("targetId", target).with("flatten", true))
+            .exact("sessionId");
+    Tab tab = new Tab(session);
+    tab.call(
+        "Emulation.setDeviceMetricsOverride",
+        new JsonObject()
+            .with("width", width)
+            .with("height", height)
+            .with("deviceScaleFactor", 1)
+            .with("mobile", width < 500));
+    tab.call("Page.enable", new JsonObject());
+    tab.call("Page.addScriptToEvaluateOnNewDocument", new JsonObject().with("source", WATCH));
+    tab.call("Page.navigate", new JsonObject().with("url", address));
+    return tab;
+  }
+
+  /// A page that is open.
+  public final class Tab {
+    private final String session;
+
+    private Tab(String session) {
+      this.session = session;
+    }
+
+    JsonObject call(String method, JsonObject parameters) throws IOException {
+      return Browser.this.call(session, method, parameters);
+    }
+
+    /// The value of an expression; a promise is waited for.
+    public @Nullable Object value(String expression) throws IOException {
+      JsonObject answer =
+          call(
+              "Runtime.evaluate",
+              new JsonObject()
+                  .with("expression", expression)
+                  .with("awaitPromise", true)
+                  .with("returnByValue", true));
+      if (answer.containsKey("exceptionDetails")) {
+        throw new IOException(expression + " failed: " + answer.get("exceptionDetails"));
+      }
+      return answer.object("result").get("value");
+    }
+
+    /// Waits until an expression is true. It may fail while the page is being loaded.
+    public void await(String expression) throws IOException, InterruptedException {
+      long end = System.nanoTime() + PATIENCE.toNanos();
+      while (!isTrue(expression)) {
+        if (System.nanoTime() > end) {
+          throw new AssertionError(
+              expression + " is not true; " + value("document.body.innerText"));
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
+
+    private boolean isTrue(String expression) {
+      try {
+        return Boolean.TRUE.equals(value("Boolean(" + expression + ")"));
+      } catch (IOException _) {
+        return false;
+      }
+    }
+
+    public void dark(boolean on) throws IOException {
+      JsonObject scheme =
+          new JsonObject()
+              .with("name", "prefers-color-scheme")
+              .with("value", on ? "dark" : "light");
+      call("Emulation.setEmulatedMedia", new JsonObject().with("features", List.of(scheme)));
+    }
+
+    public void picture(Path file, boolean whole) throws IOException {
+      JsonObject answer =
+          call(
+              "Page.captureScreenshot",
+              new JsonObject().with("captureBeyondViewport", whole).with("format", "png"));
+      Files.write(file, Base64.getDecoder().decode(answer.exact("data")));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      call(null, "Browser.close", new JsonObject());
+      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      process.destroyForcibly();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package dev.dcore.checks.dashboard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.agent.Agent;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The page of the agents in Chromium.
+@Tag("slow")
+class DashboardTest {
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final String MARKUP = "<img src=x onerror=failures.push(1)> \u202eabc";
+
+  @TempDir private static Path directory;
+  private static final List<Agent> AGENTS = new ArrayList<>();
+  private static Browser browser;
+
+  @BeforeAll
+  static void start() throws Exception {
+    browser = Browser.start(directory);
+    String[] voters = new String[3];
+    for (int i = 0; i < voters.length; i++) {
+      voters[i] = Node.identity(home(i)).toString();
+    }
+    for (int i = 0; i < 4; i++) {
+      Agent agent =
+          Agent.start(
+              Node.builder()
+                  .name("n" + (i + 1))
+                  .voters(voters)
+                  .tags(Map.of("zone", i == 2 ? "south" : "north", "note", MARKUP))
+                  .seeds(
+                      i == 0 ? new String[0] : new String[] {AGENTS.getFirst().facts().address()}),
+              home(i),
+              ANY_PORT);
+      AGENTS.add(agent);
+    }
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    AGENTS.forEach(Agent::close);
+    browser.close();
+  }
+
+  private static Path home(int index) {
+    return directory.resolve("n" + (index + 1));
+  }
+
+  private static AdminClient client(int index) throws Exception {
+    return AdminClient.of(AGENTS.get(index).facts(), home(index));
+  }
+
+  private static String address(int index) throws Exception {
+    AdminClient agent = client(index);
+    return "http://" + agent.address() + "/dashboard#token=" + agent.token();
+  }
+
+  @Test
+  void showsMembersAndTheirTextsAsText() throws Exception {
+    Browser.Tab tab = browser.open(address(0), 360, 740);
+    tab.await("document.querySelectorAll('#member-rows tr').length === 4");
+    tab.await("document.querySelectorAll('#replica-rows tr').length > 2");
+    tab.value("document.querySelector('#member-rows button').click()");
+    tab.await("document.querySelector('#details').textContent.includes('<img src=x')");
+    assertEquals(List.of(), tab.value("failures"));
+    assertEquals(360, tab.value("document.documentElement.scrollWidth"));
+    assertTrue(String.valueOf(tab.value("location.href")).endsWith("/dashboard"));
+  }
+
+  @Test
+  void aTokenCanBeTyped() throws Exception {
+    AdminClient agent = client(0);
+    Browser.Tab tab = browser.open("http://" + agent.address() + "/dashboard#token=old", 360, 740);
+    tab.await("document.querySelector('#login').open");
+    tab.await("document.querySelector('#link').textContent === 'Waiting for a token'");
+    tab.value("document.querySelector('#login input').value = '" + agent.token() + "'");
+    press(tab, "#login", "Open");
+    tab.await("document.querySelector('#link').textContent === 'Live from n1'");
+  }
+
+  @Test
+  void aChangeIsAskedAboutAndItsAnswerIsShown() throws Exception {
+    Browser.Tab tab = browser.open(address(0), 1366, 768);
+    tab.await("document.querySelectorAll('#member-rows tr').length === 4");
+    tab.await("document.querySelectorAll('#replica-rows tr').length > 2");
+    press(tab, "#member-rows", "n3");
+    press(tab, "#details", "Drain");
+    assertEquals("up", phase(2));
+    press(tab, "#question", "Drain");
+    tab.await("document.querySelector('#question .answer').textContent === 'Done.'");
+    assertEquals("draining", phase(2));
+  }
+
+  private static void press(Browser.Tab tab, String within, String label) throws Exception {
+    tab.value(
+        "[...document.querySelectorAll('%s button')].find(b => b.textContent === '%s').click()"
+            .formatted(within, label));
+  }
+
+  private static String phase(int index) throws Exception {
+    return client(index).get("/v1/status").text("phase");
+  }
+
+  @Test
+  void aMemberThatDiesIsShownWithinASecondOfItsDetection() throws Exception {
+    Browser.Tab tab = browser.open(address(0), 1366, 768);
+    tab.await("document.querySelectorAll('#member-rows tr').length === 4");
+    tab.value(
+        """
+        window.look = setInterval(() => {
+          if (document.getElementById('troubles').textContent.includes('n4 is dead')) {
+            window.shownAt = Date.now();
+            clearInterval(look);
+          }
+        }, 20)\
+        """);
+    AGENTS.get(3).node().halt();
+    tab.await("window.shownAt");
+    String died =
+        client(0).list("/v1/dashboard/events").stream()
+            .filter(event -> "died".equals(event.get("kind")))
+            .map(event -> String.valueOf(event.get("at")))
+            .findFirst()
+            .orElseThrow();
+    long shown = ((Number) tab.value("shownAt")).longValue();
+    long took = shown - Instant.parse(died).toEpochMilli();
+    System.out.println("a dead member is on the page " + took + " ms after its detection");
+    assertTrue(took < 1_000, () -> "it took " + took + " ms");
+  }
+
+  @Test
+  void thePageGoesOnWithAnotherAgentWhenItsOwnStops() throws Exception {
+    AdminClient next = client(0);
+    String other = URLEncoder.encode(next.address() + " " + next.token(), StandardCharsets.UTF_8);
+    Browser.Tab tab = browser.open(address(1) + "&other=" + other, 1366, 768);
+    tab.await("document.getElementById('link').textContent === 'Live from n2'");
+    AGENTS.get(1).close();
+    tab.await("document.getElementById('link').textContent === 'Live from n1'");
+    assertEquals(List.of(), tab.value("failures"));
+  }
+}

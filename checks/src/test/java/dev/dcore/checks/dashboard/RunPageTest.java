@@ -1,0 +1,93 @@
+package dev.dcore.checks.dashboard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.sim.picture.Recording;
+import dev.dcore.sim.picture.RunPage;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.Simulation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The page of a simulated run in Chromium.
+@Tag("slow")
+class RunPageTest {
+  private static final String MARKUP = "</script><img src=x onerror=failures.push(1)>";
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  @TempDir private static Path directory;
+  private static Browser browser;
+  private static String address;
+
+  @BeforeAll
+  static void write() throws Exception {
+    Simulation simulation = new Simulation(1, RunChoices.plain(), false);
+    Recording recording = Recording.of(simulation);
+    for (String name : List.of("n1", "n2", "n3")) {
+      simulation.add("recorded", name, List.of("n1")).start();
+    }
+    simulation.runFor(10 * SECOND);
+    simulation.observer().struck(new Fault("n2", "crash", "n2 is killed", SECOND));
+    simulation.processes().get(1).kill();
+    simulation.runFor(10 * SECOND);
+    recording.broken("at 12.500 s n3 says " + MARKUP);
+    Path page = directory.resolve("run.html");
+    Files.writeString(page, new RunPage(recording).html("A run " + MARKUP, "again", MARKUP));
+    address = page.toUri().toString();
+    browser = Browser.start(directory);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    browser.close();
+  }
+
+  private static Browser.Tab open(int width, int height) throws Exception {
+    Browser.Tab tab = browser.open(address, width, height);
+    tab.await("document.body.dataset.ready");
+    return tab;
+  }
+
+  @Test
+  void beginsWithWhatIsBroken() throws Exception {
+    Browser.Tab tab = open(1400, 800);
+
+    assertEquals(
+        "12.500 s: n3 says " + MARKUP, tab.value("document.querySelector('#broken').innerText"));
+    assertTrue(String.valueOf(tab.value("$('details').innerText")).contains("12.500000 s"));
+    assertEquals(true, tab.value("lanes.from < 12.5e6 && 12.5e6 < lanes.to"));
+    assertEquals(List.of(), tab.value("failures"));
+  }
+
+  @Test
+  void aSearchFindsAMessageAndShowsItsFields() throws Exception {
+    Browser.Tab tab = open(390, 800);
+    tab.value("$('search').value = 'ping N3'; $('search').dispatchEvent(new Event('input'))");
+    tab.await("document.querySelector('#rows p span').textContent.includes('Ping')");
+    tab.value("document.querySelector('#rows p').click()");
+
+    assertTrue(String.valueOf(tab.value("$('details').innerText")).contains("sequence"));
+    assertEquals(true, tab.value("document.documentElement.scrollWidth <= innerWidth"));
+    assertEquals(List.of(), tab.value("failures"));
+  }
+
+  @Test
+  void aKeyGoesToTheNextEvent() throws Exception {
+    Browser.Tab tab = open(1400, 800);
+    Object before = tab.value("chosen");
+    tab.value(
+        "document.body.dispatchEvent("
+            + "new KeyboardEvent('keydown', { key: 'ArrowUp', bubbles: true }))");
+
+    assertEquals(true, tab.value("0 <= chosen && chosen < " + before));
+  }
+}

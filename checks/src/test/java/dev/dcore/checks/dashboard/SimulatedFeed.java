@@ -1,0 +1,238 @@
+package dev.dcore.checks.dashboard;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.HttpLimits;
+import dev.dcore.io.http.HttpPort;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestHandler;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.swim.Swim;
+import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.node.MemberChange;
+import dev.dcore.node.admin.AdminServer;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.admin.MemberJson;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Plays what one member of a simulated cluster saw, as an agent would tell the page: the members,
+/// and then their changes in the time that they took.
+final class SimulatedFeed implements RequestHandler, AutoCloseable {
+  private static final int ZONES = 5;
+  private static final Duration SETTLING = Duration.ofSeconds(20);
+  private static final Duration BETWEEN_FAULTS = Duration.ofMillis(250);
+
+  private record Change(long nanos, MemberEvent event) {}
+
+  private final HttpPort port;
+  private final List<dev.dcore.kernel.cluster.Member> members;
+  private final List<Change> changes = new ArrayList<>();
+
+  /// Simulates a run: nodes are killed and started again all the time, and half of them are cut off
+  /// in the middle.
+  SimulatedFeed(long seed, int nodes, Duration length) throws IOException {
+    Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
+    for (int i = 1; i <= nodes; i++) {
+      String name = "n" + i;
+      Metadata tags = Metadata.of(Map.of("zone", zone(i % ZONES)));
+      List<dev.dcore.kernel.transport.Address> seeds = List.of(Simulation.address("n1"));
+      simulation.add(
+          new NodeConfig(
+              "simulated",
+              SwimConfig.DEFAULT,
+              new Swim.Settings(name, Simulation.address(name), tags, seeds)));
+    }
+    List<SimProcess> processes = simulation.processes();
+    processes.forEach(SimProcess::start);
+    simulation.runFor(SETTLING.toNanos());
+    members = processes.getFirst().members();
+    long began = simulation.queue().nowNanos();
+    simulation.observe(
+        new Observer() {
+          @Override
+          public void delivered(SimProcess process, Delivery delivery) {
+            if (process.index() == 0 && delivery instanceof Delivery.MemberChanged(var event)) {
+              changes.add(new Change(simulation.queue().nowNanos() - began, event));
+            }
+          }
+        });
+    Choice victims = simulation.choices("feed").choice("victim");
+    for (long at = 0; at < length.toNanos(); at += BETWEEN_FAULTS.toNanos()) {
+      SimProcess victim = processes.get((int) victims.between(1, nodes - 1));
+      if (victim.running()) {
+        victim.kill();
+      } else {
+        victim.start();
+      }
+      simulation.runFor(BETWEEN_FAULTS.toNanos());
+    }
+    port =
+        HttpPort.take(
+            "simulated",
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            HttpLimits.DEFAULT);
+    port.serve(this, null);
+  }
+
+  String address() {
+    return "http://127.0.0.1:" + port.address().getPort() + "/dashboard#token=any";
+  }
+
+  int size() {
+    return changes.size();
+  }
+
+  @Override
+  public Answer answer(Request request) throws RequestRefused, IOException {
+    String path = request.path();
+    return switch (path) {
+      case "/dashboard" -> file("page.html", "text/html; charset=utf-8");
+      case "/v1/events" -> Answer.events("application/x-ndjson", this::play);
+      case "/v1/members" -> json(MemberJson.list(members));
+      case "/v1/dashboard" -> json(summary());
+      case "/v1/dashboard/events" -> json(List.of());
+      case "/v1/topology" -> json(topology());
+      default -> {
+        if (!path.startsWith("/dashboard/")) {
+          throw new RequestRefused(404, "a simulated run has no " + path);
+        }
+        String name = path.substring("/dashboard/".length());
+        yield file(name, name.endsWith(".css") ? "text/css" : "text/javascript");
+      }
+    };
+  }
+
+  private void play(java.io.OutputStream out) throws IOException, InterruptedException {
+    send(out, new MemberChange.Resync(Instant.now(), members));
+    long began = System.nanoTime();
+    for (Change change : changes) {
+      long wait = began + change.nanos() - System.nanoTime();
+      if (wait > 0) {
+        Thread.sleep(Duration.ofNanos(wait));
+      }
+      send(out, new MemberChange.Changed(Instant.now(), change.event()));
+    }
+    while (true) {
+      out.write('\n');
+      out.flush();
+      Thread.sleep(Duration.ofSeconds(5));
+    }
+  }
+
+  private static void send(java.io.OutputStream out, MemberChange change) throws IOException {
+    out.write(bytes(MemberJson.of(change)));
+    out.flush();
+  }
+
+  /// A replica on each member, of which the first leads and the others lag a little.
+  private JsonObject summary() {
+    List<JsonObject> agents = new ArrayList<>();
+    List<JsonObject> followers = new ArrayList<>();
+    long now = System.nanoTime() / 1_000_000;
+    for (var member : members) {
+      String id = member.id().toString();
+      followers.add(new JsonObject().with("name", member.name()).with("lag", now % 7));
+      agents.add(
+          new JsonObject()
+              .with("name", member.name())
+              .with("diskFree", 80L << 30)
+              .with("diskTotal", 200L << 30)
+              .with(
+                  "group",
+                  new JsonObject()
+                      .with("name", member.name())
+                      .with("role", agents.isEmpty() ? "leader" : "follower")
+                      .with("term", 3)
+                      .with("applied", now)
+                      .with("checkpoint", now / 1_000 * 1_000)
+                      .with("keys", 1_000)
+                      .with("heldBytes", 40 << 20)
+                      .with("heldBytesMax", 320 << 20)
+                      .with("voterIds", List.of(id))
+                      .with("followers", agents.isEmpty() ? followers : List.of())));
+      if (agents.size() == 200) {
+        break;
+      }
+    }
+    return new JsonObject()
+        .with("observer", "n1")
+        .with("cluster", "simulated")
+        .with("coordinator", "raft")
+        .with("holder", "owner")
+        .with("role", "read")
+        .with("agents", agents);
+  }
+
+  private static JsonObject topology() {
+    List<JsonObject> pairs = new ArrayList<>();
+    for (int from = 0; from < ZONES; from++) {
+      for (int to = from; to < ZONES; to++) {
+        pairs.add(
+            new JsonObject()
+                .with("from", zone(from))
+                .with("to", zone(to))
+                .with("millis", to == from ? 0.4 : 7.5 * (to - from) * (to + 1)));
+      }
+    }
+    return new JsonObject().with("observer", "n1").with("roundTrips", pairs);
+  }
+
+  private static String zone(int number) {
+    return "zone-" + (char) ('a' + number);
+  }
+
+  private static Answer file(String name, String type) throws IOException {
+    try (InputStream in = AdminServer.class.getResourceAsStream("dashboard/" + name)) {
+      if (in == null) {
+        throw new IOException("the page has no file " + name);
+      }
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return Answer.of(200, type, text.replace("{others}", "").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static byte[] bytes(Object json) throws IOException {
+    return (com.fasterxml
+                .jackson
+                .jr
+                .ob
+                .JSON
+                .std
+                .with(com.fasterxml.jackson.jr.ob.JSON.Feature.WRITE_NULL_PROPERTIES)
+                .asString(json)
+            + "\n")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Answer json(Object json) throws IOException {
+    return Answer.of(200, "application/json", bytes(json));
+  }
+
+  @Override
+  public Answer refusal(int status, String sentence) {
+    String json = "{\"error\":\"" + sentence.replace('"', '\'') + "\"}";
+    return Answer.of(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public void close() {
+    port.close();
+  }
+}

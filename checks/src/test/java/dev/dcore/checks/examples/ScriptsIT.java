@@ -1,0 +1,112 @@
+package dev.dcore.checks.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.admin.AgentFacts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/// The examples that are programs beside the agents, and the unit for systemd, all with `./dcore`
+/// as it is built.
+@Tag("slow")
+class ScriptsIT {
+  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+  private static final int MINUTES = 3;
+
+  @TempDir private Path directory;
+
+  private Process start(Path said, List<String> command) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());
+    builder.environment().put("DCORE_NO_BUILD", "1");
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    return builder.start();
+  }
+
+  @Test
+  void workersAndAnAgentDieAndNoJobIsLost() throws Exception {
+    Path said = directory.resolve("said");
+    Process example = start(said, List.of(ROOT.resolve("examples/queue/run").toString(), "80"));
+    assertTrue(example.waitFor(MINUTES, TimeUnit.MINUTES), () -> text(said));
+    assertEquals(0, example.exitValue(), () -> text(said));
+    assertTrue(text(said).contains("80 of 80 jobs are done, 0 are lost"), () -> text(said));
+  }
+
+  @Test
+  @ResourceLock("examples")
+  void theManagementAgentStartsADeadAgentAgain() throws Exception {
+    ExampleCluster cluster = ExampleCluster.running();
+    Path said = directory.resolve("said");
+    Process ops =
+        start(
+            said,
+            List.of(ROOT.resolve("examples/ops/run").toString(), cluster.directory().toString()));
+    try {
+      ExampleCluster.await("it watches", () -> text(said).contains("Now kill a node"));
+      long before = pid(cluster, "n2");
+      cluster.kill("n2");
+      ExampleCluster.await("n2 runs again", () -> pid(cluster, "n2") != before);
+      assertTrue(text(said).contains("n2 has been dead for 5 seconds: restart"), () -> text(said));
+    } finally {
+      ops.destroy();
+      assertTrue(ops.waitFor(MINUTES, TimeUnit.MINUTES));
+    }
+  }
+
+  private static long pid(ExampleCluster cluster, String agent) throws IOException {
+    return AgentFacts.read(cluster.directory().resolve(agent)).map(AgentFacts::pid).orElse(0L);
+  }
+
+  /// Runs the commands of the unit one after another, as systemd does.
+  @Test
+  void theUnitForSystemdStartsDrainsAndStopsAnAgent() throws Exception {
+    Path config = Files.writeString(directory.resolve("agent.conf"), "name = a\nexpect = 1\n");
+    List<String> starts = commands("ExecStart=", config);
+    List<String> stops = commands("ExecStop=-", config);
+    Path said = directory.resolve("said");
+    Process agent = start(said, List.of("/bin/sh", "-c", "exec " + starts.getFirst()));
+    try {
+      ExampleCluster.await(
+          "the agent listens", () -> Files.exists(directory.resolve("data/agent.json")));
+      Path drained = directory.resolve("drained");
+      Process drain = start(drained, List.of("/bin/sh", "-c", stops.getFirst()));
+      assertTrue(drain.waitFor(MINUTES, TimeUnit.MINUTES));
+      assertEquals("a is draining, and has no resources", text(drained).strip());
+    } finally {
+      agent.destroy();
+      assertTrue(agent.waitFor(MINUTES, TimeUnit.MINUTES));
+    }
+    assertEquals(0, agent.exitValue(), () -> text(said));
+  }
+
+  private List<String> commands(String key, Path config) throws IOException {
+    List<String> commands = new ArrayList<>();
+    for (String line : Files.readAllLines(ROOT.resolve("cli/src/dist/systemd/dcore.service"))) {
+      if (line.startsWith(key)) {
+        commands.add(
+            line.substring(key.length())
+                .replace("/opt/dcore/bin/dcore", ROOT.resolve("dcore").toString())
+                .replace("/etc/dcore/agent.conf", config.toString())
+                .replace("/var/lib/dcore", directory.resolve("data").toString()));
+      }
+    }
+    return commands;
+  }
+
+  private static String text(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      return e.toString();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package dev.dcore.checks.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.cli.Main;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/// Each `./dcore …` that a page names, also one that no test could run, is a command with such
+/// options.
+class ManualCommandsTest {
+  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+  private static final Pattern NAMED =
+      Pattern.compile("(?:\\./|bin/)dcore ([^ `\n|;)>&][^`\n|;)>&]*)");
+  private static final Pattern OPTION = Pattern.compile("--?[a-z][a-z-]*");
+
+  private static final CommandLine ALL = Main.commandLine();
+
+  /// The launcher runs these itself.
+  private static final Set<String> OF_THE_LAUNCHER =
+      Set.of("check", "test", "soak", "example", "fmt", "install", "dist", "jdk", "help");
+
+  @Test
+  void pagesNameCommandsAndOptionsThatThereAre() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+    }
+    for (String page : List.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")) {
+      pages.add(ROOT.resolve(page));
+    }
+    List<String> wrong = new ArrayList<>();
+    for (Path page : pages) {
+      for (MatchResult named : NAMED.matcher(Files.readString(page)).results().toList()) {
+        String complaint = complaint(named.group(1).replaceFirst("\\s#\\s.*", "").strip());
+        if (!complaint.isEmpty()) {
+          wrong.add(ROOT.relativize(page) + ": ./dcore " + named.group(1) + ": " + complaint);
+        }
+      }
+    }
+    assertEquals(List.of(), wrong);
+  }
+
+  private static String complaint(String arguments) {
+    String[] words = arguments.split("\\s+", -1);
+    if (words[0].isEmpty() || OF_THE_LAUNCHER.contains(words[0]) || !words[0].matches("[a-z-]+")) {
+      return "";
+    }
+    CommandLine command = ALL;
+    for (String word : words) {
+      if (word.equals("--")) {
+        return ""; // What follows is no option, as the command of a worker.
+      }
+      if (OPTION.matcher(word.replaceFirst("=.*", "")).matches()) {
+        String option = word.replaceFirst("=.*", "");
+        CommandLine.Model.CommandSpec spec = command.getCommandSpec();
+        if (spec.findOption(option) == null && !spec.negatedOptionsMap().containsKey(option)) {
+          return "no option " + option;
+        }
+      } else if (command.getSubcommands().containsKey(word)) {
+        command = command.getSubcommands().get(word);
+      } else if (command.getParent() == null) {
+        return "no command " + word;
+      }
+    }
+    return "";
+  }
+}

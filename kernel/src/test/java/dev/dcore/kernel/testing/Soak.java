@@ -1,0 +1,16 @@
+package dev.dcore.kernel.testing;
+
+/// The two forms of a test with the tag `soak`: short in `./dcore check`, long in `./dcore soak`.
+public final class Soak {
+  /// Whether this is the long form.
+  public static final boolean ON = Boolean.getBoolean("dcore.soak");
+
+  private Soak() {}
+
+  /// How much of something a test does.
+  ///
+  /// @param property the system property that overrides both forms
+  public static int size(String property, int inCheck, int inSoak) {
+    return Integer.getInteger(property, ON ? inSoak : inCheck);
+  }
+}

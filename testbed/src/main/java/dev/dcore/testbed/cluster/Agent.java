@@ -1,0 +1,132 @@
+package dev.dcore.testbed.cluster;
+
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Peer;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AdminServer;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One of our agents, as `./dcore agent` starts it with what is shipped. It has the same addresses
+/// when it is started again.
+///
+/// @param root of the project, which is built
+/// @param home its data directory
+/// @param address where members reach it
+/// @param admin where its admin API listens
+public record Agent(Path root, Place place, String name, Path home, String address, String admin) {
+  /// Dozens of JVMs that start at once share few cores.
+  public static final Duration START_MAX = Duration.ofSeconds(90);
+
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+  private static final String CLUSTER = "dcore";
+  private static final String LOOPBACK = "127.0.0.1";
+
+  /// `n1`, `n2`… at one address of the place, each with a directory below that one.
+  public static List<Agent> at(
+      Path root, Path directory, Place place, String host, int from, int to) throws TestbedFailed {
+    List<Agent> agents = new ArrayList<>();
+    for (int number = from; number <= to; number++) {
+      int member = RealCluster.MEMBER_PORT + number;
+      int admin = RealCluster.ADMIN_PORT + number;
+      if (place instanceof ThisHost) {
+        List<Integer> free = ThisHost.freePorts(2);
+        member = free.getFirst();
+        admin = free.getLast();
+      }
+      String name = "n" + number;
+      agents.add(
+          new Agent(
+              root,
+              place,
+              name,
+              directory.resolve(name),
+              host + ":" + member,
+              LOOPBACK + ":" + admin));
+    }
+    return agents;
+  }
+
+  /// Its id as a voter of the replicated store, which it need not have been started for.
+  public String voter() throws TestbedFailed {
+    try {
+      return Node.identity(home).toString();
+    } catch (IOException e) {
+      throw new TestbedFailed(home + " cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  /// Gives it a certificate, as `./dcore up` does. It takes none with it off loopback, where
+  /// [#command] makes it insecure.
+  ///
+  /// @param authority directory, which the first one makes
+  void certify(Path authority) throws TestbedFailed {
+    Path own = home.resolve(Credentials.DIRECTORY);
+    try {
+      if (!Authority.isIn(authority)) {
+        Credentials.makeAuthority(authority, CLUSTER);
+      }
+      if (!Credentials.areIn(own)) {
+        Credentials.issue(authority, new Peer(CLUSTER, name, Node.identity(home)), List.of(), own);
+      }
+    } catch (IOException e) {
+      throw new TestbedFailed(name + " gets no certificate: " + e.getMessage(), e);
+    }
+  }
+
+  /// @param join addresses of others
+  /// @param voters of the replicated store; none for no such store
+  public List<String> command(List<String> join, List<String> voters) {
+    List<String> command = new ArrayList<>(place.prefix());
+    command.addAll(List.of(root.resolve("dcore").toString(), "agent", "--name", name));
+    command.addAll(List.of("--bind", address, "--admin", admin));
+    command.addAll(List.of("--data-dir", home.toString(), "--quiet"));
+    if (!address.startsWith("127.")) {
+      command.add("--insecure");
+    }
+    if (!voters.isEmpty()) {
+      command.addAll(List.of("--voters", String.join(",", voters)));
+    }
+    join.forEach(each -> command.addAll(List.of("--join", each)));
+    return command;
+  }
+
+  /// Whether the process listens.
+  public boolean listens(long pid) {
+    try {
+      return AgentFacts.read(home).filter(facts -> facts.pid() == pid).isPresent();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// A question to its admin API.
+  @FunctionalInterface
+  public interface Question<T> {
+    T ask(AdminClient agent) throws IOException;
+  }
+
+  /// From inside its place.
+  public <T> T ask(Question<T> question) throws TestbedFailed {
+    return place.inside(
+        () -> {
+          String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
+          AdminClient client = new AdminClient(name, Address.parse(admin), token);
+          return question.ask(client.within(ANSWER_MAX));
+        });
+  }
+
+  /// How its replica of the store stands.
+  public JsonObject group() throws TestbedFailed {
+    return ask(agent -> agent.get("/v1/group"));
+  }
+}

@@ -1,0 +1,55 @@
+package dev.dcore.testbed.cluster;
+
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Waits until the members of a namespace have their ports.
+final class Bound {
+  private static final int HEX = 16;
+
+  private Bound() {}
+
+  /// Waits until the first so many member ports are taken, for datagrams.
+  ///
+  /// @param first any process in the namespace
+  /// @return when, by `System.nanoTime()`
+  static long await(Child first, int members) throws TestbedFailed, InterruptedException {
+    return Child.await(
+        "binding " + members + " ports",
+        Agent.START_MAX,
+        List.of(first),
+        () -> {
+          Set<Integer> ports = ports(first.pid());
+          for (int i = 1; i <= members; i++) {
+            if (!ports.contains(RealCluster.MEMBER_PORT + i)) {
+              return Optional.empty();
+            }
+          }
+          return Optional.of(System.nanoTime());
+        });
+  }
+
+  /// proc_net(5): the second column of a socket is HEX-ADDRESS:HEX-PORT.
+  private static Set<Integer> ports(long pid) throws TestbedFailed {
+    Set<Integer> ports = new HashSet<>();
+    try {
+      for (String line : Files.readAllLines(Path.of("/proc", String.valueOf(pid), "net", "udp"))) {
+        String[] words = line.strip().split("\\s+", -1);
+        int colon = words.length > 1 ? words[1].indexOf(':') : -1;
+        if (colon > 0) {
+          ports.add(Integer.parseInt(words[1].substring(colon + 1), HEX));
+        }
+      }
+      return ports;
+    } catch (IOException e) {
+      throw new TestbedFailed("the process " + pid + " has ended", e);
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.dcore.testbed.cluster;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Our agents, watched through their own streams of events.
+public final class DcoreCluster extends RealCluster {
+  /// JVMs that start at the same time: one a core. More of them would only wait for each other, and
+  /// the last of them for long after it has its port.
+  private static final int STARTING_MAX = Runtime.getRuntime().availableProcessors();
+
+  private final List<Agent> agents;
+  private final Map<String, AdminClient.Events> watched = new ConcurrentHashMap<>();
+
+  public DcoreCluster(List<Agent> agents) {
+    this.agents = List.copyOf(agents);
+  }
+
+  @Override
+  public void start() throws TestbedFailed, InterruptedException {
+    Agent first = agents.getFirst();
+    for (Agent agent : agents) {
+      agent.certify(first.home().resolveSibling("authority"));
+    }
+    start(first, List.of());
+    awaitListening(first);
+    startAll(agents.subList(1, agents.size()), first);
+  }
+
+  /// Starts these again, which join through the first of the others.
+  public void restart(List<String> names) throws TestbedFailed, InterruptedException {
+    Agent seed =
+        agents.stream().filter(agent -> !names.contains(agent.name())).findFirst().orElseThrow();
+    startAll(agents.stream().filter(agent -> names.contains(agent.name())).toList(), seed);
+  }
+
+  public Agent agent(String name) {
+    return agents.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private void startAll(List<Agent> all, Agent seed) throws TestbedFailed, InterruptedException {
+    for (int i = 0; i < all.size(); i++) {
+      if (i >= STARTING_MAX) {
+        awaitListening(all.get(i - STARTING_MAX));
+      }
+      start(all.get(i), List.of(seed.address()));
+    }
+  }
+
+  private void start(Agent agent, List<String> join) throws TestbedFailed {
+    @Nullable Child earlier = running.get(agent.name());
+    if (earlier != null) {
+      earlier.close();
+    }
+    running.put(
+        agent.name(),
+        Child.start(
+            agent.name(),
+            agent.command(join, List.of()),
+            agent.home().resolveSibling(agent.name() + ".out")));
+    // The first watcher makes an agent load what it answers with: that belongs to its start.
+    watch(agent);
+  }
+
+  private void awaitListening(Agent agent) throws TestbedFailed, InterruptedException {
+    Child process = process(agent.name());
+    Child.await(
+        "the start of " + agent.name(),
+        Agent.START_MAX,
+        List.of(process),
+        () -> agent.listens(process.pid()) ? Optional.of(process) : Optional.empty());
+  }
+
+  @Override
+  public void watch() {
+    agents.forEach(this::watch);
+  }
+
+  @Override
+  public void unwatch() {
+    agents.forEach(agent -> board.forget(agent.name()));
+    watched.values().forEach(AdminClient.Events::close);
+    watched.clear();
+  }
+
+  @Override
+  public void close() {
+    unwatch();
+    super.close();
+  }
+
+  /// On a thread of its own, which begins when the agent listens.
+  private void watch(Agent agent) {
+    board.readmit(agent.name());
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              try {
+                awaitListening(agent);
+                try (AdminClient.Events events = agent.ask(client -> client.stream("/v1/events"))) {
+                  watched.put(agent.name(), events);
+                  while (true) {
+                    String line = events.next(Long.MAX_VALUE);
+                    if (line != null) {
+                      take(agent.name(), JSON.std.mapFrom(line));
+                    }
+                  }
+                }
+              } catch (IOException | TestbedFailed | InterruptedException e) {
+                board.fail(agent.name(), String.valueOf(e.getMessage()));
+              }
+            });
+  }
+
+  /// A resync has `members`, a change `member`.
+  private void take(String observer, Map<String, Object> change) {
+    if (change.get("members") instanceof List<?> members) {
+      members.forEach(member -> see(observer, member));
+    }
+    see(observer, change.get("member"));
+  }
+
+  private void see(String observer, @Nullable Object member) {
+    if (member instanceof Map<?, ?> fields) {
+      board.saw(
+          observer,
+          String.valueOf(fields.get("name")),
+          Seen.of(String.valueOf(fields.get("state"))));
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.dcore.testbed.cluster;
+
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.OnExit;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// A network namespace of our own (ip-netns(8)), with its loopback up and its packet filter empty.
+///
+/// Its name says which process made it, so that the next one can remove what is left of one that
+/// was killed.
+public final class Namespace implements Place, AutoCloseable {
+  private static final String PREFIX = "dcore-";
+  private static final AtomicInteger MADE = new AtomicInteger();
+
+  private final String name;
+  private final NamespaceThreads threads;
+  private final OnExit onExit;
+
+  private Namespace(String name) {
+    this.name = name;
+    this.threads = new NamespaceThreads(name);
+    this.onExit = new OnExit(this::removeQuietly);
+  }
+
+  public static Namespace make() throws TestbedFailed {
+    String name = PREFIX + ProcessHandle.current().pid() + "-" + MADE.incrementAndGet();
+    removeAbandoned();
+    run("", "ip", "netns", "add", name);
+    Namespace made = new Namespace(name);
+    try {
+      made.ip("link", "set", "lo", "up");
+      return made;
+    } catch (TestbedFailed | RuntimeException e) {
+      made.close();
+      throw e;
+    }
+  }
+
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public List<String> prefix() {
+    return List.of("ip", "netns", "exec", name);
+  }
+
+  @Override
+  public <T> T inside(Callable<T> work) throws TestbedFailed {
+    return threads.call(work);
+  }
+
+  /// Runs `ip` in it.
+  public void ip(String... arguments) throws TestbedFailed {
+    List<String> command = new ArrayList<>(List.of("ip", "-n", name));
+    command.addAll(List.of(arguments));
+    run("", command.toArray(String[]::new));
+  }
+
+  /// Gives the packet filter its rules, see nft(8).
+  public String filter(String script) throws TestbedFailed {
+    List<String> command = new ArrayList<>(prefix());
+    command.addAll(List.of("nft", "-f", "-"));
+    return run(script + "\n", command.toArray(String[]::new));
+  }
+
+  /// Takes it away, with what still runs in it, which only its owner can have started.
+  @Override
+  public void close() {
+    onExit.close();
+  }
+
+  private void removeQuietly() {
+    threads.close();
+    try {
+      remove(name);
+    } catch (TestbedFailed e) {
+      System.err.println("dcore: " + e.sentence());
+    }
+  }
+
+  private static void remove(String name) throws TestbedFailed {
+    for (String pid : run("", "ip", "netns", "pids", name).split("\\s+", -1)) {
+      if (!pid.isEmpty()) {
+        ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
+      }
+    }
+    run("", "ip", "netns", "delete", name);
+  }
+
+  /// Those of processes of ours that were killed.
+  private static void removeAbandoned() throws TestbedFailed {
+    for (String line : run("", "ip", "netns", "list").split("\n", -1)) {
+      String name = line.split(" ", 2)[0];
+      if (name.matches(PREFIX + "\\d+-\\d+")) {
+        long owner = Long.parseLong(name.split("-", -1)[1]);
+        if (ProcessHandle.of(owner).isEmpty()) {
+          remove(name);
+        }
+      }
+    }
+  }
+
+  /// A short command: none waits for anything but the kernel.
+  private static String run(String input, String... command) throws TestbedFailed {
+    return Child.run(Duration.ofSeconds(20), List.of(command), 0, input).out();
+  }
+}

@@ -1,0 +1,16 @@
+package dev.dcore.testbed.cluster;
+
+import java.util.Locale;
+
+/// The state of a member in the view of another.
+public enum Seen {
+  ALIVE,
+  SUSPECT,
+  DEAD,
+  LEFT;
+
+  /// @param state as our agents write it
+  static Seen of(String state) {
+    return valueOf(state.toUpperCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,40 @@
+package dev.dcore.testbed.cluster;
+
+import dev.dcore.cli.cluster.FreePorts;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The network that this process is in.
+public record ThisHost() implements Place {
+  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+
+  /// Ports of loopback that no other call gets, and that are still free when a process that had
+  /// them starts again.
+  public static synchronized List<Integer> freePorts(int count) throws TestbedFailed {
+    try {
+      List<Integer> ports = FreePorts.find(count, GIVEN);
+      GIVEN.addAll(ports);
+      return ports;
+    } catch (CommandFailed e) {
+      throw new TestbedFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public List<String> prefix() {
+    return List.of();
+  }
+
+  @Override
+  public <T> T inside(Callable<T> work) throws TestbedFailed {
+    try {
+      return work.call();
+    } catch (Exception e) {
+      throw new TestbedFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

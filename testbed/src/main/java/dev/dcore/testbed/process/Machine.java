@@ -1,0 +1,142 @@
+package dev.dcore.testbed.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Facts about this machine and its processes, as Linux shows them in `/proc`.
+public final class Machine {
+  /// `USER_HZ`, which Linux has fixed for all that it shows to programs.
+  private static final double TICKS_PER_SECOND = 100;
+
+  private static final double KIB_PER_MIB = 1024;
+
+  /// After `pid (name)` in `/proc/PID/stat`: utime and stime, see proc_pid_stat(5).
+  private static final int USER_TICKS = 11;
+
+  private static final int SYSTEM_TICKS = 12;
+
+  /// See the kernel's Documentation/admin-guide/iostats.rst.
+  private static final int SECTORS_WRITTEN = 9;
+
+  private static final int SECTOR_BYTES = 512;
+
+  private static final Duration COMMAND_MAX = Duration.ofSeconds(20);
+
+  /// Where tools of administrators are, also for users whose path leaves it out.
+  private static final List<String> MORE_FOLDERS = List.of("/usr/sbin", "/sbin");
+
+  private Machine() {}
+
+  /// Figures depend on what else the machine does.
+  public static String description() {
+    String load;
+    try {
+      load = Files.readString(Path.of("/proc/loadavg")).split(" ", -1)[0];
+    } catch (IOException _) {
+      load = "unknown";
+    }
+    return Runtime.getRuntime().availableProcessors()
+        + " processors, load "
+        + load
+        + " before it begins, Java "
+        + Runtime.version();
+  }
+
+  /// Of the source in the working directory, and whether that was changed since.
+  public static String commit() {
+    String hash = git("rev-parse", "--short", "HEAD");
+    boolean changed = !git("status", "--porcelain", "--", "*.java").isEmpty();
+    return hash.isEmpty() ? "unknown" : changed ? hash + " and changes" : hash;
+  }
+
+  /// What git prints, or nothing where there is none.
+  private static String git(String... words) {
+    List<String> command = new ArrayList<>(List.of("git"));
+    command.addAll(List.of(words));
+    try {
+      return Child.run(COMMAND_MAX, command).out().strip();
+    } catch (TestbedFailed _) {
+      return "";
+    }
+  }
+
+  /// Processor time since the process began.
+  public static double cpuSeconds(long pid) throws TestbedFailed {
+    String stat = read(pid, "stat");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
+        / TICKS_PER_SECOND;
+  }
+
+  /// Memory of the process that is in RAM.
+  public static double residentMib(long pid) throws TestbedFailed {
+    return read(pid, "status")
+        .lines()
+        .filter(line -> line.startsWith("VmRSS:"))
+        .map(line -> line.replaceAll("\\D", ""))
+        .mapToDouble(kib -> Long.parseLong(kib) / KIB_PER_MIB)
+        .findFirst()
+        .orElseThrow(() -> new TestbedFailed("the process " + pid + " has ended"));
+  }
+
+  /// What was written to the disk under this directory since the machine began, by all processes.
+  /// What the kernel says of one process, in `/proc/PID/io`, is no measure: where it keeps files in
+  /// large folios (ext4 does since Linux 6.16) it counts megabytes for a write of one sector.
+  public static long diskWrittenBytes(Path directory) throws TestbedFailed {
+    try {
+      long device = ((Number) Files.getAttribute(directory, "unix:dev")).longValue();
+      String major = String.valueOf((device >> 8) & 0xfff);
+      String minor = String.valueOf((device & 0xff) | ((device >> 12) & 0xfff00));
+      for (String line : Files.readAllLines(Path.of("/proc/diskstats"))) {
+        String[] fields = line.strip().split("\\s+", -1);
+        if (fields[0].equals(major) && fields[1].equals(minor)) {
+          return Long.parseLong(fields[SECTORS_WRITTEN]) * SECTOR_BYTES;
+        }
+      }
+      throw new TestbedFailed(
+          "what is written under " + directory + " is not on a disk of its own");
+    } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+      throw new TestbedFailed("this is not Linux, which counts writes in /proc/diskstats", e);
+    }
+  }
+
+  /// Where a command is, if it is installed.
+  public static Optional<String> find(String name) {
+    String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
+    return Stream.concat(Stream.of(path.split(File.pathSeparator, -1)), MORE_FOLDERS.stream())
+        .filter(folder -> !folder.isEmpty())
+        .map(folder -> Path.of(folder, name))
+        .filter(Files::isExecutable)
+        .map(Path::toString)
+        .findFirst();
+  }
+
+  /// A command's words that keep it on one core; empty when the machine has no `taskset`.
+  public static List<String> onOneCore() {
+    try (var lines = Files.lines(Path.of("/proc/self/status"))) {
+      return find("taskset")
+          .flatMap(_ -> lines.filter(line -> line.startsWith("Cpus_allowed_list:")).findFirst())
+          .map(line -> List.of("taskset", "-c", line.replaceAll("^\\D+(\\d+).*", "$1")))
+          .orElse(List.of());
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
+  private static String read(long pid, String file) throws TestbedFailed {
+    try {
+      return Files.readString(Path.of("/proc", String.valueOf(pid), file));
+    } catch (IOException e) {
+      throw new TestbedFailed(
+          "the process " + pid + " has ended, or this is not Linux, which shows it in /proc", e);
+    }
+  }
+}
