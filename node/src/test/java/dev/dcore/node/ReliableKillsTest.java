@@ -3,6 +3,7 @@ package dev.dcore.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 class ReliableKillsTest {
-  private static final int KILLS = Integer.getInteger("dcore.kills", 4);
+  private static final int KILLS = Soak.size("dcore.kills", 4, 200);
 
   /// Numbers that a killed sender had not been told of may have been kept all the same.
   private static final long GAP = 1_000;

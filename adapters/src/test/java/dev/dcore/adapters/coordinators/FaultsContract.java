@@ -9,6 +9,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.history.KeyValueModel.Input;
 import dev.dcore.sim.history.KeyValueModel.Output;
 import dev.dcore.sim.history.Operation;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// programs read and write, count, watch, and take turns with a lock.
 @Tag("soak")
 public abstract class FaultsContract {
-  private static final int ROUNDS = Integer.getInteger("dcore.faults.rounds", 1);
+  private static final int ROUNDS = Soak.size("dcore.faults.rounds", 1, 10);
   private static final int PROGRAMS = 3;
   private static final int DROPS = 3;
 

@@ -21,6 +21,7 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Soak;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 public abstract class LinearizableStoreContract extends KvStoreContract {
   /// Of etcd or ZooKeeper.
-  protected static final int SERVERS = Integer.getInteger("dcore.servers", 1);
+  protected static final int SERVERS = Soak.size("dcore.servers", 1, 3);
 
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration NONE = Duration.ZERO;
@@ -57,7 +58,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   /// How often two contenders take turns: as many as take a few seconds, and more in a soak.
   protected int rounds() {
-    return Integer.getInteger("dcore.lock.rounds", 50);
+    return Soak.size("dcore.lock.rounds", 50, 5_000);
   }
 
   @BeforeEach

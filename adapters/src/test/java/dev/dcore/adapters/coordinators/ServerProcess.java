@@ -74,7 +74,7 @@ public class ServerProcess {
   }
 
   private void signal(String name) throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-" + name, "" + process.pid()).start();
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
     assertEquals(0, kill.waitFor(), "the process takes signals");
   }
 }

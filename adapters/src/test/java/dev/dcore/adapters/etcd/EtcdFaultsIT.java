@@ -4,6 +4,7 @@ import dev.dcore.adapters.coordinators.FaultsContract;
 import dev.dcore.adapters.coordinators.ServerProcess;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
+@Needs("etcd")
 class EtcdFaultsIT extends FaultsContract {
   private static final int ANSWER_MILLIS = 2_000;
 

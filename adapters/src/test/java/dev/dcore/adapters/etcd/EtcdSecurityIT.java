@@ -16,6 +16,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.testing.Needs;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthUserAddRequest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate and a password of its clients.
+@Needs("etcd")
 class EtcdSecurityIT {
   private static final KvOp.Put PUT = new KvOp.Put(new byte[] {1}, new byte[] {2});
 

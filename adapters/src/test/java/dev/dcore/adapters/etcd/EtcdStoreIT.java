@@ -21,6 +21,7 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Coordinators;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Needs("etcd")
 class EtcdStoreIT extends LinearizableStoreContract implements RegistryContract {
   private static final byte[] KEY = {1};
   private static EtcdEnsemble server;

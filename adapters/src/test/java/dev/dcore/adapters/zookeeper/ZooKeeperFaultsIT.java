@@ -3,11 +3,13 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.adapters.coordinators.FaultsContract;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 
 @Order(1)
+@Needs("zookeeper")
 class ZooKeeperFaultsIT extends FaultsContract {
   private List<ZooKeeperProcess> servers;
 

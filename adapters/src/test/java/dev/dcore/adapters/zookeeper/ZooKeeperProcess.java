@@ -28,7 +28,9 @@ final class ZooKeeperProcess extends ServerProcess {
 
   private static List<String> command(ZooKeeperServer server) {
     // The package forgets what the server needs for TLS.
-    return server.command("java").stream()
+    return server
+        .command(Path.of(System.getProperty("java.home"), "bin", "java").toString())
+        .stream()
         .map(each -> each.endsWith(".jar") ? each + ":" + NETTY : each)
         .toList();
   }

@@ -13,6 +13,7 @@ import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate of its clients, and keys that have an owner.
+@Needs("zookeeper")
 class ZooKeeperSecurityIT {
   private static Path own;
   private static Path strange;

@@ -6,6 +6,7 @@ import dev.dcore.adapters.coordinators.RegistryContract;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Coordinators;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The contract of stores, on servers of the installed package.
 @Order(1)
+@Needs("zookeeper")
 class ZooKeeperStoreIT extends LinearizableStoreContract implements RegistryContract {
   private static final Links LINKS = new Links();
 

@@ -18,6 +18,7 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Needs;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Writes of which a message comes late, or is lost.
+@Needs("zookeeper")
 class ZooKeeperWritesIT {
   private static final long PATIENCE_SECONDS = 20;
   private static final long LONG_NANOS = 12_000_000_000L;

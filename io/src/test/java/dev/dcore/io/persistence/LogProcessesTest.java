@@ -3,14 +3,15 @@ package dev.dcore.io.persistence;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.persistence.log.LogRecord;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Logs of real processes that end as they should not.
 @Tag("slow")
+@Tag("soak")
 final class LogProcessesTest {
-  private static final int KILLS = 100;
+  private static final int KILLS = Soak.size("dcore.log.kills", 10, 100);
 
   @TempDir private Path directory;
 
@@ -36,8 +38,8 @@ final class LogProcessesTest {
     long acknowledged = 0;
     int opened = 0;
     for (int kill = 1; kill <= KILLS; kill++) {
-      // From a kill while it opens to one after some hundred records.
-      Said said = run(List.of(), kill * 37 % 200 - 5);
+      // From a kill as it starts to one after 200 records.
+      Said said = run(List.of(), kill % 10 == 2 ? -1 : kill * 37 % 200);
       assertTrue(
           said.found() < 0 || said.found() >= acknowledged,
           "found " + said.found() + ", acknowledged " + acknowledged + ", kill " + kill);
@@ -49,10 +51,8 @@ final class LogProcessesTest {
   }
 
   @Test
+  @Needs("fiu-run")
   void failedSyncsEndItAndLoseNothing() throws Exception {
-    if (!Files.isExecutable(Path.of("/usr/bin/fiu-run"))) {
-      missing("fiu-run (package fiu-utils) is not installed");
-    }
     long acknowledged = 0;
     for (int round = 0; round < 10; round++) {
       List<String> fiu =
@@ -71,9 +71,9 @@ final class LogProcessesTest {
 
   @Test
   void fullDiskMakesItReadOnlyUntilThereIsSpaceAgain() throws Exception {
-    if (!System.getProperty("user.name").equals("root")) {
-      missing("only root can mount a small file system in a namespace of its own");
-    }
+    assumeTrue(
+        System.getProperty("user.name").equals("root"),
+        "only root can mount a small file system in a namespace of its own");
     List<String> command = new ArrayList<>(List.of("unshare", "-m", "sh", "-c"));
     command.add(
         "mount -t tmpfs -o size=16m small "
@@ -92,11 +92,6 @@ final class LogProcessesTest {
 
     assertEquals(0, child.waitFor(), said);
     assertTrue(said.contains("all there"), said);
-  }
-
-  private static void missing(String what) {
-    System.err.println("NOT TESTED: " + what);
-    abort(what);
   }
 
   /// Every record up to here, each as it was appended.

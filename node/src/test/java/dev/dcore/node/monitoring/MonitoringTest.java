@@ -2,9 +2,9 @@ package dev.dcore.node.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Awaited;
 import dev.dcore.node.Group;
@@ -142,14 +142,13 @@ class MonitoringTest {
   /// After the first test, the leader and the follower together print every metric.
   @Test
   @Order(2)
+  @Needs("promtool")
   void promtoolAcceptsWhatAgentsPrint() throws Exception {
-    Path program = Path.of("/usr/bin/promtool");
-    assumeTrue(Files.isExecutable(program), "there is no promtool");
     for (Agent each : Set.of(first, second)) {
       String text = get(each, "/metrics").body();
       assertTrue(text.contains(Metric.PHASE.series()), text); // It accepts an empty text, too.
       Process check =
-          new ProcessBuilder(program.toString(), "check", "metrics")
+          new ProcessBuilder("promtool", "check", "metrics")
               .redirectInput(Files.writeString(directory.resolve("metrics.txt"), text).toFile())
               .redirectErrorStream(true)
               .start();
