@@ -68,6 +68,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -108,8 +109,15 @@ public final class Main extends HelpOption implements Runnable {
   }
 
   static int execute(Map<String, String> environment, String... typed) {
+    return execute(environment, UnaryOperator.identity(), typed);
+  }
+
+  /// @param resolve is applied to each path among the arguments and their defaults
+  static int execute(
+      Map<String, String> environment, UnaryOperator<Path> resolve, String... typed) {
     String[] arguments = typed.length > 0 && typed[0].equals("help") ? asksForHelp(typed) : typed;
-    CommandLine commandLine = commandLine(arguments);
+    CommandLine commandLine =
+        commandLine(arguments).registerConverter(Path.class, text -> resolve.apply(path(text)));
     Settings settings;
     try {
       settings = Settings.read(commandLine, arguments, environment);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.Dcore.Ended;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
@@ -12,14 +13,11 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,22 +34,6 @@ import picocli.CommandLine;
 
 /// Wrong arguments end with one sentence, and 1 or 2.
 public final class CommandLineTest {
-  public record Ended(int exitCode, String out, String err) {
-    /// Beside what nodes of this process log.
-    void says(int expected, String said) {
-      assertEquals(expected, exitCode, err);
-      assertTrue(err.contains(said), err);
-    }
-
-    void is(int expected, String said) {
-      assertAll(
-          () -> assertEquals(expected, exitCode, err),
-          () -> assertTrue(err.startsWith("dcore: "), err),
-          () -> assertTrue(err.contains(said), err),
-          () -> assertEquals(1, err.lines().count(), err));
-    }
-  }
-
   @TempDir private Path directory;
 
   @ParameterizedTest
@@ -459,13 +441,9 @@ public final class CommandLineTest {
   }
 
   private Ended putFrom(InputStream input) {
-    InputStream real = System.in;
-    System.setIn(input);
-    try {
-      return run("kv", "put", "key", "--data-dir", directory.toString());
-    } finally {
-      System.setIn(real);
-    }
+    return Dcore.execute(
+        input,
+        () -> Main.execute(Map.of(), "kv", "put", "key", "--data-dir", directory.toString()));
   }
 
   @Test
@@ -526,19 +504,6 @@ public final class CommandLineTest {
 
   /// @param environment variables that commands take options from
   static Ended run(Map<String, String> environment, String... arguments) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    PrintStream realOut = System.out;
-    PrintStream realErr = System.err;
-    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
-    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-    try {
-      int exitCode = Main.execute(environment, arguments);
-      return new Ended(
-          exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(realOut);
-      System.setErr(realErr);
-    }
+    return Dcore.execute(InputStream.nullInputStream(), () -> Main.execute(environment, arguments));
   }
 }

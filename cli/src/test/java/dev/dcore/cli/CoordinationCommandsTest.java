@@ -61,7 +61,7 @@ class CoordinationCommandsTest {
     try (LinearizableStore store = DcoreClient.connect(home).coordination("holder");
         Grant grant = store.lock("b").acquire(Duration.ofSeconds(10))) {
       run("lock", "b", "--wait", "0", "--", "true").is(1, "b was not granted in time");
-      CommandLineTest.Ended shown = run("lock", "b", "--show");
+      Dcore.Ended shown = run("lock", "b", "--show");
       assertTrue(shown.out().contains("\n" + grant.fencingToken() + " "), shown::out);
       assertEquals(0, run("lock", "b", "--permits", "2", "--wait", "0", "--", "true").exitCode());
     }
@@ -203,7 +203,7 @@ class CoordinationCommandsTest {
   }
 
   /// The options come before the command that is to be run.
-  private static CommandLineTest.Ended run(String... arguments) {
+  private static Dcore.Ended run(String... arguments) {
     int words = List.of("lock", "elect").contains(arguments[0]) ? 1 : 2;
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(words, List.of("--data-dir", home.toString()));

@@ -1,29 +1,56 @@
 package dev.dcore.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.members.MemberRow;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// Runs the real `./dcore` on what this build has packaged, in a directory of the test's own.
+/// Runs `dcore` commands in a directory of the test's own; its `.dcore` is the data directory.
 ///
-/// @param environment beside that of the test
-record Dcore(Path workDirectory, Map<String, String> environment) {
+/// [#run] and [#look] execute a command in this JVM where they can, also while other tests do.
+/// [#runProcess] and [#start] run the real `./dcore` on what this build has packaged.
+///
+/// @param environment variables in addition to those of the test
+public record Dcore(Path workDirectory, Map<String, String> environment) {
+  /// These start agents, let a child process inherit their streams, or replace the JVM's streams or
+  /// logging.
+  private static final List<List<String>> NEED_A_PROCESS =
+      Stream.of("up", "agent", "dump", "lock", "elect", "queue work")
+          .map(command -> List.of(command.split(" ")))
+          .toList();
+
+  /// The agents of a test end before the optimizing compiler pays off.
+  private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
   /// Other tests run beside this one, on few cores.
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -32,27 +59,40 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  Dcore(Path workDirectory) {
+  public Dcore(Path workDirectory) {
     this(workDirectory, Map.of());
   }
 
   /// What a command printed and how it ended.
-  record Ended(int exitCode, String out, String err) {
-    Ended succeeded() {
+  public record Ended(int exitCode, String out, String err) {
+    public Ended succeeded() {
       if (exitCode != 0) {
         throw new AssertionError("exit code " + exitCode + ": " + err + out);
       }
       return this;
     }
+
+    /// Asserts the exit code, and that the standard error contains this text.
+    public void says(int expected, String said) {
+      assertEquals(expected, exitCode, err);
+      assertTrue(err.contains(said), err);
+    }
+
+    /// As [#says], and the standard error is one sentence.
+    public void is(int expected, String said) {
+      says(expected, said);
+      assertTrue(err.startsWith("dcore: "), err);
+      assertEquals(1, err.lines().count(), err);
+    }
   }
 
   /// A command that goes on.
-  record Running(Process process, Path out, Path err) {
-    String said() throws IOException {
+  public record Running(Process process, Path out, Path err) {
+    public String said() throws IOException {
       return Files.readString(out) + Files.readString(err);
     }
 
-    Ended await() throws Exception {
+    public Ended await() throws Exception {
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();
         throw new AssertionError("it does not end; so far it said: " + said());
@@ -61,13 +101,65 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
     }
   }
 
-  Ended run(String... arguments) throws Exception {
+  /// Runs a command to its end: in this JVM, unless it needs a process or there are variables. In
+  /// this JVM relative paths are resolved against the work directory, and are printed so.
+  public Ended run(String... arguments) throws Exception {
+    List<String> words = List.of(arguments);
+    boolean needsProcess =
+        !environment.isEmpty()
+            || NEED_A_PROCESS.stream()
+                .anyMatch(each -> Collections.indexOfSubList(words, each) == 0);
+    return needsProcess ? runProcess(arguments) : runWithInput(new byte[0], arguments);
+  }
+
+  /// Runs a command in this JVM, with these bytes as its standard input.
+  public Ended runWithInput(byte[] input, String... arguments) {
+    return execute(
+        new ByteArrayInputStream(input), () -> Main.execute(environment, this::resolve, arguments));
+  }
+
+  /// Runs a command to its end as a real process, for a test of the launcher, a locale or a signal.
+  public Ended runProcess(String... arguments) throws Exception {
     return start(arguments).await();
+  }
+
+  private Path resolve(Path path) {
+    boolean standardStream = path.toString().equals("-");
+    return standardStream ? path : workDirectory.resolve(path);
+  }
+
+  /// Runs code of this JVM as a command: on a thread with its own standard streams, and with a
+  /// deadline.
+  ///
+  /// @param command returns the exit code
+  public static Ended execute(InputStream input, Callable<Integer> command) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    FutureTask<Integer> exitCode =
+        new FutureTask<>(
+            () -> {
+              try (StandardStreams _ = StandardStreams.redirect(input, out, err)) {
+                return command.call();
+              }
+            });
+    Thread thread = Thread.ofPlatform().name("command").daemon().start(exitCode);
+    try {
+      int code = exitCode.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      return new Ended(code, out.toString(UTF_8), err.toString(UTF_8));
+    } catch (ExecutionException e) {
+      throw new AssertionError(
+          "it threw after: " + out.toString(UTF_8) + err.toString(UTF_8), e.getCause());
+    } catch (TimeoutException | InterruptedException e) {
+      e.setStackTrace(thread.getStackTrace());
+      thread.interrupt();
+      throw new AssertionError(
+          "it does not end; so far it said: " + out.toString(UTF_8) + err.toString(UTF_8), e);
+    }
   }
 
   /// Waits until a command that only looks shows what is wanted. What it shows at one moment may be
   /// an election, a suspicion or a replica that lags.
-  Ended look(Predicate<Ended> wanted, String... arguments) throws Exception {
+  public Ended look(Predicate<Ended> wanted, String... arguments) throws Exception {
     long deadline = System.nanoTime() + SHOWN_WITHIN.toNanos();
     Ended shown = run(arguments);
     while (!wanted.test(shown)) {
@@ -80,7 +172,8 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
     return shown;
   }
 
-  Running start(String... arguments) throws IOException {
+  /// Starts a command as a real process.
+  public Running start(String... arguments) throws IOException {
     Path root = Path.of("").toAbsolutePath().getParent();
     // A shell's background job ignores SIGINT, and so would all that it starts.
     List<String> command =
@@ -101,23 +194,40 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
     builder.environment().keySet().removeIf(name -> name.startsWith("DCORE_"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("DCORE_NO_BUILD", "1");
+    if (!Soak.ON) {
+      builder.environment().put("DCORE_JVM_FLAGS", QUICK_COMPILER + " -Ddcore.java=" + quickJava());
+    }
     builder.environment().putAll(environment);
     return new Running(builder.start(), out, err);
   }
 
+  /// A `java` with [#QUICK_COMPILER], for the agents that `up` starts. Its path is relative, since
+  /// the launcher splits its flags at spaces.
+  private String quickJava() throws IOException {
+    Path script = workDirectory.resolve(".quick-java");
+    synchronized (Dcore.class) {
+      if (!Files.exists(script)) {
+        Files.writeString(
+            script, "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" " + QUICK_COMPILER + " \"$@\"\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+      }
+    }
+    return "./" + script.getFileName();
+  }
+
   /// The members as this agent sees them.
-  List<MemberRow> members(String agent) throws Exception {
+  public List<MemberRow> members(String agent) throws Exception {
     return MemberRow.listOf(client(agent).list("/v1/members"));
   }
 
-  AdminClient client(String agent) throws Exception {
+  public AdminClient client(String agent) throws Exception {
     RecordedNode node = cluster().node(agent).orElseThrow();
     Path home = node.directory(workDirectory.resolve(".dcore"));
     String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
     return new AdminClient(agent, Address.parse(node.admin()), token).within(TIMEOUT);
   }
 
-  MemberRow member(String agent, String name) throws Exception {
+  public MemberRow member(String agent, String name) throws Exception {
     return members(agent).stream()
         .filter(member -> member.name().equals(name))
         .findFirst()
@@ -125,7 +235,7 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
   }
 
   /// The agent that leads the store, when there is one.
-  String leader() throws Exception {
+  public String leader() throws Exception {
     AtomicReference<String> leader = new AtomicReference<>();
     await(
         "a leader",
@@ -137,11 +247,11 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
     return leader.get();
   }
 
-  ClusterFile cluster() throws Exception {
+  public ClusterFile cluster() throws Exception {
     return ClusterFile.read(workDirectory.resolve(".dcore")).orElseThrow();
   }
 
-  long pid(String name) throws Exception {
+  public long pid(String name) throws Exception {
     return cluster()
         .node(name)
         .orElseThrow()
@@ -154,7 +264,7 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
   /// may write to its files.
   ///
   /// @param name of the signal, without SIG
-  static void signal(String name, long pid) throws Exception {
+  public static void signal(String name, long pid) throws Exception {
     int exitCode =
         new ProcessBuilder("/bin/bash", "-c", "kill -" + name + " " + pid).start().waitFor();
     if (exitCode != 0) {
@@ -168,7 +278,8 @@ record Dcore(Path workDirectory, Map<String, String> environment) {
     }
   }
 
-  static void await(String what, Duration limit, Callable<Boolean> condition) throws Exception {
+  public static void await(String what, Duration limit, Callable<Boolean> condition)
+      throws Exception {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!condition.call()) {
       if (System.nanoTime() > deadline) {

@@ -103,8 +103,7 @@ class DumpCommandTest {
 
   private Map<String, String> dump(Path home, String name) throws IOException {
     Path file = directory.resolve(name);
-    CommandLineTest.Ended ended =
-        CommandLineTest.run("dump", file.toString(), "--data-dir", home.toString());
+    Dcore.Ended ended = CommandLineTest.run("dump", file.toString(), "--data-dir", home.toString());
     assertEquals(0, ended.exitCode(), ended::err);
     Map<String, String> report = new LinkedHashMap<>();
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {

@@ -65,8 +65,8 @@ class ForeignTextTest {
   void noCommandPrintsItAsItIs() throws Exception {
     for (String command : COMMANDS) {
       for (String form : List.of("", " --json")) {
-        CommandLineTest.Ended plain = run(command + form, PLAIN);
-        CommandLineTest.Ended hostile = run(command + form, HOSTILE);
+        Dcore.Ended plain = run(command + form, PLAIN);
+        Dcore.Ended hostile = run(command + form, HOSTILE);
         String said = hostile.out() + hostile.err();
         assertFalse(said.contains("internal error"), said);
         assertEquals(plain.exitCode(), hostile.exitCode(), said);
@@ -93,11 +93,11 @@ class ForeignTextTest {
     }
   }
 
-  private static long lines(CommandLineTest.Ended ended) {
+  private static long lines(Dcore.Ended ended) {
     return (ended.out() + ended.err()).lines().count();
   }
 
-  private CommandLineTest.Ended run(String command, String foreign) throws Exception {
+  private Dcore.Ended run(String command, String foreign) throws Exception {
     Path token = Files.writeString(directory.resolve("token"), "t");
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
       Thread.ofVirtual().start(() -> serve(server, foreign));

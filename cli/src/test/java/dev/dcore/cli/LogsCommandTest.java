@@ -104,7 +104,7 @@ class LogsCommandTest {
     arguments[1] = "--data-dir";
     arguments[2] = directory.toString();
     System.arraycopy(options, 0, arguments, 3, options.length);
-    CommandLineTest.Ended ended = CommandLineTest.run(arguments);
+    Dcore.Ended ended = CommandLineTest.run(arguments);
     assertEquals(0, ended.exitCode(), ended::err);
     return ended.out();
   }

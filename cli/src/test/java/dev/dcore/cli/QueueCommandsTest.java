@@ -101,12 +101,12 @@ class QueueCommandsTest {
   }
 
   private static String succeeds(String... arguments) {
-    CommandLineTest.Ended ended = run(arguments);
+    Dcore.Ended ended = run(arguments);
     assertEquals(0, ended.exitCode(), ended::err);
     return ended.out();
   }
 
-  private static CommandLineTest.Ended run(String... arguments) {
+  private static Dcore.Ended run(String... arguments) {
     // Before the command that `work` runs.
     return CommandLineTest.run(
         Stream.of(

@@ -84,7 +84,7 @@ class SettingsTest {
   void aMistakeIsToldWithItsLine(String line, String said) throws Exception {
     boolean another = line.startsWith("data-dir");
     Path file = file("name = n1\n" + line + (another ? "" : "\ndata-dir = n1"));
-    CommandLineTest.Ended ended = agent(file);
+    Dcore.Ended ended = agent(file);
     ended.is(2, file + ", line 2: ");
     ended.is(2, said);
   }
@@ -110,7 +110,7 @@ class SettingsTest {
     agent(file).is(2, "line 1" + REFUSED);
     agent(Map.of("DCORE_NAME", " "), "--config=" + file).is(2, "line 1" + REFUSED);
     agent(variables, "--config=" + file).is(2, "dcore: DCORE_NAME" + REFUSED);
-    CommandLineTest.Ended typed = agent(variables, "--config=" + file, "--name", "typed name");
+    Dcore.Ended typed = agent(variables, "--config=" + file, "--name", "typed name");
     typed.is(2, "dcore" + REFUSED);
     typed.is(2, "\"typed name\"");
   }
@@ -179,11 +179,11 @@ class SettingsTest {
     return Files.write(directory.resolve("n1.conf"), text.getBytes(charset));
   }
 
-  private static CommandLineTest.Ended agent(Path file) {
+  private static Dcore.Ended agent(Path file) {
     return agent(Map.of(), "--config", file.toString());
   }
 
-  private static CommandLineTest.Ended agent(Map<String, String> variables, String... typed) {
+  private static Dcore.Ended agent(Map<String, String> variables, String... typed) {
     return CommandLineTest.run(
         variables, Stream.concat(Stream.of("agent"), Stream.of(typed)).toArray(String[]::new));
   }

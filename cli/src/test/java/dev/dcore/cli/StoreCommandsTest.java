@@ -123,7 +123,7 @@ class StoreCommandsTest {
 
   @Test
   void theOutputIsAPlaceForABackup() {
-    CommandLineTest.Ended ended = run("backup", "-");
+    Dcore.Ended ended = run("backup", "-");
     assertEquals(0, ended.exitCode(), ended::err);
     assertTrue(ended.err().contains("the backup holds "), ended::err);
     assertTrue(ended.out().startsWith("DCBK"), ended::out);
@@ -225,12 +225,12 @@ class StoreCommandsTest {
   }
 
   private static String succeeds(String... arguments) {
-    CommandLineTest.Ended ended = run(arguments);
+    Dcore.Ended ended = run(arguments);
     assertEquals(0, ended.exitCode(), ended::err);
     return ended.out();
   }
 
-  private static CommandLineTest.Ended run(String... arguments) {
+  private static Dcore.Ended run(String... arguments) {
     return CommandLineTest.run(
         Stream.concat(Stream.of(arguments), Stream.of("--data-dir", home.toString()))
             .toArray(String[]::new));

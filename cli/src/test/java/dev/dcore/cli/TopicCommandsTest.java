@@ -8,11 +8,10 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -69,12 +68,10 @@ class TopicCommandsTest {
     succeeds("publish", "closed", "one", "--keep");
     succeeds("publish", "closed", "two", "--keep");
     String[] read = {"subscribe", "closed", "--as", "r", "--idle", "10s"};
-    PrintStream real = System.out;
-    System.setOut(new PrintStream(new OneLine(), true, StandardCharsets.UTF_8));
-    try {
+    try (StandardStreams _ =
+        StandardStreams.redirect(
+            InputStream.nullInputStream(), new OneLine(), OutputStream.nullOutputStream())) {
       assertEquals(1, Main.execute(Map.of(), inDirectory(read)));
-    } finally {
-      System.setOut(real);
     }
     read[5] = "100ms";
     assertEquals("2: two\n", succeeds(read));
@@ -153,12 +150,12 @@ class TopicCommandsTest {
   }
 
   private static String succeeds(String... arguments) {
-    CommandLineTest.Ended ended = run(arguments);
+    Dcore.Ended ended = run(arguments);
     assertEquals(0, ended.exitCode(), ended::err);
     return ended.out();
   }
 
-  private static CommandLineTest.Ended run(String... arguments) {
+  private static Dcore.Ended run(String... arguments) {
     return CommandLineTest.run(inDirectory(arguments));
   }
 

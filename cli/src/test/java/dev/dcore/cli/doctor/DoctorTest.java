@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.CommandLineTest;
+import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.members.MemberRow;
@@ -181,7 +182,7 @@ class DoctorTest {
         {"name": "a", "cluster": "dcore", "address": "127.0.0.1:1", "admin": "127.0.0.1:2",
          "pid": 1, "startedAt": "2001-01-01T00:00:00Z"}
         """);
-    CommandLineTest.Ended ended = CommandLineTest.run("doctor", "--data-dir", directory.toString());
+    Dcore.Ended ended = CommandLineTest.run("doctor", "--data-dir", directory.toString());
     assertEquals(1, ended.exitCode(), ended::out);
     String start = "`dcore agent --data-dir " + directory + "`";
     assertTrue(ended.out().contains("a ended without leaving"), ended::out);
