@@ -67,16 +67,19 @@
     <snappy.version>1.1.10.7</snappy.version>
     <surefire.version>3.6.1</surefire.version>
 
-    <!-- `./dcore test` leaves out what is tagged `slow`; `./dcore check` runs all. -->
-    <dcore.test.excludedTags/>
+    <!-- `./dcore test` also leaves out what is tagged `slow`; `./dcore soak` leaves out nothing. -->
+    <dcore.test.excludedTags>soak-only</dcore.test.excludedTags>
     <!-- Warnings are errors, so a check that asks for tautologies is off: MissingSummary wants a
          sentence before every `@return`. -->
     <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->
     <dcore.errorprone.off>-Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF</dcore.errorprone.off>
     <!-- Whether a module's test classes run beside each other, a thread for each core. -->
     <dcore.test.parallel>false</dcore.test.parallel>
-    <!-- Whether `./dcore check` runs a module's tests beside those of the others. -->
-    <dcore.test.beside>false</dcore.test.beside>
+    <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
+    <dcore.test.limit>5m</dcore.test.limit>
+    <dcore.test.jvmLimitSeconds>1200</dcore.test.jvmLimitSeconds>
+    <!-- Keeps the files of Maven runs apart that test at the same time. -->
+    <dcore.test.part>all</dcore.test.part>
     <!-- So many classes of integration tests run beside each other. -->
     <dcore.it.parallel>3</dcore.it.parallel>
     <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
@@ -322,8 +325,12 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <tempDir>surefire-${dcore.test.part}</tempDir>
+            <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
+                junit.jupiter.execution.timeout.default=${dcore.test.limit}
+                junit.jupiter.execution.timeout.mode=disabled_on_debug
                 junit.jupiter.execution.parallel.enabled=${dcore.test.parallel}
                 junit.jupiter.execution.parallel.mode.classes.default=concurrent
               </configurationParameters>
@@ -341,11 +348,16 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
+            <tempDir>surefire-${dcore.test.part}</tempDir>
+            <forkedProcessTimeoutInSeconds>${dcore.test.jvmLimitSeconds}</forkedProcessTimeoutInSeconds>
+            <summaryFile>${project.build.directory}/failsafe-reports/summary-${dcore.test.part}.xml</summaryFile>
             <!-- Each class has processes, ports and directories of its own. A pool of plain threads has
                  no more than these at once, also when they wait. The longest classes begin, by their
                  @Order. -->
             <properties>
               <configurationParameters>
+                junit.jupiter.execution.timeout.default=${dcore.test.limit}
+                junit.jupiter.execution.timeout.mode=disabled_on_debug
                 junit.jupiter.execution.parallel.enabled=true
                 junit.jupiter.execution.parallel.mode.classes.default=concurrent
                 junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
@@ -429,35 +441,27 @@
   </build>
 
   <profiles>
-    <!-- `./dcore check` runs Maven twice at once. Neither may compile what the other one tests. -->
+    <!-- The gate builds once, and then runs Maven several times at once. None of these runs may write
+         what another one tests. -->
     <profile>
-      <id>side-by-side</id>
+      <id>built</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <skipMain>${dcore.test.beside}</skipMain>
-              <skip>${dcore.test.beside}</skip>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>other-tests</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <skipTests>${dcore.test.beside}</skipTests>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -17,7 +17,6 @@
   <properties>
     <!-- Each of them is a function of its own input. -->
     <dcore.test.parallel>true</dcore.test.parallel>
-    <dcore.test.beside>true</dcore.test.beside>
   </properties>
 
   <dependencies>

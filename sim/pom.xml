@@ -17,7 +17,6 @@
   <properties>
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>
-    <dcore.test.beside>true</dcore.test.beside>
   </properties>
 
   <dependencies>

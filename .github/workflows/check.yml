@@ -1,11 +1,18 @@
-# Runs the whole gate for each push and pull request. `.ci/run` installs what the tests need.
+# Runs the gate for each push and pull request, and the long forms of the tests every night. Both
+# install what the tests need, and run as root, which network namespaces require.
 name: check
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  workflow_dispatch:
+  schedule:
+    - cron: '17 2 * * *'
 
 jobs:
   check:
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -13,3 +20,18 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: sudo --preserve-env=JAVA_HOME .ci/run
+
+  soak:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 200
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade test builds a release from the history.
+          fetch-depth: 0
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: sudo --preserve-env=JAVA_HOME ./dcore soak --install

@@ -152,7 +152,7 @@ cli_is_built() {
 }
 
 bench_is_built() {
-  ! changed "$root/bench/target/built" "${cli_modules[@]}" bench && [[ -f $bench_lib/dcore-bench.jar ]]
+  ! changed "$root/bench/target/built" "${cli_modules[@]}" testbed bench && [[ -f $bench_lib/dcore-bench.jar ]]
 }
 
 # Makes picocli's classes, of Java 5, fit for the start-up caches: with them a command takes half of

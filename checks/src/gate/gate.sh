@@ -1,0 +1,213 @@
+# Sourced by ./dcore: the commands check, test and soak.
+
+# shellcheck source=checks/src/gate/parts.sh
+source "$root/checks/src/gate/parts.sh"
+# shellcheck source=checks/src/gate/programs.sh
+source "$root/checks/src/gate/programs.sh"
+# shellcheck source=checks/src/gate/summary.sh
+source "$root/checks/src/gate/summary.sh"
+
+# ----------------------------------------------------------------------------------------- commands
+
+gate_check() {
+  read_arguments "$@"
+  options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
+  if [[ -n $chosen ]]; then
+    gate check check_chosen
+  else
+    gate check check_all
+  fi
+}
+
+gate_test() {
+  # A module's tests need the modules below it, which are nowhere but here.
+  case " $* " in
+    *' -pl '* | *' -pl='* | *' --projects'*) set -- --also-make "$@" ;;
+  esac
+  chosen=yes missing_programs=''
+  options=('-Ddcore.test.excludedTags=slow,soak-only' -Dsurefire.failIfNoSpecifiedTests=false "$@")
+  gate test test_chosen test
+}
+
+# The long forms of the tests with the tag `soak`. Each test knows its own size.
+gate_soak() {
+  local parts=() all
+  all=$(parts_of soak | xargs)
+  while (($# > 0)) && [[ $1 != -* || $1 == --install ]]; do
+    if [[ $1 == --install ]]; then
+      install=yes
+    else
+      parts+=("$(printf %s "$1" | tr '[:upper:]' '[:lower:]')")
+      [[ " $all " == *" ${parts[*]: -1} "* ]] || usage_error "soak has no part '$1'; its parts are ${all// /, }"
+    fi
+    shift
+  done
+  read_arguments "$@"
+  [[ -z $chosen || ${#parts[@]} == 0 ]] || usage_error 'name either a part or modules and tests for Maven, not both'
+  options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed "$(date -u +%F)")"
+    -Dgroups=soak -Ddcore.test.excludedTags= -Ddcore.soak=true -Ddcore.seeds.times=10 -Ddcore.it.parallel=1
+    -Ddcore.test.limit=20m -Ddcore.test.jvmLimitSeconds=2400
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+    ${given_options[@]+"${given_options[@]}"})
+  if [[ -n $chosen ]]; then
+    gate soak test_chosen verify
+  else
+    ((${#parts[@]} > 0)) || read -ra parts <<<"$all"
+    gate soak soak_parts "${parts[@]}"
+  fi
+}
+
+usage_error() {
+  (fail "$@") || exit 2
+}
+
+install=''
+
+# Sets given_options to the arguments for Maven, and chosen if they choose modules or tests. Then looks
+# for the programs that tests need.
+read_arguments() {
+  local argument
+  chosen='' given_options=()
+  for argument in "$@"; do
+    case $argument in
+      --install) install=yes && continue ;;
+      -pl* | --projects* | -rf* | --resume-from* | -Dtest=* | -Dit.test=*) chosen=yes ;;
+    esac
+    given_options+=("$argument")
+  done
+  [[ -z $install ]] || install_programs
+  find_missing_programs
+  [[ -n $missing_programs ]] || return 0
+  if ! programs_are_required; then
+    printf 'not installed, so their tests are left out:%s\n%s\n' "$missing_programs" "$(install_line)"
+  elif [[ -z $chosen ]]; then
+    fail "this run may leave nothing out, but these are not installed:$missing_programs; $(install_line)"
+  fi
+}
+
+# A positive number that the commit and the text $1 decide. Tests draw a part of their seeds from it.
+fresh_seed() {
+  local sum
+  sum=$({ git -C "$root" rev-parse HEAD 2>/dev/null || true; printf %s "$1"; } | cksum)
+  echo $((${sum%% *} + 1))
+}
+
+# -------------------------------------------------------------------------------------------- steps
+# Each writes Maven's output to a log of its own, so that steps can run at once. They do so in a
+# pipeline that carries nothing, since Ctrl-C would not reach a job in the background.
+
+check_all() {
+  stage 'format, compile with Error Prone and NullAway'
+  check_format >&3 | build || return
+  stage 'structure, links and released API'
+  make_caches >&3 | test_part check static || return
+  stage 'tests'
+  {
+    renice -n 10 -p "$(exec sh -c 'echo $PPID')" >/dev/null || true
+    test_part check simulated -Ddcore.test.limit=15m
+  } >&3 | test_part check libraries >&3 | test_part check product
+}
+
+check_chosen() {
+  check_format && test_chosen verify
+}
+
+soak_parts() {
+  local part status=0
+  stage 'compile'
+  build && make_caches || return
+  for part in "$@"; do
+    stage "part $part"
+    test_part soak "$part" || status=1
+  done
+  return "$status"
+}
+
+stage() {
+  printf '%d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
+}
+
+# step NAME ARGUMENT…: runs Maven, shows each class that ends, and then the errors.
+step() {
+  local log=$steps/$1.log
+  shift
+  run_maven "$@" | tee "$log" | show_classes || true
+  # With --fail-never, the exit code says nothing.
+  grep -q '^\[INFO\] BUILD SUCCESS' "$log" && return
+  show_errors "$log"
+  return 1
+}
+
+show_classes() {
+  local line
+  while IFS= read -r line; do
+    [[ $line != *'Tests run:'*' -- in '* ]] || printf '  %s\n' "${line#*\] }"
+  done
+}
+
+check_format() {
+  step format --fail-at-end spotless:check && return
+  echo 'dcore: to format: ./dcore fmt' >&2
+  return 1
+}
+
+build() {
+  stamp_now "$logs/build-started"
+  step build --threads 2 --fail-at-end package -DskipTests "${options[@]}" || return
+  mv -f "$logs/build-started" "$root/cli/target/built"
+}
+
+# Tests start hundreds of JVMs: with their start-up caches, as people do.
+make_caches() {
+  "$root/dcore" caches 9>&-
+}
+
+# test_part COMMAND PART ARGUMENT…: runs its tests in all modules, whatever fails in one of them.
+test_part() {
+  step "$2" --fail-never -P built test-compile failsafe:integration-test surefire:test failsafe:verify \
+    "-Ddcore.test.part=$2" "-Dtest=$(classes_of "$1" "$2" Test)" "-Dit.test=$(classes_of "$1" "$2" IT)" \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "${@:3}" "${options[@]}"
+}
+
+# test_chosen PHASE: one ordinary run of Maven.
+test_chosen() {
+  step tests --fail-at-end "$1" "${options[@]}"
+}
+
+# ------------------------------------------------------------------------------------------ verdict
+
+# gate NAME COMMAND…: lets the command run its steps, and ends with the summary.
+gate() {
+  local name=$1 log=$logs/$1.log steps=$logs/$1-steps status=0 summary silent=''
+  shift
+  find_jdk
+  need_maven
+  lock
+  SECONDS=0
+  rm -rf "$steps" "$log" "$root"/*/target/surefire-reports "$root"/*/target/failsafe-reports
+  mkdir -p "$steps"
+  # A test that starts ./dcore gets what this build has packaged.
+  export DCORE_NO_BUILD=1
+  "$@" 3>&1 || status=1
+  cat "$steps"/*.log >"$log"
+  summary=$(summarize)
+  printf '%s\n' "${summary%$'\n'*}"
+  case ${summary##*$'\n'} in
+    '0 passed, 0 failed, 0 skipped')
+      ((status == 1)) || echo "dcore: $name ran no test" >&2
+      status=1
+      ;;
+    *', 0 failed,'*) ;;
+    *) status=1 ;;
+  esac
+  [[ $name != check ]] || silent=$(modules_without_reports)
+  if [[ -n $silent ]]; then
+    printf 'modules whose tests did not run:%s\n' "$silent"
+    [[ -n $chosen ]] || status=1
+  fi
+  [[ -z $missing_programs ]] || printf 'not installed:%s\n%s\n' "$missing_programs" "$(install_line)"
+  printf '%s %s after %d min %d s; all output is in %s\n%s\n' "$name" \
+    "$( ((status == 0)) && echo passed || echo FAILED)" $((SECONDS / 60)) $((SECONDS % 60)) \
+    "${log#"$PWD"/}" "${summary##*$'\n'}"
+  return "$status"
+}

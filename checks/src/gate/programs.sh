@@ -1,0 +1,54 @@
+# Sourced by gate.sh: looks for the programs that tests run, and installs them.
+
+programs_table=$root/kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt
+
+# Sets missing_programs and missing_packages, each to words with a space before them.
+find_missing_programs() {
+  local name program package
+  missing_programs='' missing_packages=''
+  while read -r name program package; do
+    [[ $name != '#'* ]] || continue
+    if [[ $program == /* ]]; then [[ -f $program ]]; else [[ -x $(type -P "$program") ]]; fi && continue
+    missing_programs+=" $name"
+    [[ "$missing_packages " == *" $package "* ]] || missing_packages+=" $package"
+  done <"$programs_table"
+}
+
+# The line that installs what is missing.
+install_line() {
+  if command -v apt-get >/dev/null; then
+    printf 'to install them: %sapt-get install%s\n' "$( ((EUID == 0)) || echo 'sudo ')" "$missing_packages"
+  else
+    printf 'to install them, find these Debian packages for your system:%s\n' "$missing_packages"
+  fi
+}
+
+# Whether a test that lacks its program fails. The class `Programs` decides in the same way.
+programs_are_required() {
+  [[ ${CI:-} == [tT][rR][uU][eE] || -n ${DCORE_LEAVE_NOTHING_OUT:-} ]]
+}
+
+install_packages() {
+  local sudo=()
+  command -v apt-get >/dev/null || fail "--install needs apt-get: install these packages yourself: $*"
+  if ((EUID != 0)); then
+    command -v sudo >/dev/null || fail "--install needs root or sudo: as root, run apt-get install $*"
+    sudo=(sudo)
+  fi
+  printf 'installing %s\n' "$*"
+  mkdir -p "$logs"
+  ${sudo[@]+"${sudo[@]}"} env DEBIAN_FRONTEND=noninteractive sh -c \
+    'apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@"' - "$@" \
+    >>"$logs/apt.log" 2>&1 </dev/null \
+    || fail "could not install $*: $(tail -n 1 "$logs/apt.log"); see ${logs#"$PWD"/}/apt.log"
+}
+
+install_programs() {
+  find_missing_programs
+  command -v mvn >/dev/null || missing_packages+=' maven'
+  # shellcheck disable=SC2086 # several packages in one variable
+  [[ -z $missing_packages ]] || install_packages $missing_packages
+  # Where that package does not exist, find_jdk says later what else to do.
+  (find_jdk) 2>/dev/null || (install_packages "openjdk-$jdk_min-jdk-headless") || true
+  export DCORE_LEAVE_NOTHING_OUT=1
+}
