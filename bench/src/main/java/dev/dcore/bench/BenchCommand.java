@@ -1,6 +1,7 @@
 package dev.dcore.bench;
 
 import dev.dcore.bench.coordination.Coordination;
+import dev.dcore.bench.dashboard.Dashboard;
 import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Report;
 import dev.dcore.bench.figures.Row;
@@ -42,20 +43,29 @@ import picocli.CommandLine.Parameters;
       "coordination: locks, elections and watches, against etcd, ZooKeeper and their clients.",
       "resources: plans for many resources, and requests while all nodes are replaced.",
       "redis: the Redis example, against redis-server.",
+      "dashboard: how fast the page shows a change, and its longest tasks.",
       "Exits 1 if something could not be measured. A missed target is printed, and is no failure."
     })
 public final class BenchCommand implements Callable<Integer> {
   private static final List<String> NAMES =
       List.of(
-          "ground", "membership", "wal", "kv", "messaging", "coordination", "resources", "redis");
+          "ground",
+          "membership",
+          "wal",
+          "kv",
+          "messaging",
+          "coordination",
+          "resources",
+          "redis",
+          "dashboard");
 
   @Mixin private Output output = new Output();
 
   @Parameters(
       paramLabel = "NAME",
       description =
-          "The benchmark: ground, membership, wal, kv, messaging, coordination, resources or"
-              + " redis.")
+          "The benchmark: ground, membership, wal, kv, messaging, coordination, resources,"
+              + " redis or dashboard.")
   private String name = "";
 
   @Option(
@@ -79,7 +89,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "wal: appends, application, recovery, large, checkpoint, crashes. kv: load, "
               + "failures, state, monitoring. messaging: requests, messages. "
               + "coordination: load, failover, handovers. "
-              + "resources: plans, restarts. redis: load.")
+              + "resources: plans, restarts. redis: load. dashboard: death, tasks.")
   private List<String> parts = new ArrayList<>();
 
   @Option(
@@ -141,6 +151,7 @@ public final class BenchCommand implements Callable<Integer> {
       case "coordination" -> Coordination.benchmark(dcore, BenchCommand::progress);
       case "resources" -> Resources.benchmark(dcore, BenchCommand::progress);
       case "redis" -> Redis.benchmark(dcore, BenchCommand::progress);
+      case "dashboard" -> Dashboard.benchmark(dcore);
       default ->
           real
               ? RealMembership.benchmark(dcore, BenchCommand::progress)

@@ -92,17 +92,29 @@ class KvLoadTest {
 
   @Test
   void answersAtOnceDoNotGrowTheStack() throws InterruptedException {
-    KvLoad.fill(store, records, 64, KvRecords.KEYS, KvRecords.KEYS, 300, 100 * TURN);
-    // On a busy machine a turn has to be longer for as many.
-    KvMeasured read;
-    long turn = TURN;
-    do {
-      read = KvLoad.run(store, records, KvLoad.Kind.READ, OUTSTANDING, turn);
-      assertEquals(0, read.errors());
-      turn *= 4;
-    } while (read.operations() <= 10_000 && turn < 100 * TURN);
+    KvClient immediate =
+        new KvClient() {
+          @Override
+          public CompletableFuture<?> put(String key, byte[] value) {
+            return CompletableFuture.completedFuture(value);
+          }
 
-    assertTrue(read.operations() > 10_000, read.operations() + " reads");
+          @Override
+          public CompletableFuture<byte[]> get(String key) {
+            return store.get(key);
+          }
+
+          @Override
+          public void close() {}
+        };
+    // Far more than a stack has frames for.
+    int writes = 100_000;
+
+    KvMeasured measured =
+        KvLoad.fill(immediate, records, 1, writes, 100, 300, Duration.ofMinutes(2).toNanos());
+
+    assertEquals(0, measured.errors());
+    assertEquals(writes, measured.operations());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.dcore.checks.cluster;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,28 +21,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class RealHistoryIT {
-  /// One round of faults, as long as that takes.
-  private static final int SECONDS_DEFAULT = 0;
-
-  private static final int SEEDS = 1_000_000;
+  /// 0 is one round of faults, however long that takes.
+  private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);
 
   /// Five agents take part in the long form only.
   static IntStream sizes() {
-    return System.getProperty("dcore.history.seconds") == null
-        ? IntStream.of(3)
-        : IntStream.of(3, 5);
+    return SECONDS == 0 ? IntStream.of(3) : IntStream.of(3, 5);
   }
 
   @ParameterizedTest
   @MethodSource("sizes")
   void whatClientsSeeIsLinearizable(
       int agents, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
-    int seconds = Integer.getInteger("dcore.history.seconds", SECONDS_DEFAULT);
-    // The gate has the same faults each time, and a long run has new ones.
-    long fresh = seconds == SECONDS_DEFAULT ? 1 : System.currentTimeMillis() % SEEDS;
-    long seed = Long.getLong("dcore.history.seed", fresh);
+    long seed = Long.getLong("dcore.history.seed", Long.getLong("dcore.seeds.fresh", 1));
     Optional<String> noCuts = Namespaces.missing();
-    HistoryRun run = new HistoryRun(agents, seed, Duration.ofSeconds(seconds), directory, noCuts);
+    HistoryRun run = new HistoryRun(agents, seed, Duration.ofSeconds(SECONDS), directory, noCuts);
     try {
       HistoryRun.Summary summary = run.run();
       System.out.println(agents + " agents, seed " + seed + ": " + summary);

@@ -3,15 +3,15 @@ package dev.dcore.checks.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Board;
 import dev.dcore.testbed.cluster.DcoreCluster;
 import dev.dcore.testbed.cluster.Namespace;
-import dev.dcore.testbed.cluster.Place;
 import dev.dcore.testbed.cluster.RealCluster;
 import dev.dcore.testbed.cluster.Seen;
 import dev.dcore.testbed.cluster.ThisHost;
-import java.nio.file.Files;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,64 +28,70 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two clusters of real agents. One, on loopback, loses a fifth of its agents at once, gets them
-/// back and is split. The other, off loopback in two namespaces with a cable between, meanwhile
-/// loses a fifth of its packets; that begins when all agents of both have started, and the last
-/// test looks at it. `-Ddcore.agents=50` makes both clusters larger: two cores that run a hundred
-/// JVMs sometimes leave one without time for so long that the others are right to call it dead.
+/// A cluster of real agents, in two namespaces with a cable between, loses a fifth of its agents at
+/// once, gets them back, is split, and loses a fifth of its packets. Without namespaces it runs on
+/// loopback, and only agents are lost.
 @Tag("slow")
 @Tag("soak")
-@Order(2)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RealMembershipIT {
-  private static final int AGENTS = Integer.getInteger("dcore.agents", 10);
+  private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);
 
   /// How long it takes exactly is for the benchmark: here two cores may be busy with other JVMs.
   private static final Duration SOON = Duration.ofMinutes(1);
 
-  /// It ends when each half sees the other dead, and not before this; `soak` has a minute.
-  private static final Duration SPLIT = Duration.ofSeconds(Integer.getInteger("dcore.split", 0));
+  /// It ends when each half sees the other dead, and not before this.
+  private static final Duration SPLIT = Duration.ofSeconds(Soak.size("dcore.split", 0, 60));
 
-  private static final String LEFT_HOST = "127.0.1.1";
-  private static final String RIGHT_HOST = "127.0.2.1";
+  private static final Duration LOSS = Duration.ofSeconds(Soak.size("dcore.loss", 8, 120));
+
+  private static final String CUT = "iifname " + Link.DEVICE + " counter drop";
+
+  /// Each packet is counted once, also when both its ports are members'.
+  private static final String LOSSY =
+      """
+      meta l4proto { tcp, udp } th dport 7000-7999 numgen random mod 100 < 20 counter drop
+      meta l4proto { tcp, udp } th dport 7000-7999 accept
+      meta l4proto { tcp, udp } th sport 7000-7999 numgen random mod 100 < 20 counter drop\
+      """;
 
   @TempDir private static Path directory;
   private final Path root = Path.of("").toAbsolutePath().getParent();
   private final Optional<String> missing = Namespaces.missing();
-  private final List<AutoCloseable> open = new ArrayList<>();
-  private LossyMinutes lossy;
+  private final List<Namespace> ends = new ArrayList<>();
   private DcoreCluster cluster;
-  private Namespace loopback;
 
   @BeforeAll
   void start() throws Exception {
+    List<Agent> agents = new ArrayList<>();
     if (missing.isEmpty()) {
-      lossy =
-          opened(
-              LossyMinutes.prepare(
-                  root, Files.createDirectory(directory.resolve("lossy")), AGENTS));
-      loopback = opened(Namespace.make());
+      ends.add(Namespace.make());
+      ends.add(Namespace.make());
+      Link.between(ends.getFirst(), ends.getLast());
+      agents.addAll(Agent.at(root, directory, ends.getFirst(), Link.LEFT_ADDRESS, 1, AGENTS / 2));
+      agents.addAll(
+          Agent.at(root, directory, ends.getLast(), Link.RIGHT_ADDRESS, AGENTS / 2 + 1, AGENTS));
+    } else {
+      agents.addAll(Agent.at(root, directory, new ThisHost(), "127.0.0.1", 1, AGENTS));
     }
-    cluster = clusterOnLoopback();
+    cluster = new DcoreCluster(agents);
     cluster.start();
   }
 
   @AfterAll
-  void end() throws Exception {
-    for (AutoCloseable each : open.reversed()) {
-      each.close();
+  void end() {
+    if (cluster != null) {
+      cluster.close();
     }
+    ends.forEach(Namespace::close);
   }
 
   @Test
   @Order(1)
-  void allOnLoopbackSeeEachOther() throws Exception {
+  void allSeeEachOther() throws Exception {
     cluster.awaitAllSeeAll(NAMES, SOON);
-    if (lossy != null) {
-      lossy.begin();
-    }
   }
 
   @Test
@@ -123,17 +129,7 @@ class RealMembershipIT {
     List<String> right = NAMES.subList(AGENTS / 2, AGENTS);
     Board board = cluster.board();
 
-    loopback.filter(
-        """
-        table inet split {
-          chain in {
-            type filter hook input priority 0
-            ip saddr %1$s ip daddr %2$s drop
-            ip saddr %2$s ip daddr %1$s drop
-          }
-        }
-        """
-            .formatted(LEFT_HOST, RIGHT_HOST));
+    drop(CUT);
     long healing = System.nanoTime() + SPLIT.toNanos();
     board.await(
         "each half sees the other dead and itself alive",
@@ -144,7 +140,7 @@ class RealMembershipIT {
                 && board.allSee(left, left, Seen.ALIVE)
                 && board.allSee(right, right, Seen.ALIVE));
     TimeUnit.NANOSECONDS.sleep(Math.max(0, healing - System.nanoTime()));
-    loopback.filter("delete table inet split");
+    heal();
 
     cluster.awaitAllSeeAll(NAMES, SOON);
   }
@@ -154,19 +150,27 @@ class RealMembershipIT {
   void underTwentyPercentLossTheViewStaysOne() throws Exception {
     assumeTrue(missing.isEmpty(), () -> missing.orElseThrow());
 
-    assertEquals(List.of(), lossy.wrong());
+    long began = System.nanoTime();
+
+    drop(LOSSY);
+    Thread.sleep(LOSS);
+    List<Board.Sighting> mistakes = Mistakes.since(began, cluster);
+    heal();
+
+    assertEquals(List.of(), mistakes);
+    // Open suspicions are refuted.
+    cluster.awaitAllSeeAll(NAMES, SOON);
   }
 
-  private DcoreCluster clusterOnLoopback() throws Exception {
-    Place place = loopback == null ? new ThisHost() : loopback;
-    Path home = Files.createDirectory(directory.resolve("loopback"));
-    List<Agent> agents = new ArrayList<>(Agent.at(root, home, place, LEFT_HOST, 1, AGENTS / 2));
-    agents.addAll(Agent.at(root, home, place, RIGHT_HOST, AGENTS / 2 + 1, AGENTS));
-    return opened(new DcoreCluster(agents));
+  private void drop(String rules) throws TestbedFailed {
+    for (Namespace end : ends) {
+      Drops.begin(end, rules);
+    }
   }
 
-  private <T extends AutoCloseable> T opened(T what) {
-    open.add(what);
-    return what;
+  private void heal() throws TestbedFailed, InterruptedException {
+    for (Namespace end : ends) {
+      Drops.end(end, List.of());
+    }
   }
 }

@@ -14,8 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No agent hears another for a while. The simulator tries longer outages, and other seeds.
+/// No agent hears another for a while. It has to wait for the kernel's TCP backoff, so its short
+/// form is the simulator's `OutageTest`, which also tries longer outages.
 @Tag("slow")
+@Tag("soak")
+@Tag("soak-only")
 class RealOutageIT {
   /// TCP sends again 12.6 and 25.4 seconds after the first loss.
   private static final Duration OUTAGE = Duration.ofSeconds(14);

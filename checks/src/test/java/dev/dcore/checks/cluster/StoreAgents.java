@@ -14,14 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// Real agents that keep one replicated store, started with what is shipped. Each has an address of
 /// its own where there is a namespace for them, so that they can be cut off from each other.
 /// Confined to one thread.
 final class StoreAgents implements AutoCloseable {
-  private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
-
   private final Place place;
   private final Map<String, Agent> agents = new LinkedHashMap<>();
   private final List<String> voters = new ArrayList<>();
@@ -97,30 +94,12 @@ final class StoreAgents implements AutoCloseable {
   }
 
   private void drop(String rules) throws TestbedFailed {
-    namespace()
-        .filter(
-            """
-            table inet cut {
-              chain in {
-                type filter hook input priority 0
-                %s
-              }
-            }
-            """
-                .formatted(rules));
+    Drops.begin(namespace(), rules);
   }
 
-  /// Ends a cut when it has dropped something: an agent that starts or stands still sends nothing.
-  ///
-  /// @throws TestbedFailed when nothing is dropped
+  /// Ends a cut, as [Drops#end] does.
   void heal() throws TestbedFailed, InterruptedException {
-    var _ =
-        Child.await(
-            "the loss of a packet in a cut",
-            Agent.START_MAX,
-            running.values(),
-            () -> DROPPED.matcher(namespace().filter("list table inet cut")).results().findAny());
-    namespace().filter("delete table inet cut");
+    Drops.end(namespace(), running.values());
   }
 
   /// @throws TestbedFailed when one has ended by itself

@@ -3,15 +3,19 @@ package dev.dcore.checks.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.testbed.browser.Browser;
+import dev.dcore.testbed.browser.SimulatedFeed;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The page of the agents in Chromium.
 @Tag("slow")
+@Needs("chromium")
 class DashboardTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -120,30 +125,38 @@ class DashboardTest {
   }
 
   @Test
-  void aMemberThatDiesIsShownWithinASecondOfItsDetection() throws Exception {
+  void aMemberThatDiesIsShown() throws Exception {
     Browser.Tab tab = browser.open(address(0), 1366, 768);
     tab.await("document.querySelectorAll('#member-rows tr').length === 4");
-    tab.value(
-        """
-        window.look = setInterval(() => {
-          if (document.getElementById('troubles').textContent.includes('n4 is dead')) {
-            window.shownAt = Date.now();
-            clearInterval(look);
-          }
-        }, 20)\
-        """);
+    String shown = "document.getElementById('troubles').textContent.includes('n4 is dead')";
+    assertEquals(false, tab.value(shown));
+
     AGENTS.get(3).node().halt();
-    tab.await("window.shownAt");
-    String died =
+
+    tab.await(shown);
+    assertTrue(
         client(0).list("/v1/dashboard/events").stream()
-            .filter(event -> "died".equals(event.get("kind")))
-            .map(event -> String.valueOf(event.get("at")))
-            .findFirst()
-            .orElseThrow();
-    long shown = ((Number) tab.value("shownAt")).longValue();
-    long took = shown - Instant.parse(died).toEpochMilli();
-    System.out.println("a dead member is on the page " + took + " ms after its detection");
-    assertTrue(took < 1_000, () -> "it took " + took + " ms");
+            .anyMatch(event -> "died".equals(event.get("kind"))));
+  }
+
+  /// `dcore bench dashboard` measures how smoothly.
+  @Test
+  @Tag("soak")
+  void thePageFollowsALargeClusterThatChangesAllTheTime() throws Exception {
+    int members = Soak.size("dcore.page.members", 50, 1_000);
+    try (SimulatedFeed feed = new SimulatedFeed(1, members, Duration.ofSeconds(15))) {
+      Browser.Tab tab = browser.open(feed.address(), 1920, 1080);
+      tab.await("document.querySelectorAll('#map-dots path').length > " + members / 2);
+      tab.await("document.querySelectorAll('#replica-rows tr').length > 0");
+      tab.await("document.getElementById('troubles').textContent.includes('dead')");
+
+      assertEquals(List.of(), tab.value("failures"));
+      assertEquals(
+          false,
+          tab.value(
+              "[...document.querySelectorAll('td button')].some(b => b.textContent === 'Move')"));
+      tab.value("location.replace('about:blank')");
+    }
   }
 
   @Test

@@ -3,11 +3,13 @@ package dev.dcore.checks.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.testbed.browser.Browser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The page of a simulated run in Chromium.
 @Tag("slow")
+@Needs("chromium")
 class RunPageTest {
   private static final String MARKUP = "</script><img src=x onerror=failures.push(1)>";
   private static final long SECOND = Duration.ofSeconds(1).toNanos();

@@ -2,6 +2,7 @@ package dev.dcore.checks.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.testbed.process.Child;
 import java.net.URI;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@Needs("curl")
 @ResourceLock("examples")
 class ApiIT {
   private static JsonObject curl(URI node, String... options) throws Exception {

@@ -3,8 +3,9 @@ package dev.dcore.checks.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.checks.dashboard.Browser;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.browser.Browser;
 import dev.dcore.testbed.process.Child;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@Needs({"curl", "chromium"})
 @ResourceLock("examples")
 class ChatIT {
   private static final Duration GRACE = Duration.ofSeconds(10);

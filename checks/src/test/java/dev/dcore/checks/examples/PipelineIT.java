@@ -3,6 +3,7 @@ package dev.dcore.checks.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.testbed.process.Child;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@Needs("curl")
 @ResourceLock("examples")
 class PipelineIT {
   @TempDir private Path directory;

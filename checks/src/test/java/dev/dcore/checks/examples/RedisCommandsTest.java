@@ -3,10 +3,11 @@ package dev.dcore.checks.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.cli.applications.ApplicationFiles;
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Programs;
 import dev.dcore.node.Application;
 import dev.dcore.node.Group;
 import dev.dcore.node.LocalCluster;
@@ -27,13 +28,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the example with a real `redis-server`.
-@Timeout(120)
+@Needs("redis-server")
 class RedisCommandsTest {
   private static final Path SOURCES = Path.of("").toAbsolutePath().resolveSibling("examples/redis");
   private static final int PIPELINES = 60;
@@ -92,8 +92,7 @@ class RedisCommandsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Path program = Path.of("/usr/bin/redis-server");
-    assumeTrue(Files.isExecutable(program), "there is no redis-server");
+    Path program = Programs.path("redis-server");
     realPort = ThisHost.freePorts(1).getFirst();
     List<String> command =
         new ArrayList<>(List.of(program.toString(), "--port", String.valueOf(realPort)));

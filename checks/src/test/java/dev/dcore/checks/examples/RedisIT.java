@@ -3,6 +3,7 @@ package dev.dcore.checks.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.testbed.process.Child;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@Needs("redis-cli")
 @ResourceLock("examples")
 class RedisIT {
   private static final int BEFORE = 50;

@@ -28,7 +28,7 @@ public @interface Needs {
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
       Optional<Needs> needs = AnnotationSupport.findAnnotation(context.getElement(), Needs.class);
       return needs
-          .flatMap(each -> Programs.ofThisMachine().reasonToSkip(each.value()))
+          .flatMap(each -> Programs.missing(each.value()))
           .map(ConditionEvaluationResult::disabled)
           .orElseGet(() -> ConditionEvaluationResult.enabled("no program is missing"));
     }

@@ -28,7 +28,7 @@ public final class Programs {
     this.environment = environment;
   }
 
-  static Programs ofThisMachine() {
+  private static Programs ofThisMachine() {
     return new Programs(System.getenv());
   }
 
@@ -39,9 +39,13 @@ public final class Programs {
     return programs.find(row(name)).orElseThrow();
   }
 
-  /// Empty if all these programs are installed.
+  /// Why a test has to do without these programs; empty if all are installed.
   ///
   /// @throws AssertionError if one is missing and programs are required
+  public static Optional<String> missing(String... names) {
+    return ofThisMachine().reasonToSkip(names);
+  }
+
   Optional<String> reasonToSkip(String... names) {
     Optional<String> reason =
         Stream.of(names)

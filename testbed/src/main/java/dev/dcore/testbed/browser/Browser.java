@@ -1,4 +1,4 @@
-package dev.dcore.checks.dashboard;
+package dev.dcore.testbed.browser;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.node.admin.JsonObject;
@@ -136,7 +136,7 @@ public final class Browser implements AutoCloseable {
 
   /// The processor time of each task of the pages in this time, in milliseconds, the longest first:
   /// while one runs, a page neither moves nor answers.
-  List<Double> tasks(Duration time) throws IOException, InterruptedException {
+  public List<Double> tasks(Duration time) throws IOException, InterruptedException {
     JsonObject config = new JsonObject().with("includedCategories", List.of("toplevel"));
     call(
         null,
@@ -227,8 +227,7 @@ public final class Browser implements AutoCloseable {
       long end = System.nanoTime() + PATIENCE.toNanos();
       while (!isTrue(expression)) {
         if (System.nanoTime() > end) {
-          throw new AssertionError(
-              expression + " is not true; " + value("document.body.innerText"));
+          throw new IOException(expression + " is not true; " + value("document.body.innerText"));
         }
         Thread.sleep(PAUSE);
       }

@@ -1,5 +1,6 @@
-package dev.dcore.checks.dashboard;
+package dev.dcore.testbed.browser;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
@@ -7,12 +8,14 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
@@ -23,6 +26,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +38,7 @@ import java.util.Map;
 
 /// Plays what one member of a simulated cluster saw, as an agent would tell the page: the members,
 /// and then their changes in the time that they took.
-final class SimulatedFeed implements RequestHandler, AutoCloseable {
+public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   private static final int ZONES = 5;
   private static final Duration SETTLING = Duration.ofSeconds(20);
   private static final Duration BETWEEN_FAULTS = Duration.ofMillis(250);
@@ -42,17 +46,16 @@ final class SimulatedFeed implements RequestHandler, AutoCloseable {
   private record Change(long nanos, MemberEvent event) {}
 
   private final HttpPort port;
-  private final List<dev.dcore.kernel.cluster.Member> members;
+  private final List<Member> members;
   private final List<Change> changes = new ArrayList<>();
 
-  /// Simulates a run: nodes are killed and started again all the time, and half of them are cut off
-  /// in the middle.
-  SimulatedFeed(long seed, int nodes, Duration length) throws IOException {
+  /// Simulates a run: nodes are killed and started again all the time.
+  public SimulatedFeed(long seed, int nodes, Duration length) throws IOException {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
     for (int i = 1; i <= nodes; i++) {
       String name = "n" + i;
       Metadata tags = Metadata.of(Map.of("zone", zone(i % ZONES)));
-      List<dev.dcore.kernel.transport.Address> seeds = List.of(Simulation.address("n1"));
+      List<Address> seeds = List.of(Simulation.address("n1"));
       simulation.add(
           new NodeConfig(
               "simulated",
@@ -91,12 +94,8 @@ final class SimulatedFeed implements RequestHandler, AutoCloseable {
     port.serve(this, null);
   }
 
-  String address() {
+  public String address() {
     return "http://127.0.0.1:" + port.address().getPort() + "/dashboard#token=any";
-  }
-
-  int size() {
-    return changes.size();
   }
 
   @Override
@@ -119,7 +118,7 @@ final class SimulatedFeed implements RequestHandler, AutoCloseable {
     };
   }
 
-  private void play(java.io.OutputStream out) throws IOException, InterruptedException {
+  private void play(OutputStream out) throws IOException, InterruptedException {
     send(out, new MemberChange.Resync(Instant.now(), members));
     long began = System.nanoTime();
     for (Change change : changes) {
@@ -136,7 +135,7 @@ final class SimulatedFeed implements RequestHandler, AutoCloseable {
     }
   }
 
-  private static void send(java.io.OutputStream out, MemberChange change) throws IOException {
+  private static void send(OutputStream out, MemberChange change) throws IOException {
     out.write(bytes(MemberJson.of(change)));
     out.flush();
   }
@@ -209,15 +208,7 @@ final class SimulatedFeed implements RequestHandler, AutoCloseable {
   }
 
   private static byte[] bytes(Object json) throws IOException {
-    return (com.fasterxml
-                .jackson
-                .jr
-                .ob
-                .JSON
-                .std
-                .with(com.fasterxml.jackson.jr.ob.JSON.Feature.WRITE_NULL_PROPERTIES)
-                .asString(json)
-            + "\n")
+    return (JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(json) + "\n")
         .getBytes(StandardCharsets.UTF_8);
   }
 

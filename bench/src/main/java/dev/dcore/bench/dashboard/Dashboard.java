@@ -1,0 +1,147 @@
+package dev.dcore.bench.dashboard;
+
+import dev.dcore.bench.figures.Benchmark;
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.figures.Table;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.testbed.browser.Browser;
+import dev.dcore.testbed.browser.SimulatedFeed;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/// `dcore bench dashboard`.
+public final class Dashboard {
+  private static final int MEMBERS = 1_000;
+  private static final int RUNS = 3;
+
+  private static final Figure SHOWN =
+      Figure.atMost("a dead member is shown, after its detection", "ms", 1_000);
+
+  /// Browsers call a longer task long: the user would notice it.
+  private static final Figure TASK =
+      Figure.atMost("third longest task of the page, " + MEMBERS + " members", "ms", 50);
+
+  /// The page is drawn for the first time, by code that is not compiled yet.
+  private static final Duration WARM_UP = Duration.ofSeconds(2);
+
+  private static final Duration WINDOW = Duration.ofSeconds(5);
+
+  /// The browser collects its garbage in tasks of the page.
+  private static final int OUTLIERS = 2;
+
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  private static final String HEAD =
+      """
+      # The dashboard, measured
+
+      Written by `./dcore bench dashboard --report docs`; not to be edited.
+
+      - The page runs in Chromium without a window or a GPU.
+      - Tasks are measured in processor time, for five seconds in which a member dies or returns four times a second. While a task runs, the page does not respond. The two longest are left out, since they are usually the browser's garbage collections.
+      """;
+
+  private static final Table TABLE = Table.of("figure|value|unit|runs|min|max|target|met");
+
+  /// What is measured in one tab.
+  @FunctionalInterface
+  private interface Visit {
+    double measure(Browser browser, Path directory)
+        throws IOException, NodeFailed, TestbedFailed, InterruptedException;
+  }
+
+  private Dashboard() {}
+
+  public static Benchmark benchmark(Dcore dcore) {
+    return new Benchmark(
+        "dashboard",
+        "dashboard-bench",
+        HEAD,
+        TABLE,
+        List.of(
+            new Benchmark.Part("death", () -> rows(dcore, SHOWN, RUNS, Dashboard::shownMillis)),
+            new Benchmark.Part("tasks", () -> rows(dcore, TASK, RUNS, Dashboard::taskMillis))),
+        () -> rows(dcore, SHOWN, 1, Dashboard::shownMillis),
+        List.of(TASK.name()));
+  }
+
+  private static List<Row> rows(Dcore dcore, Figure figure, int runs, Visit visit)
+      throws InterruptedException {
+    Samples.Sample sample =
+        () -> {
+          try {
+            Path directory = Files.createTempDirectory(dcore.scratch(), "dashboard");
+            try (Browser browser = Browser.start(directory)) {
+              return visit.measure(browser, directory);
+            }
+          } catch (IOException | NodeFailed e) {
+            throw new TestbedFailed(String.valueOf(e.getMessage()), e);
+          }
+        };
+    return List.of(Row.of(figure, Samples.times(runs, sample)));
+  }
+
+  private static double shownMillis(Browser browser, Path directory)
+      throws IOException, NodeFailed, TestbedFailed, InterruptedException {
+    Path home = directory.resolve("n1");
+    try (Agent first = Agent.start(Node.builder().name("n1"), home, ANY_PORT);
+        Node second = Node.builder().name("n2").seeds(first.facts().address()).start()) {
+      AdminClient agent = AdminClient.of(first.facts(), home);
+      Browser.Tab tab =
+          browser.open(
+              "http://" + agent.address() + "/dashboard#token=" + agent.token(), 1366, 768);
+      tab.await("document.querySelectorAll('#member-rows tr').length === 2");
+      tab.value(
+          """
+          setInterval(() => {
+            if (document.getElementById('troubles').textContent.includes('n2 is dead')) {
+              window.shownAt ??= Date.now();
+            }
+          }, 20)\
+          """);
+      second.halt();
+      tab.await("window.shownAt");
+      requireNoFailures(tab);
+      Instant detected =
+          agent.list("/v1/dashboard/events").stream()
+              .filter(event -> "died".equals(event.get("kind")))
+              .map(event -> Instant.parse(String.valueOf(event.get("at"))))
+              .findFirst()
+              .orElseThrow(() -> new TestbedFailed("the agent has no event of the death"));
+      return Double.parseDouble(String.valueOf(tab.value("shownAt"))) - detected.toEpochMilli();
+    }
+  }
+
+  private static double taskMillis(Browser browser, Path unused)
+      throws IOException, TestbedFailed, InterruptedException {
+    try (SimulatedFeed feed = new SimulatedFeed(1, MEMBERS, WINDOW.multipliedBy(3))) {
+      Browser.Tab tab = browser.open(feed.address(), 1920, 1080);
+      tab.await("document.querySelectorAll('#map-dots path').length > " + MEMBERS / 2);
+      tab.await("document.querySelectorAll('#replica-rows tr').length > 0");
+      Thread.sleep(WARM_UP);
+      List<Double> tasks = browser.tasks(WINDOW);
+      requireNoFailures(tab);
+      return tasks.get(OUTLIERS);
+    }
+  }
+
+  private static void requireNoFailures(Browser.Tab tab) throws IOException, TestbedFailed {
+    if (tab.value("failures") instanceof List<?> failures && !failures.isEmpty()) {
+      throw new TestbedFailed("the page failed: " + failures);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.dcore.checks.cluster;
+
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.cluster.Namespace;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.util.Collection;
+import java.util.regex.Pattern;
+
+/// Rules of nftables that drop packets as they arrive in a namespace.
+final class Drops {
+  private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
+
+  private Drops() {}
+
+  /// @param rules one a line; those that drop have a `counter`
+  static void begin(Namespace namespace, String rules) throws TestbedFailed {
+    namespace.filter(
+        """
+        table inet drops {
+          chain in {
+            type filter hook input priority 0
+            %s
+          }
+        }
+        """
+            .formatted(rules));
+  }
+
+  /// Removes the rules once they have dropped something: an agent that starts or is frozen sends
+  /// nothing, and a fault that hit nothing proves nothing.
+  ///
+  /// @param running must not end meanwhile
+  /// @throws TestbedFailed when nothing is dropped
+  static void end(Namespace namespace, Collection<Child> running)
+      throws TestbedFailed, InterruptedException {
+    var _ =
+        Child.await(
+            "the loss of a packet",
+            Agent.START_MAX,
+            running,
+            () -> DROPPED.matcher(namespace.filter("list table inet drops")).results().findAny());
+    namespace.filter("delete table inet drops");
+  }
+}
