@@ -16,6 +16,8 @@
 
   <properties>
     <dcore.test.parallel>true</dcore.test.parallel>
+    <!-- They mostly wait for leases and elections. -->
+    <dcore.it.parallel>6</dcore.it.parallel>
   </properties>
 
   <dependencies>

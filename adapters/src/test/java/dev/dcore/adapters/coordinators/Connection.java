@@ -27,13 +27,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /// A connection to a store under test, whose calls wait for their answers.
 ///
 /// Names and values are texts with a character for each byte, from 0x00 to 0xFF.
 ///
 /// @param prefix of all keys that the test uses
-record Connection(KvStore store, String prefix) {
+public record Connection(KvStore store, String prefix) {
   /// Longer than any answer takes on a busy machine.
   private static final long PATIENCE_SECONDS = 20;
 
@@ -68,6 +69,19 @@ record Connection(KvStore store, String prefix) {
     return sentence;
   }
 
+  /// Systems differ in what they keep and number: what one has no means for, it refuses in a
+  /// sentence.
+  static void answeredOrRefused(
+      CompletableFuture<KvAnswer> request, ThrowingConsumer<KvAnswer> check) throws Throwable {
+    try {
+      await(request);
+    } catch (ExecutionException _) {
+      refusal(request);
+      return;
+    }
+    check.accept(await(request));
+  }
+
   byte[] key(String name) {
     return bytes(prefix + name);
   }
@@ -77,7 +91,7 @@ record Connection(KvStore store, String prefix) {
   }
 
   /// The keys of this test that begin so.
-  KeyRange range(String start) {
+  public KeyRange range(String start) {
     return KeyRange.ofPrefix(key(start));
   }
 
@@ -98,12 +112,17 @@ record Connection(KvStore store, String prefix) {
     return new KvOp.Put(key(name), bytes(value));
   }
 
-  KvAnswer.Stored put(String name, String value) throws ExecutionException {
+  public KvAnswer.Stored put(String name, String value) throws ExecutionException {
     return put(name, value, 0);
   }
 
   KvAnswer.Stored put(String name, String value, long lease) throws ExecutionException {
     return execute(KvAnswer.Stored.class, new KvOp.Put(key(name), bytes(value), lease));
+  }
+
+  /// Puts keys that have their names as values.
+  void putAll(String... names) throws ExecutionException {
+    awaitAll(Stream.of(names).map(name -> store.execute(putting(name, name))));
   }
 
   KvAnswer.Granted grant(Duration ttl) throws ExecutionException {
@@ -114,7 +133,7 @@ record Connection(KvStore store, String prefix) {
     return await(store.keepAlive(lease));
   }
 
-  KvAnswer.Deleted delete(String name) throws ExecutionException {
+  public KvAnswer.Deleted delete(String name) throws ExecutionException {
     return execute(KvAnswer.Deleted.class, KvOp.Delete.of(key(name)));
   }
 
@@ -162,7 +181,7 @@ record Connection(KvStore store, String prefix) {
   }
 
   /// @param from the first revision of interest, or 0 for the next one
-  KvStore.Notices watch(KeyRange range, long from) throws ExecutionException {
+  public KvStore.Notices watch(KeyRange range, long from) throws ExecutionException {
     if (from == 0) {
       // A server that lags would begin with what was written before.
       var _ = await(store.ask(new KvQuery.Scan(range, 1, false, 0), ReadLevel.FOLLOWER));
@@ -170,8 +189,19 @@ record Connection(KvStore store, String prefix) {
     return await(store.watch(new KvWatch(range, from)));
   }
 
+  /// The events of these notices, each as `a=1` or `a is gone`.
+  public List<String> changes(List<WatchNotice> notices) {
+    return notices.stream()
+        .flatMap(notice -> assertInstanceOf(WatchNotice.Events.class, notice).events().stream())
+        .map(
+            event ->
+                name(event.item())
+                    + (event.deleted() ? " is gone" : "=" + text(event.item().value())))
+        .toList();
+  }
+
   /// Takes all notices up to that of a revision.
-  static List<WatchNotice> notices(KvStore.Notices changes, long revision)
+  public static List<WatchNotice> notices(KvStore.Notices changes, long revision)
       throws ExecutionException {
     List<WatchNotice> all = new ArrayList<>();
     while (all.isEmpty() || all.getLast().revision() < revision) {

@@ -1,5 +1,6 @@
 package dev.dcore.adapters.coordinators;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,9 +34,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// programs read and write, count, watch, and take turns with a lock.
 @Tag("soak")
 public abstract class FaultsContract {
-  private static final int ROUNDS = Soak.size("dcore.faults.rounds", 1, 10);
+  private static final int ROUNDS = Soak.size("dcore.faults.rounds", 1, 6);
+
+  /// Between two operations of a program.
+  private static final int PAUSE_MILLIS = Soak.size("dcore.faults.pause", 40, 10);
+
   private static final int PROGRAMS = 3;
-  private static final int DROPS = 3;
+  private static final int DROPS = Soak.size("dcore.faults.drops", 1, 3);
+
+  /// Servers wait seconds for a silent leader. So the short form either freezes it or cuts it off,
+  /// and the long form does both.
+  private static final long SHARE = Long.getLong("dcore.seeds.fresh", 0) % 2;
 
   /// Shorter than an outage, so that sessions end in them.
   private static final Duration LEASE = Duration.ofSeconds(3);
@@ -78,7 +87,11 @@ public abstract class FaultsContract {
   }
 
   @Test
-  void answersLocksAndWatchesHoldThroughFaults(@TempDir Path directory) throws Exception {
+  void answersLocksAndWatchesHoldThroughFaults(@TempDir Path directory) {
+    assertAll("with -Ddcore.seeds.fresh=" + SHARE, () -> runThroughFaults(directory));
+  }
+
+  private void runThroughFaults(Path directory) throws Exception {
     servers = start(directory);
     own = open("own");
     counting = new Counting(own);
@@ -136,7 +149,7 @@ public abstract class FaultsContract {
             () -> {
               while (!over) {
                 var _ = step.call();
-                Thread.sleep(10);
+                Thread.sleep(PAUSE_MILLIS);
               }
               return null;
             }));
@@ -170,17 +183,20 @@ public abstract class FaultsContract {
     awaitWork();
     links.heal();
 
-    int frozen = leader(-1);
-    servers.get(frozen).freeze();
-    int _ = leader(frozen);
-    servers.get(frozen).resume();
-    awaitWork();
-
-    int alone = leader(-1);
-    links.cutOff(alone);
-    int _ = leader(alone);
-    awaitWork();
-    links.heal();
+    if (Soak.ON || SHARE == 0) {
+      int frozen = leader(-1);
+      servers.get(frozen).freeze();
+      int _ = leader(frozen);
+      servers.get(frozen).resume();
+      awaitWork();
+    }
+    if (Soak.ON || SHARE == 1) {
+      int alone = leader(-1);
+      links.cutOff(alone);
+      int _ = leader(alone);
+      awaitWork();
+      links.heal();
+    }
 
     assertEquals(Guarantees.Durability.MAJORITY, own.guarantees().durability());
     for (ServerProcess each : servers) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.dcore.io.coordinators.Contender;
 import dev.dcore.io.coordinators.FencedResource;
@@ -20,7 +21,6 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Soak;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,6 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -39,13 +40,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /// Locks, elections and the like on a store that passes the contract of stores. Each program has
-/// its own connection and session.
+/// its own connection and session. A test that runs concurrently uses names that no other has.
 @Tag("soak")
 public abstract class LinearizableStoreContract extends KvStoreContract {
   /// Of etcd or ZooKeeper.
-  protected static final int SERVERS = Soak.size("dcore.servers", 1, 3);
+  public static final int SERVERS = Soak.size("dcore.servers", 1, 3);
 
   private static final Duration LONG = Duration.ofSeconds(20);
   private static final Duration NONE = Duration.ZERO;
@@ -63,8 +65,8 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @BeforeEach
   void begin() throws Exception {
-    ownOfOne = open();
-    ownOfTwo = open();
+    ownOfOne = store().store();
+    ownOfTwo = other().store();
     one = new LinearizableStore(ownOfOne, "one");
     two = new LinearizableStore(ownOfTwo, "two");
   }
@@ -73,8 +75,6 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   void end() {
     one.close();
     two.close();
-    ownOfOne.close();
-    ownOfTwo.close();
     programs.shutdownNow();
   }
 
@@ -114,9 +114,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
                   return grant.fencingToken();
                 }
               }));
-      while (one.lock("l").contenders().size() < i + 2) {
-        Thread.onSpinWait();
-      }
+      awaitContenders("l", i + 2);
     }
     first.close();
     long last = first.fencingToken();
@@ -134,9 +132,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
       assertThrows(NotGranted.class, () -> two.lock("l").acquire(atMost));
       assertTrue(held.held());
     }
-    while (one.lock("l").contenders().size() > 1) {
-      Thread.onSpinWait();
-    }
+    awaitContenders("l", 1);
     held.close();
     two.lock("l").acquire(NONE).close();
   }
@@ -149,9 +145,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     KvItem own = key("dcore/lock/d/", "two");
     KvAnswer _ = ownOfOne.execute(KvOp.Delete.of(own.key())).get();
     Future<Grant> next = programs.submit(() -> one.lock("d").acquire(LONG));
-    while (one.lock("d").contenders().size() < 2) {
-      Thread.onSpinWait();
-    }
+    awaitContenders("d", 2);
     held.close();
     next.get().close();
     assertInstanceOf(
@@ -159,6 +153,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aHolderWhoseKeyWasDeletedIsTold() throws Exception {
     Grant held = one.lock("h").acquire(LONG);
     CountDownLatch lost = new CountDownLatch(1);
@@ -181,6 +176,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGrantIsOverWhenItIsClosedThoughTheStoreIsSilent() throws Exception {
     SilentStore silent = new SilentStore(ownOfOne);
     LinearizableStore cut = new LinearizableStore(silent, "cut");
@@ -208,14 +204,17 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aProgramWaitsOnWhenItHasLostItsSession() throws Exception {
     Grant first = one.semaphore("p", 1).acquire(LONG);
     Future<Grant> waits = programs.submit(() -> two.semaphore("p", 1).acquire(LONG));
     KvItem own = key("dcore/permits/p/", "two");
     KvAnswer _ = ownOfTwo.execute(new KvMutation.RevokeLease(own.lease())).get();
-    while (key("dcore/permits/p/", "two").lease() == own.lease()) {
-      Thread.onSpinWait();
-    }
+    var _ =
+        Recovery.await(
+            "it has another session",
+            () -> key("dcore/permits/p/", "two").lease(),
+            lease -> lease != own.lease());
     first.close();
     waits.get().close();
   }
@@ -235,14 +234,19 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   private KvItem key(String prefix, String program) throws Exception {
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
     KvQuery all = new KvQuery.Scan(KeyRange.ofPrefix(start), 100, false, 0);
-    while (true) {
-      var found = (KvAnswer.Found) ownOfOne.ask(all, ReadLevel.LINEARIZABLE).get();
-      for (KvItem each : found.items()) {
-        if (new String(each.value(), StandardCharsets.UTF_8).startsWith(program)) {
-          return each;
-        }
-      }
-    }
+    return Recovery.await(
+            "a key of " + program + " appears",
+            () ->
+                Connection.found(store().ask(all)).items().stream()
+                    .filter(each -> Connection.text(each.value()).startsWith(program))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private void awaitContenders(String lock, int count) throws Exception {
+    var _ =
+        Recovery.await(count + " contend", one.lock(lock)::contenders, all -> all.size() == count);
   }
 
   @Test
@@ -401,6 +405,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void aGroupHasTheLastWordsOfAProgramAlsoInItsNextSession() throws Exception {
     one.group("g").announce(Map.of("version", "1"));
     one.group("g").announce(Map.of("version", "2"));
@@ -421,14 +426,15 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   /// The store is silent, and the holder has to stop before the lease can end.
   @Test
+  @Execution(CONCURRENT)
   void aHolderThatLosesContactIsToldBeforeAnotherComesIn() throws Exception {
     SilentStore silent = new SilentStore(ownOfOne);
     CountDownLatch lost = new CountDownLatch(1);
     try (LinearizableStore cut = new LinearizableStore(silent, "cut", Duration.ofSeconds(5))) {
-      Grant grant = cut.lock("l").acquire(LONG);
+      Grant grant = cut.lock("cut").acquire(LONG);
       grant.onLoss(lost::countDown);
       silent.silence();
-      Grant next = two.lock("l").acquire(LONG);
+      Grant next = two.lock("cut").acquire(LONG);
       assertFalse(grant.held());
       assertEquals(Duration.ZERO, grant.remaining());
       assertTrue(lost.await(0, TimeUnit.SECONDS), "it was told before");

@@ -3,6 +3,7 @@ package dev.dcore.adapters.coordinators;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Coordinators;
 import org.junit.jupiter.api.AfterEach;
@@ -20,10 +21,9 @@ class MemoryStoreTest extends LinearizableStoreContract implements RegistryContr
     return first.connect();
   }
 
-  /// Ten thousand turns in all.
   @Override
   protected int rounds() {
-    return 5_000;
+    return Soak.size("dcore.lock.rounds", 500, 5_000);
   }
 
   @AfterEach

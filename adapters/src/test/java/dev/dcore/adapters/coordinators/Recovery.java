@@ -23,13 +23,13 @@ public final class Recovery {
   /// Looks until it sees what is wanted.
   static <T> T await(String what, Callable<T> look, Predicate<T> wanted) throws Exception {
     long began = System.nanoTime();
-    while (true) {
+    for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE.toMillis())) {
       T seen = look.call();
       if (wanted.test(seen)) {
         return seen;
       }
       assertTrue(System.nanoTime() - began < LONGEST.toNanos(), () -> what + "; seen: " + seen);
-      Thread.sleep(PAUSE);
+      Thread.sleep(pauseMillis);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.coordinators;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.io.coordinators.Registry.Participant;
@@ -11,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
 
 /// Promises of every [Registry], as nodes use it. All of them hold eventually.
 public interface RegistryContract {
   Coordinator<? extends Registry> coordinator();
 
   @Test
+  @Execution(CONCURRENT)
   default void participantsComeChangeAndGoForAll() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(3)) {
       List<Registry> all = new ArrayList<>();

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,6 +26,9 @@ public class ServerProcess {
 
   /// Test classes run beside each other, and so do the tests of several checkouts.
   private static int lastPort = ThreadLocalRandom.current().nextInt(PORTS);
+
+  /// Time until a server answers, also when all suites start theirs at once on a busy machine.
+  public static final Duration START = Duration.ofMinutes(2);
 
   private final List<String> command;
   private final Path log;
@@ -57,6 +63,14 @@ public class ServerProcess {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
+    // A suite whose servers start only in part has none to stop.
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+  }
+
+  /// The last lines that it has printed, for a failure to show.
+  public final String lastWords() throws IOException {
+    List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
   }
 
   public final void kill() throws InterruptedException {

@@ -6,7 +6,6 @@ import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -59,7 +58,12 @@ final class EtcdEnsemble {
       running.getLast().start();
     }
     for (EtcdServer server : servers) {
-      EtcdServer.awaitReady(access.apply(List.of(server.endpoint())), Duration.ofSeconds(30));
+      try {
+        EtcdServer.awaitReady(access.apply(List.of(server.endpoint())), ServerProcess.START);
+      } catch (KvStoreFailed e) {
+        close();
+        throw new AssertionError("etcd does not serve:\n" + server(server.index()).lastWords(), e);
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.testing.ClosedPort;
 import dev.dcore.kernel.testing.Needs;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
@@ -32,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,9 +46,11 @@ class EtcdSecurityIT {
   private static Path own;
   private static Path strange;
   private static EtcdEnsemble server;
+  @AutoClose private static ClosedPort nobody;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
+    nobody = new ClosedPort();
     own = certificate(directory.resolve("own"));
     strange = certificate(directory.resolve("strange"));
     server =
@@ -156,7 +160,7 @@ class EtcdSecurityIT {
     refused.put("does not accept the certificate", access(at, "root", "secret", own, strange));
     refused.put("not signed by the authority", access(at, "root", "secret", strange, own));
     refused.put("does it use TLS?", KvServers.of(at, "test"));
-    refused.put("connection refused", KvServers.of(List.of("127.0.0.1:1"), "test"));
+    refused.put("connection refused", KvServers.of(List.of(nobody.endpoint()), "test"));
 
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Map<String, Future<KvStoreFailed>> failures = new LinkedHashMap<>();

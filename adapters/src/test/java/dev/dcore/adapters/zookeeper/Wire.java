@@ -1,5 +1,10 @@
 package dev.dcore.adapters.zookeeper;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.KvServers;
+import dev.dcore.io.coordinators.KvStore;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -7,16 +12,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A connection to a server that can hold a transaction back, or lose its answer.
+/// A connection to a server that can hold a request back, or lose its answer.
 final class Wire implements AutoCloseable {
   /// Requests that write: `setData` and `multi`.
   private static final int SET_DATA = 5;
 
   private static final int MULTI = 14;
   private static final int CREATE_CONTAINER = 19;
+  private static final int MULTI_READ = 22;
   private static final int TYPE_OFFSET = 4;
 
   private final int port;
@@ -33,10 +41,19 @@ final class Wire implements AutoCloseable {
   /// The next answer is that of the write.
   private volatile boolean executes;
 
-  /// A transaction that is held back.
+  /// A request that is held back.
   static final class Hold {
-    final CountDownLatch came = new CountDownLatch(1);
+    private final int type;
+    private final CountDownLatch came = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
+
+    private Hold(int type) {
+      this.type = type;
+    }
+
+    void awaitRequest() throws InterruptedException {
+      assertTrue(came.await(20, TimeUnit.SECONDS), "the request is sent");
+    }
 
     void release() {
       released.countDown();
@@ -49,15 +66,25 @@ final class Wire implements AutoCloseable {
     Thread.startVirtualThread(this::accept);
   }
 
-  String endpoint() {
-    return "127.0.0.1:" + listener.getLocalPort();
+  KvStore connect(String space) throws Exception {
+    List<String> endpoints = List.of("127.0.0.1:" + listener.getLocalPort());
+    return new ZooKeeperConnector().connect(KvServers.of(endpoints, space));
   }
 
   /// Holds the next transaction back.
   Hold hold() {
-    Hold next = new Hold();
+    return hold(MULTI);
+  }
+
+  private Hold hold(int type) {
+    Hold next = new Hold(type);
     hold = next;
     return next;
+  }
+
+  /// Holds the next read of several nodes back.
+  Hold holdRead() {
+    return hold(MULTI_READ);
   }
 
   /// Breaks the connection instead of answering the next write.
@@ -75,6 +102,8 @@ final class Wire implements AutoCloseable {
       while (true) {
         Socket client = listener.accept();
         Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
+        client.setTcpNoDelay(true);
+        server.setTcpNoDelay(true);
         Thread.startVirtualThread(() -> carry(client, server, true));
         Thread.startVirtualThread(() -> carry(server, client, false));
       }
@@ -87,7 +116,7 @@ final class Wire implements AutoCloseable {
     try (from;
         to) {
       DataInputStream in = new DataInputStream(from.getInputStream());
-      DataOutputStream out = new DataOutputStream(to.getOutputStream());
+      DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to.getOutputStream()));
       boolean first = true; // It opens the session, and has no type.
       while (true) {
         byte[] message = in.readNBytes(in.readInt());
@@ -95,7 +124,7 @@ final class Wire implements AutoCloseable {
         first = false;
         requests.addAndGet(toServer ? 1 : 0);
         Hold held = hold;
-        if (type == MULTI && held != null) {
+        if (held != null && type == held.type) {
           hold = null;
           held.came.countDown();
           held.released.await();

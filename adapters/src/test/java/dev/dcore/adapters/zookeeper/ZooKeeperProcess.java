@@ -7,14 +7,12 @@ import dev.dcore.adapters.coordinators.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// A server of the installed package.
 final class ZooKeeperProcess extends ServerProcess {
-  private static final Duration START = Duration.ofSeconds(40);
-
+  private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   private static final String MEMBER = "server.%d=127.0.0.1:%d:%d";
   private static final String NETTY =
       "/usr/share/java/netty-codec.jar:/usr/share/java/netty-resolver.jar";
@@ -27,12 +25,12 @@ final class ZooKeeperProcess extends ServerProcess {
   }
 
   private static List<String> command(ZooKeeperServer server) {
+    List<String> command = new ArrayList<>(server.command(JAVA.toString()));
     // The package forgets what the server needs for TLS.
-    return server
-        .command(Path.of(System.getProperty("java.home"), "bin", "java").toString())
-        .stream()
-        .map(each -> each.endsWith(".jar") ? each + ":" + NETTY : each)
-        .toList();
+    command.replaceAll(each -> each.endsWith(".jar") ? each + ":" + NETTY : each);
+    // It does not live long enough for C2 to pay off.
+    command.add(1, "-XX:TieredStopAtLevel=1");
+    return command;
   }
 
   /// A server that is ready.
@@ -78,11 +76,11 @@ final class ZooKeeperProcess extends ServerProcess {
     return all;
   }
 
-  void awaitReady() throws InterruptedException {
+  void awaitReady() throws IOException, InterruptedException {
     boolean ready = server.awaitReady(START);
     if (!ready) {
       kill();
     }
-    assertTrue(ready, "the server serves in time");
+    assertTrue(ready, "the server does not serve:\n" + lastWords());
   }
 }

@@ -13,6 +13,7 @@ import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.testing.ClosedPort;
 import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,9 +37,11 @@ class ZooKeeperSecurityIT {
   private static Path strange;
   private static ZooKeeperProcess server;
   private static String secure;
+  @AutoClose private static ClosedPort nobody;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
+    nobody = new ClosedPort();
     own = certificate(directory.resolve("own"));
     strange = certificate(directory.resolve("strange"));
     Path both = directory.resolve("server.pem");
@@ -100,7 +104,9 @@ class ZooKeeperSecurityIT {
     refused.put("answers at " + secure + " with TLS", access("secret", own, strange));
     refused.put("answers at " + secure + " with", access("secret", strange, own));
     refused.put("answers at " + secure + " without TLS", KvServers.of(List.of(secure), "test"));
-    refused.put("at 127.0.0.1:1 without TLS", KvServers.of(List.of("127.0.0.1:1"), "test"));
+    refused.put(
+        "at " + nobody.endpoint() + " without TLS",
+        KvServers.of(List.of(nobody.endpoint()), "test"));
     refused.put("these are no servers", KvServers.of(List.of("127.0.0.1:none"), "test"));
 
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

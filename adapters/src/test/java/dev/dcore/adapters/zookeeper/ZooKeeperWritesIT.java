@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -29,40 +28,29 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Writes of which a message comes late, or is lost.
 @Needs("zookeeper")
+@ExtendWith(SharedServers.Resolver.class)
 class ZooKeeperWritesIT {
   private static final long PATIENCE_SECONDS = 20;
   private static final long LONG_NANOS = 12_000_000_000L;
-  private static ZooKeeperProcess server;
 
   private Wire wire;
   private KvStore far;
   private KvStore near;
   private byte[] key;
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    server = ZooKeeperProcess.start(directory, "");
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    server.kill();
-  }
-
   @BeforeEach
-  void connect() throws Exception {
-    wire = new Wire(server.server.port());
-    far = open(wire.endpoint());
-    near = open(server.server.endpoint());
+  void connect(SharedServers servers) throws Exception {
+    wire = servers.wire();
+    far = wire.connect("writes");
+    near = servers.connect("writes");
     key = utf8("key" + System.nanoTime());
   }
 
@@ -73,16 +61,12 @@ class ZooKeeperWritesIT {
     wire.close();
   }
 
-  private static KvStore open(String endpoint) throws Exception {
-    return new ZooKeeperConnector().connect(KvServers.of(List.of(endpoint), "test"));
-  }
-
   @Test
   void aComparisonFailsWhenTheKeyWasDeletedAndCreatedAgainMeanwhile() throws Exception {
     put("old");
     Wire.Hold hold = wire.hold();
     var swap = far.execute(KvMutation.Txn.compareAndSet(key, utf8("old"), utf8("far")));
-    await(hold);
+    hold.awaitRequest();
     execute(KvOp.Delete.of(key));
     put("near");
     hold.release();
@@ -101,7 +85,7 @@ class ZooKeeperWritesIT {
                 List.of(KvCompare.absent(key)),
                 List.of(new KvOp.Put(other, utf8("far"))),
                 List.of()));
-    await(hold);
+    hold.awaitRequest();
     put("near");
     hold.release();
 
@@ -113,7 +97,7 @@ class ZooKeeperWritesIT {
     put("1");
     Wire.Hold hold = wire.hold();
     var delete = far.execute(new KvOp.Delete(KeyRange.ofPrefix(key)));
-    await(hold);
+    hold.awaitRequest();
     execute(new KvOp.Put(utf8(text(key) + "/later"), utf8("2")));
     hold.release();
 
@@ -211,10 +195,6 @@ class ZooKeeperWritesIT {
     Properties read = new Properties();
     read.load(new ByteArrayInputStream(Files.readAllBytes(odd.resolve("zoo.cfg"))));
     assertEquals(odd.toString(), read.getProperty("dataDir"));
-  }
-
-  private void await(Wire.Hold hold) throws InterruptedException {
-    assertTrue(hold.came.await(PATIENCE_SECONDS, TimeUnit.SECONDS), "a transaction is sent");
   }
 
   private void put(String value) throws Exception {

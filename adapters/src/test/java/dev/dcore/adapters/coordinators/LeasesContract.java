@@ -1,0 +1,301 @@
+package dev.dcore.adapters.coordinators;
+
+import static dev.dcore.adapters.coordinators.Connection.answeredOrRefused;
+import static dev.dcore.adapters.coordinators.Connection.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
+
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvAnswer.Failed;
+import dev.dcore.kernel.store.KvAnswer.Granted;
+import dev.dcore.kernel.store.KvAnswer.Revoked;
+import dev.dcore.kernel.store.KvAnswer.Stored;
+import dev.dcore.kernel.store.KvFailure;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.Lease;
+import dev.dcore.kernel.store.ReadLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+
+/// What every store promises of leases. The tests that wait for a lease to expire run concurrently.
+interface LeasesContract extends Connected {
+  /// The shortest lease that all systems grant.
+  Duration SHORT = Duration.ofSeconds(2);
+
+  /// A stall of two seconds is rare even on a busy machine.
+  int ATTEMPTS_MAX = 5;
+
+  @Test
+  default void aRevokedLeaseTakesItsKeysWithIt() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    store().put("a", "1", lease);
+    store().put("b", "1", lease);
+    store().put("c", "1");
+
+    assertEquals(2, store().execute(Revoked.class, new KvMutation.RevokeLease(lease)).keys());
+    assertEquals(List.of("c"), store().names(store().range("")));
+  }
+
+  @Test
+  default void aKeyKnowsItsLease() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    store().put("a", "1", lease);
+
+    assertEquals(lease, store().item("a").orElseThrow().lease());
+  }
+
+  @Test
+  default void aLeaseHasAtLeastTheTimeThatWasAskedFor() throws Exception {
+    Granted granted = store().grant(SHORT);
+
+    assertTrue(granted.ttlNanos() >= SHORT.toNanos(), granted.toString());
+  }
+
+  @Test
+  default void aLeaseThatIsKeptAliveHasItsFullTimeAgain() throws Exception {
+    Granted granted = store().grant(LONG_LEASE);
+
+    Granted again = assertInstanceOf(Granted.class, store().keepAlive(granted.lease()));
+    assertEquals(granted.lease(), again.lease());
+    assertEquals(granted.ttlNanos(), again.ttlNanos());
+  }
+
+  @Test
+  default void anotherConnectionKeepsALeaseAliveWhereThatIsDeclared() throws Throwable {
+    long lease = store().grant(LONG_LEASE).lease();
+
+    if (store().store().guarantees().leases() == Guarantees.Leases.SHARED) {
+      assertInstanceOf(Granted.class, other().keepAlive(lease));
+    } else {
+      answeredOrRefused(
+          other().store().keepAlive(lease), answer -> assertInstanceOf(Failed.class, answer));
+    }
+  }
+
+  @Test
+  default void aLeaseThatOnlyAClosedConnectionKeptAliveEnds() throws Exception {
+    Connection owner = other();
+    long before = System.nanoTime();
+    Granted granted = owner.grant(LONG_LEASE);
+    owner.put("a", "1", granted.lease());
+    owner.store().close();
+
+    if (store().store().guarantees().leases() == Guarantees.Leases.SHARED) {
+      assertInstanceOf(Granted.class, store().keepAlive(granted.lease()));
+    } else {
+      store().awaitEnd("a");
+      assertTrue(System.nanoTime() - before < granted.ttlNanos(), "only its time ended it");
+    }
+  }
+
+  @Test
+  default void aLeaseThatHasEndedIsRefused() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    KvMutation revoke = new KvMutation.RevokeLease(lease);
+    store().execute(revoke);
+
+    assertNoSuchLease(lease, store().keepAlive(lease));
+    assertNoSuchLease(lease, store().execute(revoke));
+    assertNoSuchLease(lease, store().execute(new KvOp.Put(store().key("a"), bytes("1"), lease)));
+    assertEquals(Optional.empty(), store().item("a"));
+  }
+
+  private static void assertNoSuchLease(long lease, KvAnswer answer) {
+    Failed failed = assertInstanceOf(Failed.class, answer);
+    assertEquals(KvFailure.NO_SUCH_LEASE, failed.failure());
+    assertEquals(lease, failed.detail());
+  }
+
+  @Test
+  default void aKeyMovesToAnotherLease() throws Exception {
+    long first = store().grant(LONG_LEASE).lease();
+    long second = store().grant(LONG_LEASE).lease();
+    store().put("a", "1", first);
+    store().put("a", "2", second);
+
+    store().execute(new KvMutation.RevokeLease(first));
+    assertEquals(Optional.of("2"), store().value("a"));
+    store().execute(new KvMutation.RevokeLease(second));
+    assertEquals(Optional.empty(), store().value("a"));
+  }
+
+  @Test
+  default void aKeyThatIsPutWithoutALeaseLeavesItsLease() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    store().put("a", "1", lease);
+    store().put("a", "2");
+
+    store().execute(new KvMutation.RevokeLease(lease));
+    assertEquals(Optional.of("2"), store().value("a"));
+  }
+
+  @Test
+  default void aLeaseEndsInParts() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+    for (String name : List.of("a", "b", "c")) {
+      store().put(name, "1", lease);
+    }
+    KvMutation part = new KvMutation.EndLeasePart(lease, 0, 2);
+
+    // A system that ends it at once may say so, or that there is no such lease any more.
+    int parts = 0;
+    while (store().execute(part) instanceof Revoked(long _, int keys) && keys >= 2) {
+      assertTrue(++parts < 3, "no part was the last one");
+    }
+    assertNoSuchLease(lease, store().keepAlive(lease));
+    assertEquals(List.of(), store().names(store().range("")));
+  }
+
+  @Test
+  default void aLeaseHasTheNumberThatWasAskedForOrIsRefused() throws Throwable {
+    long number = System.nanoTime();
+    KvMutation grant = new KvMutation.GrantLease(number, LONG_LEASE.toNanos());
+
+    answeredOrRefused(
+        store().store().execute(grant),
+        answer -> {
+          assertEquals(number, assertInstanceOf(Granted.class, answer).lease());
+          Failed again = assertInstanceOf(Failed.class, store().execute(grant));
+          assertEquals(KvFailure.LEASE_EXISTS, again.failure());
+        });
+  }
+
+  @Test
+  default void leasesAreListedOrThatIsRefused() throws Throwable {
+    Granted granted = store().grant(LONG_LEASE);
+    store().put("a", "1", granted.lease());
+
+    answeredOrRefused(
+        store().store().ask(new KvQuery.Leases(granted.lease() - 1, 1), ReadLevel.LINEARIZABLE),
+        answer -> {
+          Lease lease = assertInstanceOf(KvAnswer.Leases.class, answer).leases().getFirst();
+          assertEquals(granted.lease(), lease.id());
+          assertEquals(granted.ttlNanos(), lease.ttlNanos());
+          assertEquals(1, lease.keys());
+        });
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  default void aKeyIsThereForTheTimeOfItsLease() throws Exception {
+    untilConclusive(
+        name -> {
+          long before = System.nanoTime();
+          Granted granted = store().grant(SHORT);
+          KvAnswer put =
+              store().execute(new KvOp.Put(store().key(name), bytes("1"), granted.lease()));
+          if (!(put instanceof Stored)) {
+            assertNoSuchLease(granted.lease(), put);
+          }
+          return isSeenUntilItExpires(name, before, granted.ttlNanos());
+        });
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  default void aKeyThatIsPutForATimeGoesAfterIt() throws Exception {
+    untilConclusive(
+        name -> {
+          long before = System.nanoTime();
+          putFor(SHORT, name);
+          return isSeenUntilItExpires(name, before, SHORT.toNanos());
+        });
+  }
+
+  /// Waits until a key has expired, and asserts that it did not expire early.
+  ///
+  /// @param beforeNanos a moment before its time began
+  /// @return whether it was seen in the second half of its time
+  private boolean isSeenUntilItExpires(String name, long beforeNanos, long ttlNanos)
+      throws Exception {
+    AtomicBoolean seenLate = new AtomicBoolean();
+    boolean _ =
+        Recovery.await(
+            "the key expires",
+            () -> {
+              boolean late = System.nanoTime() - beforeNanos >= ttlNanos / 2;
+              boolean there = store().item(name).isPresent();
+              seenLate.compareAndSet(false, late && there);
+              return there;
+            },
+            there -> !there);
+    assertTrue(System.nanoTime() - beforeNanos >= ttlNanos, "it expired early");
+    return seenLate.get();
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  default void aLeaseThatIsKeptAliveStays() throws Exception {
+    untilConclusive(
+        name -> {
+          long renewed = System.nanoTime();
+          Granted granted = store().grant(SHORT);
+          KvOp.Put put = new KvOp.Put(store().key(name), bytes("1"), granted.lease());
+          boolean alive = store().execute(put) instanceof Stored;
+          // It measures the time by the store's own clock.
+          putFor(SHORT.multipliedBy(2), name + " timer");
+
+          while (alive && store().item(name + " timer").isPresent()) {
+            long asked = System.nanoTime();
+            alive = store().keepAlive(granted.lease()) instanceof Granted;
+            if (alive) {
+              renewed = asked;
+              Thread.sleep(SHORT.dividedBy(5));
+            }
+          }
+          boolean stayed = alive && store().value(name).equals(Optional.of("1"));
+          assertTrue(
+              stayed || System.nanoTime() - renewed >= granted.ttlNanos(), "it expired early");
+          return stayed;
+        });
+  }
+
+  @Test
+  @Execution(CONCURRENT)
+  default void aKeyThatIsPutAgainStays() throws Exception {
+    untilConclusive(
+        name -> {
+          long before = System.nanoTime();
+          putFor(SHORT, name);
+          store().put(name, "2");
+          boolean inTime = System.nanoTime() - before < SHORT.toNanos();
+          putFor(SHORT.multipliedBy(2), name + " timer");
+
+          store().awaitEnd(name + " timer");
+          assertEquals(Optional.of("2"), store().value(name));
+          return inTime;
+        });
+  }
+
+  private void putFor(Duration time, String name) throws ExecutionException {
+    store()
+        .execute(
+            Stored.class, new KvMutation.PutForTime(store().key(name), bytes("1"), time.toNanos()));
+  }
+
+  /// One run of a test that a stall of the machine can leave without a result.
+  interface Attempt {
+    /// @param name of a key that no other attempt has
+    boolean isConclusive(String name) throws Exception;
+  }
+
+  private static void untilConclusive(Attempt attempt) throws Exception {
+    for (int i = 0; i < ATTEMPTS_MAX; i++) {
+      if (attempt.isConclusive("attempt" + i)) {
+        return;
+      }
+    }
+    fail("the store or the machine stalled in each of " + ATTEMPTS_MAX + " attempts");
+  }
+}
