@@ -57,7 +57,7 @@ final class FaultyDisk extends DiskLayer {
       return;
     }
     // None overtakes one that ended before the disk became quicker.
-    long now = MonotonicClock.nowNanos();
+    long now = loop.ticker().nanoTime();
     lastNanos = late.isEmpty() ? now + slow.toNanos() : Math.max(lastNanos, now + slow.toNanos());
     late.add(told);
     var _ =

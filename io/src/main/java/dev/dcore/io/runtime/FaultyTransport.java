@@ -87,6 +87,11 @@ final class FaultyTransport implements NodeTransport {
     return link.delayNanos(random.nextDouble());
   }
 
+  /// By the clock of the loop's timers.
+  long nowNanos() {
+    return loop.ticker().nanoTime();
+  }
+
   void after(long nanos, Runnable task) {
     var _ =
         loop.schedule(

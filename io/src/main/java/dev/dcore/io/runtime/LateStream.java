@@ -51,7 +51,7 @@ final class LateStream {
       return;
     }
     Link link = transport.faults().to(to());
-    long now = MonotonicClock.nowNanos();
+    long now = transport.nowNanos();
     long due = now + transport.delayNanos(link);
     int lost = 0;
     while (!link.isCut() && lost <= Transport.RETRANSMISSIONS_MAX && transport.draws(link.drop())) {
@@ -94,7 +94,7 @@ final class LateStream {
     }
     retransmissions = 0;
     connected |= !cut;
-    long now = MonotonicClock.nowNanos();
+    long now = transport.nowNanos();
     while (!held.isEmpty() && held.getFirst().dueNanos() <= now) {
       Held head = held.removeFirst();
       if (head.breaks()) {
@@ -117,7 +117,7 @@ final class LateStream {
 
   private void onCut() {
     if (!connected) {
-      if (MonotonicClock.nowNanos() - calledNanos >= CONNECT_TIMEOUT_NANOS) {
+      if (transport.nowNanos() - calledNanos >= CONNECT_TIMEOUT_NANOS) {
         fail("no connection: connect timed out");
       } else {
         await(Transport.CONNECT_PERIOD_NANOS);

@@ -4,177 +4,214 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.RealTime;
 import dev.dcore.io.persistence.FileDisk;
-import dev.dcore.io.transport.InProcessTransport;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.transport.Encryption;
 import dev.dcore.io.transport.NodeTransport;
+import dev.dcore.io.transport.Way;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.persistence.DiskEvent;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Faults are as strong as asked for, within a tenth.
+/// Faults are as strong as asked for. The clock of their loop moves only when the test moves it.
 final class FaultStrengthTest {
-  private static final Duration LONG = Duration.ofMinutes(5);
-  private static final double TOLERANCE = 0.1;
+  private static final Address PEER = new Address("peer", 1);
 
-  /// They take longer than a machine is busy with something else.
-  private static final int SAMPLES_MAX = 40;
-
-  private record Arrival(TransportEvent event, long nanos) {}
-
-  private final LoopThread one = LoopThread.start("one");
-  private final LoopThread other = LoopThread.start("other");
+  private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Faults faults = new Faults("one");
-  private final List<Arrival> arrivals = new CopyOnWriteArrayList<>();
-  private final List<TransportEvent> told = new CopyOnWriteArrayList<>();
-  private NodeTransport sender;
-  private NodeTransport receiver;
+  private final Network network = new Network();
+  private final NodeTransport sender = new FaultyTransport(network, faults, loop.eventLoop(), 7);
+  private final List<TransportEvent> told = new ArrayList<>();
+  private int nowMillis;
 
   @BeforeEach
-  void connect() throws IOException {
-    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    faults.drive(one.loop());
-    sender = new FaultyTransport(InProcessTransport.bind(one, any), faults, one.loop(), 7);
-    receiver = InProcessTransport.bind(other, any);
-    on(one, () -> sender.open(sender.local(), told::add, (_, _) -> {}));
-    on(
-        other,
-        () ->
-            receiver.open(
-                receiver.local(),
-                event -> arrivals.add(new Arrival(event, System.nanoTime())),
-                (_, _) -> {}));
-  }
-
-  @AfterEach
-  void close() throws InterruptedException {
-    on(one, sender::close);
-    on(other, receiver::close);
-    one.stop();
-    other.stop();
-    assertTrue(one.awaitStopped() && other.awaitStopped());
-  }
-
-  private static void on(LoopThread thread, Runnable action) {
-    thread.loop().submit(action).syncUninterruptibly();
-  }
-
-  /// A busy machine only adds to a time, so the quickest of several counts: of three, and of more
-  /// while the machine stays busy.
-  private static boolean wantsSample(int taken, double quickest, double expected) {
-    return taken < 3 || (taken < SAMPLES_MAX && quickest > expected * (1 + TOLERANCE));
-  }
-
-  private static void assertNear(double expected, double measured) {
-    assertEquals(expected, measured, expected * TOLERANCE);
+  void open() {
+    loop.freezeTime();
+    faults.drive(loop.eventLoop());
+    sender.open(sender.local(), told::add, (_, _) -> {});
   }
 
   @Test
-  void datagramsComeLaterByTheDelay() {
-    faults.begin("1", Fault.parse("net one->* --delay 400ms --jitter 100ms"), LONG);
-    double quickest = Double.MAX_VALUE;
-    for (int i = 0; wantsSample(i, quickest, 400); i++) {
-      quickest = Math.min(quickest, medianDelayMillis());
+  void datagramsAreDelayedEvenlyWithinTheJitter() {
+    begin("net one->* --delay 400ms --jitter 100ms");
+    for (int i = 0; i < 2_000; i++) {
+      sender.sendDatagram(PEER, new byte[1]);
     }
-    assertNear(400, quickest);
+    pass(500);
+
+    assertEquals(2_000, network.sentMillis.size());
+    for (int quarter = 0; quarter <= 4; quarter++) {
+      assertEquals(300 + 50 * quarter, network.sentMillis.get(1_999 * quarter / 4), 5.0);
+    }
+    assertTrue(network.sentMillis.getFirst() >= 300);
   }
 
-  private double medianDelayMillis() {
-    arrivals.clear();
-    long[] sent = new long[1];
-    on(
-        one,
-        () -> {
-          sent[0] = System.nanoTime();
-          repeat(201, () -> sender.sendDatagram(receiver.local(), new byte[1]));
-        });
-    assertTrue(RealTime.await(() -> arrivals.size() == 201));
-    List<Long> sorted = arrivals.stream().map(each -> each.nanos() - sent[0]).sorted().toList();
-    return sorted.get(sorted.size() / 2) / 1e6;
+  @Test
+  void framesOfAStreamAreLateByExactlyTheDelay() {
+    begin("net one->* --delay 400ms");
+    sendFrames(1);
+    pass(30);
+    sendFrames(1);
+    pass(1_000);
+
+    assertEquals(List.of(400, 430), network.sentMillis);
   }
 
   @Test
   void theShareOfDatagramsIsLost() {
-    faults.begin("1", Fault.parse("net one->* --drop 20%"), LONG);
-    on(one, () -> repeat(5_000, () -> sender.sendDatagram(receiver.local(), new byte[1])));
-    faults.heal();
-    on(one, () -> sender.sendStream(receiver.local(), 1, new byte[1])); // Comes last.
-    assertTrue(
-        RealTime.await(
-            () ->
-                !arrivals.isEmpty()
-                    && arrivals.getLast().event() instanceof TransportEvent.StreamReceived));
-    assertNear(1_000, 5_001 - arrivals.size());
+    begin("net one->* --drop 20%");
+    for (int i = 0; i < 50_000; i++) {
+      sender.sendDatagram(PEER, new byte[1]);
+    }
+
+    assertEquals(0.8, network.sentMillis.size() / 50_000.0, 0.005);
   }
 
+  /// They are retransmitted after 200, 600 and 1,400 ms.
   @Test
-  void framesOfACutStreamComeAllAtOnceWhenItIsHealed() {
-    faults.begin("1", Fault.parse("partition one"), LONG);
-    on(one, () -> repeat(10, () -> sender.sendStream(receiver.local(), 1, new byte[1])));
-    RealTime.pass(Duration.ofMillis(300));
-    assertTrue(arrivals.isEmpty());
+  void framesOfACutStreamComeInOrderWithTheFirstRetransmissionAfterItIsHealed() {
+    begin("partition one");
+    sendFrames(10);
+    pass(300);
     faults.heal();
-    assertTrue(RealTime.await(() -> arrivals.size() == 10));
-    assertTrue(told.isEmpty());
+    pass(2_000);
+
+    assertEquals(Collections.nCopies(10, 600), network.sentMillis);
+    assertEquals(IntStream.range(0, 10).boxed().toList(), network.frames);
+    assertEquals(List.of(), told);
   }
 
   @Test
   void aStreamThatStaysCutBreaksOnceAndTheNextFrameOpensAnother() {
-    faults.begin("1", Fault.parse("partition one"), LONG);
-    on(one, () -> repeat(10, () -> sender.sendStream(receiver.local(), 1, new byte[1])));
-    assertTrue(RealTime.await(() -> !told.isEmpty()));
+    begin("partition one");
+    sendFrames(10);
+    pass(1_399);
+    assertEquals(List.of(), told);
+    pass(1);
     assertInstanceOf(TransportEvent.StreamClosed.class, told.getFirst());
+
     faults.heal();
-    on(one, () -> sender.sendStream(receiver.local(), 2, new byte[] {2}));
-    assertTrue(RealTime.await(() -> !arrivals.isEmpty()));
-    assertEquals(1, arrivals.size());
+    sender.sendStream(PEER, 2, new byte[] {42});
+    pass(5_000);
+    assertEquals(List.of(42), network.frames);
     assertEquals(1, told.size());
   }
 
   @Test
-  void eachDiskOperationTakesLonger(@TempDir Path directory) throws Exception {
-    LinkedBlockingQueue<DiskEvent> done = new LinkedBlockingQueue<>();
-    FaultyDisk[] faulty = new FaultyDisk[1];
-    FileDisk real =
-        new FileDisk(
-            "test", directory, event -> one.loop().execute(() -> faulty[0].completed(event)));
-    faulty[0] = new FaultyDisk(real, directory, faults, one.loop(), done::add);
-    on(one, () -> faulty[0].write(0, "file", 0, new byte[1])); // It begins a thread.
-    assertEquals(new DiskEvent.Done(0), done.take());
-    faults.begin("1", Fault.parse("disk one --slow 400ms"), LONG);
-    double quickest = Double.MAX_VALUE;
-    for (int i = 0; wantsSample(i, quickest, 400); i++) {
-      long asked = System.nanoTime();
-      on(one, () -> faulty[0].write(1, "file", 0, new byte[1]));
-      assertEquals(new DiskEvent.Done(1), done.take());
-      quickest = Math.min(quickest, (System.nanoTime() - asked) / 1e6);
-    }
-    assertNear(400, quickest);
-    faults.heal();
-    faults.begin("2", Fault.parse("disk one --full"), LONG);
-    on(one, () -> faulty[0].write(2, "file", 10, new byte[1])); // Within its first block.
-    assertEquals(new DiskEvent.Done(2), done.take());
-    on(one, () -> faulty[0].write(3, "file", 4_096, new byte[1]));
-    assertTrue(assertInstanceOf(DiskEvent.Failed.class, done.take()).full());
-    real.close(() -> {});
+  void aFaultEndsAfterItsTime() {
+    faults.begin("1", Fault.parse("net one->* --drop 100%"), Duration.ofSeconds(1));
+    pass(999);
+    sender.sendDatagram(PEER, new byte[1]);
+    pass(1);
+    sender.sendDatagram(PEER, new byte[1]);
+
+    assertEquals(List.of(1_000), network.sentMillis);
   }
 
-  private static void repeat(int times, Runnable action) {
-    for (int i = 0; i < times; i++) {
-      action.run();
+  @Test
+  void eachDiskOperationTakesLongerAndAFullDiskTakesNoMoreBlocks(@TempDir Path directory)
+      throws Exception {
+    BlockingQueue<DiskEvent> ended = new LinkedBlockingQueue<>();
+    List<DiskEvent> heard = new ArrayList<>();
+    FileDisk real = new FileDisk("test", directory, ended::add);
+    FaultyDisk disk = new FaultyDisk(real, directory, faults, loop.eventLoop(), heard::add);
+    try {
+      begin("disk one --slow 400ms");
+      disk.write(1, "file", 0, new byte[1]);
+      disk.completed(ended.take());
+      pass(399);
+      assertEquals(List.of(), heard);
+
+      faults.heal();
+      disk.write(2, "file", 0, new byte[1]); // It does not overtake the slow one.
+      disk.completed(ended.take());
+      assertEquals(List.of(), heard);
+      pass(1);
+      assertEquals(List.of(new DiskEvent.Done(1), new DiskEvent.Done(2)), heard);
+
+      begin("disk one --full");
+      disk.write(3, "file", 10, new byte[1]); // Within its first block.
+      disk.completed(ended.take());
+      assertEquals(new DiskEvent.Done(3), heard.getLast());
+      disk.write(4, "file", 4_096, new byte[1]);
+      disk.completed(ended.take());
+      assertTrue(assertInstanceOf(DiskEvent.Failed.class, heard.getLast()).full());
+    } finally {
+      real.close(() -> {});
     }
+  }
+
+  private void begin(String fault) {
+    faults.begin(fault, Fault.parse(fault), Duration.ofMinutes(5));
+  }
+
+  private void sendFrames(int count) {
+    for (byte i = 0; i < count; i++) {
+      sender.sendStream(PEER, 1, new byte[] {i});
+    }
+  }
+
+  private void pass(int millis) {
+    loop.runPendingTasks();
+    for (int i = 0; i < millis; i++) {
+      nowMillis++;
+      loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+      loop.runPendingTasks();
+    }
+  }
+
+  /// Records what gets past the faults, and when.
+  private final class Network implements NodeTransport {
+    final List<Integer> sentMillis = new ArrayList<>();
+
+    /// The first byte of each frame.
+    final List<Integer> frames = new ArrayList<>();
+
+    @Override
+    public void sendDatagram(Address to, byte[] frame) {
+      sentMillis.add(nowMillis);
+      frames.add((int) frame[0]);
+    }
+
+    @Override
+    public void send(Way way, long ticket, byte[] frame) {
+      sendDatagram(way.to(), frame);
+    }
+
+    @Override
+    public Address local() {
+      return new Address("one", 1);
+    }
+
+    @Override
+    public String unreachable(Address to) {
+      return "";
+    }
+
+    @Override
+    public void protect(Encryption encryption) {}
+
+    @Override
+    public void open(Address advertised, Consumer<TransportEvent> events, Refusals refusals) {}
+
+    @Override
+    public void consumed(long inboundStream, int bytes) {}
+
+    @Override
+    public void close() {}
   }
 }
