@@ -33,7 +33,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// variables of its own; what a test adds up over all seeds it keeps where threads may meet.
 ///
 /// `-Ddcore.seed=N` runs only that seed, and `-Ddcore.seeds.times=N` that many times as many seeds.
-/// The tag `soak` finds all tests of this kind.
+/// `-Ddcore.seeds.fresh=N` replaces half of them with seeds derived from N: pass the number of a
+/// build, and each build tries new ones. The tag `soak` finds all tests of this kind.
 // Modules that use it require JUnit already; the simulator's other users need not.
 @SuppressWarnings("exports")
 @Target(ElementType.METHOD)

@@ -49,9 +49,18 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       implements TestTemplateInvocationContext, ParameterResolver, InvocationInterceptor {
     @Override
     public String getDisplayName(int index) {
-      return seeds.size() == 1
-          ? "seed " + seeds.getFirst()
-          : "seeds " + seeds.getFirst() + " to " + seeds.getLast();
+      int gap = 1;
+      while (gap < seeds.size() && seeds.get(gap) == seeds.get(gap - 1) + 1) {
+        gap++;
+      }
+      return (seeds.size() == 1 ? "seed " : "seeds ")
+          + span(seeds.subList(0, gap))
+          + (gap == seeds.size() ? "" : " and " + span(seeds.subList(gap, seeds.size())));
+    }
+
+    private static String span(List<Long> consecutive) {
+      return consecutive.getFirst()
+          + (consecutive.size() == 1 ? "" : " to " + consecutive.getLast());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.dcore.sim.runtime;
 
+import dev.dcore.kernel.base.Choices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,14 @@ public final class ParallelSeeds {
 
   /// The system property that multiplies the number of seeds.
   public static final String TIMES_PROPERTY = "dcore.seeds.times";
+
+  /// The system property that replaces half of the seeds with fresh ones, derived from its value.
+  public static final String FRESH_PROPERTY = "dcore.seeds.fresh";
+
+  /// The first fresh seed lies between these: far from the fixed seeds, and short enough to type.
+  private static final long FRESH_MIN = 100_000_000;
+
+  private static final long FRESH_MAX = 900_000_000;
 
   private static final Pattern WORD = Pattern.compile("[\\w@%+=:,./-]+");
 
@@ -75,12 +84,22 @@ public final class ParallelSeeds {
   }
 
   /// This many seeds from the first on, unless `-Ddcore.seed=N` names one, or
-  /// `-Ddcore.seeds.times=N` wants N times as many.
+  /// `-Ddcore.seeds.times=N` wants N times as many. With `-Ddcore.seeds.fresh=N`, the second half
+  /// of them are consecutive seeds from a start that depends only on N.
   public static List<Long> chosen(long first, int count) {
     Long only = Long.getLong(SEED_PROPERTY);
-    return only == null
-        ? range(first, count * Integer.getInteger(TIMES_PROPERTY, 1))
-        : List.of(only);
+    if (only != null) {
+      return List.of(only);
+    }
+    int all = count * Integer.getInteger(TIMES_PROPERTY, 1);
+    Long fresh = Long.getLong(FRESH_PROPERTY);
+    if (fresh == null) {
+      return range(first, all);
+    }
+    long firstFresh = Choices.seeded(fresh, "seeds").choice("first").between(FRESH_MIN, FRESH_MAX);
+    List<Long> seeds = range(first, all - all / 2);
+    seeds.addAll(range(firstFresh, all / 2));
+    return seeds;
   }
 
   private static String commandOfThisProgram(long seed) {

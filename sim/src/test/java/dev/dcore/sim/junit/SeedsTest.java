@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -25,11 +28,18 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /// The extension, run on properties of a class that is no test by itself.
+// It sets system properties that all other property tests read.
+@Isolated
 final class SeedsTest {
+  private static final List<String> OPTIONS =
+      List.of(Seeds.SEED_PROPERTY, Seeds.TIMES_PROPERTY, ParallelSeeds.FRESH_PROPERTY);
   private static final Set<Long> RUN = new ConcurrentSkipListSet<>();
   private static final Map<Long, Long> DRAWN = new ConcurrentSkipListMap<>();
 
+  private static final List<String> NAMES = new ArrayList<>();
   private static boolean within;
+
+  private final Map<String, String> options = new TreeMap<>();
 
   /// Only for the tests below, whoever else finds it.
   @EnabledIf("dev.dcore.sim.junit.SeedsTest#within")
@@ -70,15 +80,22 @@ final class SeedsTest {
   @BeforeEach
   void enter() {
     within = true;
+    for (String option : OPTIONS) {
+      options.put(option, System.clearProperty(option));
+    }
   }
 
   @AfterEach
   void exit() {
     within = false;
+    OPTIONS.forEach(System::clearProperty);
+    options.values().removeIf(Objects::isNull);
+    options.forEach(System::setProperty);
   }
 
   @BeforeEach
   void forget() {
+    NAMES.clear();
     RUN.clear();
     DRAWN.clear();
   }
@@ -87,6 +104,7 @@ final class SeedsTest {
   void everySeedRunsOnce() {
     assertEquals(List.of(), run("holds", long.class));
     assertEquals(LongStream.rangeClosed(1, 20).boxed().toList(), List.copyOf(RUN));
+    assertEquals(List.of("seeds 1 to 20"), NAMES);
   }
 
   @Test
@@ -127,19 +145,42 @@ final class SeedsTest {
   }
 
   @Test
-  @ResourceLock("java.lang.System.properties")
   void oneSeedCanBeChosen() {
-    String before = System.setProperty(Seeds.SEED_PROPERTY, "5");
-    try {
-      run("holds", long.class);
-    } finally {
-      if (before == null) {
-        System.clearProperty(Seeds.SEED_PROPERTY);
-      } else {
-        System.setProperty(Seeds.SEED_PROPERTY, before);
-      }
-    }
+    System.setProperty(Seeds.SEED_PROPERTY, "5");
+    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+
+    run("holds", long.class);
+
     assertEquals(List.of(5L), List.copyOf(RUN));
+    assertEquals(List.of("seed 5"), NAMES);
+  }
+
+  @Test
+  void halfOfTheSeedsCanBeFresh() {
+    System.setProperty(Seeds.TIMES_PROPERTY, "3");
+    System.setProperty(ParallelSeeds.FRESH_PROPERTY, "1");
+
+    run("startsLater", long.class);
+
+    List<Long> seeds = List.copyOf(RUN);
+    long fresh = seeds.get(5);
+    assertEquals(ParallelSeeds.range(100, 5), seeds.subList(0, 5));
+    assertEquals(ParallelSeeds.range(fresh, 4), seeds.subList(5, seeds.size()));
+    assertEquals(List.of("seeds 100 to 104 and " + fresh + " to " + (fresh + 3)), NAMES);
+  }
+
+  @Test
+  void freshSeedsDependOnlyOnTheirProperty() {
+    List<Long> first = freshSeeds(1);
+
+    assertEquals(first, freshSeeds(1));
+    assertTrue(Collections.disjoint(first, freshSeeds(2)));
+    assertTrue(Collections.disjoint(first, freshSeeds(Long.MAX_VALUE)));
+  }
+
+  private static List<Long> freshSeeds(long value) {
+    System.setProperty(ParallelSeeds.FRESH_PROPERTY, String.valueOf(value));
+    return ParallelSeeds.chosen(1, 200).subList(100, 200);
   }
 
   @Test
@@ -162,6 +203,9 @@ final class SeedsTest {
             new TestExecutionListener() {
               @Override
               public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+                if (test.isTest()) {
+                  NAMES.add(test.getDisplayName());
+                }
                 result.getThrowable().map(Throwable::getMessage).ifPresent(failures::add);
               }
             });
