@@ -41,39 +41,21 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <!-- The fuzz test has a JVM of its own, since the fuzzer rewrites classes. There it runs
-               over its seeds and then searches, for as long as its annotation says. -->
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/*FuzzTest.java</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>fuzz</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <!-- `./dcore check` runs the other tests meanwhile, and each run deletes its own. -->
-              <tempDir>surefire-fuzz</tempDir>
-              <includes>
-                <include>**/*FuzzTest.java</include>
-              </includes>
-              <properties>
-                <configurationParameters>junit.jupiter.execution.parallel.enabled=false</configurationParameters>
-              </properties>
-              <environmentVariables>
-                <JAZZER_FUZZ>1</JAZZER_FUZZ>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
+        <!-- For the fuzzer, the only integration test here. It searches for as long as its
+             annotation says. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${dcore.test.jvmFlags}</argLine>
+          <properties>
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled=false
+              jazzer.instrument=dev.dcore.kernel.**,com.google.protobuf.**
+            </configurationParameters>
+          </properties>
+          <environmentVariables>
+            <JAZZER_FUZZ>1</JAZZER_FUZZ>
+          </environmentVariables>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,23 +1,36 @@
 package dev.dcore.kernel.wire;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Bytes from outside are hostile: the same mutations of good inputs on every run. The search that
-/// learns from the code is [DecodersFuzzTest].
+/// learns from the code is [DecodersFuzzIT].
 class HostileBytesTest {
-  private static final int MUTATIONS = 2_000;
+  private static final int MUTATIONS = Soak.size("dcore.mutations", 1_000, 10_000);
+
+  /// Where Jazzer keeps the inputs that have broken a decoder.
+  private static final Path FINDINGS =
+      Path.of(
+          System.getProperty("basedir", ""),
+          "src/test/resources/dev/dcore/kernel/wire/DecodersFuzzITInputs");
 
   /// What the smallest element of a list costs, over its bytes, garbage included: a tag takes five
   /// bytes, and its record, its texts, its place in the list and what was read of it 500.
@@ -38,8 +51,22 @@ class HostileBytesTest {
     assertTrue(decoder.accepts(decoder.good()));
   }
 
+  @Test
+  void theSeedsAndFindingsOfTheFuzzerBreakNoDecoder() throws IOException {
+    HostileDecoder.seeds().forEach(HostileDecoder::decodeChosen);
+    if (Files.isDirectory(FINDINGS)) {
+      try (Stream<Path> files = Files.walk(FINDINGS)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          assertDoesNotThrow(
+              () -> HostileDecoder.decodeChosen(Files.readAllBytes(file)), file::toString);
+        }
+      }
+    }
+  }
+
   @ParameterizedTest
   @MethodSource("decoders")
+  @Tag("soak")
   void mutatedBytesAreRefusedOrReadAndCostLittle(HostileDecoder<?> decoder) {
     Choice choice = Choices.seeded(1, "hostile").choice(decoder.name());
     for (int i = 0; i < MUTATIONS; i++) {
@@ -131,9 +158,9 @@ class HostileBytesTest {
 
   private static void assertCostsLittle(HostileDecoder<?> decoder, byte[] bytes) {
     long bound = (long) ALLOCATED_PER_BYTE_MAX * bytes.length + ALLOCATED_BASE;
-    // The second time nothing is loaded or linked any more.
     long first = allocatedBy(decoder, bytes);
-    long allocated = Math.min(first, allocatedBy(decoder, bytes));
+    // The second time nothing is loaded or linked any more.
+    long allocated = first <= bound ? first : allocatedBy(decoder, bytes);
     assertTrue(
         allocated <= bound,
         () -> decoder + " allocated " + allocated + " bytes for " + bytes.length);

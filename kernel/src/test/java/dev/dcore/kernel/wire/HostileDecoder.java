@@ -66,6 +66,14 @@ record HostileDecoder<T>(
     return name;
   }
 
+  /// As [#accepts], by the decoder that the first byte chooses, so that one search covers all.
+  static void decodeChosen(byte[] input) {
+    if (input.length > 0) {
+      HostileDecoder<?> decoder = ALL.get((input[0] & 0xFF) % ALL.size());
+      boolean _ = decoder.accepts(Arrays.copyOfRange(input, 1, input.length));
+    }
+  }
+
   /// Each decoder's good bytes behind the byte that chooses it.
   static Stream<byte[]> seeds() {
     return IntStream.range(0, ALL.size())
