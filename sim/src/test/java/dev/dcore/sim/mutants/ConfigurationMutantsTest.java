@@ -3,16 +3,18 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.coordinators.ConfigurationRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mistakes of a shared configuration, each of which a run with programs that judge has to find.
 @Tag("slow")
+@Tag("soak")
 class ConfigurationMutantsTest {
   private static final String KEY =
       "kernel/src/main/java/dev/dcore/kernel/configuration/ConfigurationKey.java";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "verdict-on-an-earlier-change-counts-for-the-next",
@@ -33,9 +35,18 @@ class ConfigurationMutantsTest {
               "listener.failed(each, reason, false);",
               30));
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ConfigurationRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

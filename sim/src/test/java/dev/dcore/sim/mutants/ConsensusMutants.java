@@ -48,7 +48,7 @@ final class ConsensusMutants {
               REPLICA,
               "|| (lastTerm == log.lastTerm() && lastIndex >= log.lastIndex());",
               "|| lastIndex >= log.lastIndex();",
-              107),
+              168),
           new Mutant(
               "vote-for-a-shorter-log",
               REPLICA,
@@ -60,7 +60,7 @@ final class ConsensusMutants {
               GROUP_LOG,
               "if (rests == Durability.LOG && (durableNumber < lastNumber || saved < asked)) {",
               "if (rests == Durability.LOG && saved < asked) {",
-              16),
+              4),
           new Mutant(
               "leader-counts-itself-before-the-sync",
               REPLICATION,
@@ -79,7 +79,7 @@ final class ConsensusMutants {
               FOLLOWING,
               "replica.commitTo(Math.min(message.commit(), match));",
               "replica.commitTo(Math.min(message.commit(), replica.log.lastIndex()));",
-              8),
+              20),
           new Mutant(
               "heartbeat-commits-what-a-follower-was-not-seen-to-have",
               REPLICATION,
@@ -115,7 +115,7 @@ final class ConsensusMutants {
               READS,
               "return replica.log.term(replica.commit()) == replica.term();",
               "return true;",
-              14),
+              13),
           new Mutant(
               "joint-majority-is-one-of-all",
               CONFIGURATION,
@@ -162,7 +162,7 @@ final class ConsensusMutants {
               BALLOTS,
               "saved = new Kept(Ballot.LOST, true, null, null);",
               "saved = new Kept(Ballot.NONE, null);",
-              14));
+              106));
 
   private ConsensusMutants() {}
 }

@@ -4,16 +4,17 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mistakes that locks with leases are known for, each of which a run with contenders has to find.
 @Tag("slow")
+@Tag("soak")
 class ContentionMutantsTest {
   private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/coordinators/";
   private static final String SESSION = PACKAGE + "Session.java";
   private static final String CLAIM = PACKAGE + "Claim.java";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "lease-counts-from-the-answer",
@@ -59,13 +60,22 @@ class ContentionMutantsTest {
             "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
             "KvCompare.revisionIs(at, known.registered),",
             "KvCompare.revisionIs(health, known.healthRevision),",
-            1);
+            3);
     System.out.println(Zoo.kill(mutant, CatalogueRun.class));
   }
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ContentionRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

@@ -40,7 +40,7 @@ final class DeliveryMutants {
               OUTBOX,
               "unsure ? number : 0,",
               "0,",
-              6),
+              13),
           new Mutant(
               "what-was-handled-is-not-saved",
               INBOX,

@@ -24,7 +24,7 @@ final class MembershipMutants {
           TABLE,
           "return MemberIndex.rank(incarnation, told) > known;",
           "return incarnation >= MemberIndex.incarnation(known);",
-          1);
+          4);
 
   /// Found among the many of [MembershipRun.Buggified].
   static final List<Mutant> AMONG_MANY =
@@ -54,7 +54,7 @@ final class MembershipMutants {
               SLOTS,
               "waiting.add(new SlotPairEffect.SyncSlot(slot));",
               "waiting.add(new SlotPairEffect.SyncDirectory());",
-              3),
+              6),
           new Mutant(
               "restart-has-the-boot-number-of-the-last-start",
               BOOT,
@@ -83,7 +83,7 @@ final class MembershipMutants {
               VIEW,
               "return table.digest() + ViewDigest.part(MemberIndex.hash(self.id()), self.rank());",
               "return 0;",
-              1),
+              2),
           new Mutant(
               "suspicion-has-no-end",
               VIEW,

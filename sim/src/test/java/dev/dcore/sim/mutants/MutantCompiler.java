@@ -30,8 +30,12 @@ final class MutantCompiler {
 
   /// @return the classes of the file, by their binary names
   static Map<String, byte[]> compile(Mutant mutant) {
-    Path file = ProjectRoot.find().resolve(mutant.source());
-    return compile(mutant, mutate(mutant, read(file)));
+    return compile(mutant, mutatedSource(mutant));
+  }
+
+  /// As [#mutate], of the mutant's own file.
+  static String mutatedSource(Mutant mutant) {
+    return mutate(mutant, read(ProjectRoot.find().resolve(mutant.source())));
   }
 
   /// @throws AssertionError in one sentence when the line does not stand there exactly once

@@ -3,15 +3,17 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.queue.QueueRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mistakes that queues of jobs are known for, each of which a run with workers has to find.
 @Tag("slow")
+@Tag("soak")
 class QueueMutantsTest {
   private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/queue/QueueState.java";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "late-worker-ends-the-job-of-another",
@@ -32,9 +34,18 @@ class QueueMutantsTest {
               "var _ = state.erase(id(ack.queue(), job.id()));",
               1));
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, QueueRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

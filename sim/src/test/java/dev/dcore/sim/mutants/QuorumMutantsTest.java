@@ -7,18 +7,19 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// With a policy of two zones the loss of any whole zone takes no acknowledged write, and that is
 /// the work of the policy.
 @Tag("slow")
+@Tag("soak")
 class QuorumMutantsTest {
   private static final int SEEDS = 5;
 
   private static final String REPLICATION =
       "kernel/src/main/java/dev/dcore/kernel/consensus/Replication.java";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "majority-is-enough-for-any-policy",
@@ -34,9 +35,18 @@ class QuorumMutantsTest {
     }
   }
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ZoneLossRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

@@ -2,15 +2,17 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mistakes in the ownership of resources, each of which a run under faults has to find.
 @Tag("slow")
+@Tag("soak")
 class ResourceMutantsTest {
   private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/resources/";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "gives-a-resource-away-before-it-has-stopped",
@@ -26,9 +28,18 @@ class ResourceMutantsTest {
               "return resource.epoch();",
               9));
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ResourceRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

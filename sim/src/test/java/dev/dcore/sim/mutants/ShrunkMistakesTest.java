@@ -2,36 +2,53 @@ package dev.dcore.sim.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.sim.Rotation;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run that finds a known mistake is reduced to what a person can think about. `check` tries a
-/// few mistakes, `soak` all of them.
+/// A run that finds a known mistake is reduced to what a person can think about. `check` tries two
+/// mistakes, which depend on the commit, and `soak` all of them. Both assert the same.
+@Tag("slow")
 @Tag("soak")
 final class ShrunkMistakesTest {
-  private static final int STRIDE = Integer.getInteger("dcore.mistakes.stride", 13);
-  private static final double SHARE = 0.95;
-  private static final int SEEDS = 200;
+  private static final List<Mutant> ALL =
+      Stream.concat(ConsensusMutants.ALL.stream(), MembershipMutants.ALL.stream()).toList();
+
+  /// For the one mistake that may need more than a few.
+  private static final int SURPRISES_MAX = 100;
+
+  private static final int SEEDS = 1_000;
 
   @Test
-  void nearlyAllNeedFewSurprises() {
-    List<Mutant> all =
-        Stream.concat(ConsensusMutants.ALL.stream(), MembershipMutants.ALL.stream()).toList();
-    int tried = 0;
-    int few = 0;
-    for (int i = STRIDE / 2; i < all.size(); i += STRIDE) {
-      long began = System.nanoTime();
-      List<String> shrunk = shrink(all.get(i));
-      tried++;
-      few += Integer.parseInt(shrunk.getFirst()) <= ShrunkRun.FEW ? 1 : 0;
-      long seconds = (System.nanoTime() - began) / 1_000_000_000;
-      System.out.println(all.get(i).name() + ", " + seconds + " s: " + String.join("\n  ", shrunk));
+  void allButOneNeedFewSurprisesAndNoneMany() {
+    List<Mutant> tried = Rotation.share(ALL, ALL.size() / 2);
+    List<Integer> left =
+        ParallelSeeds.run(ParallelSeeds.range(0, tried.size()), i -> surprises(tried.get((int) i)));
+
+    Map<String, Integer> more = new TreeMap<>();
+    for (int i = 0; i < tried.size(); i++) {
+      if (left.get(i) > ShrunkRun.FEW) {
+        more.put(tried.get(i).name(), left.get(i));
+      }
     }
-    assertTrue(few >= SHARE * tried, few + " of " + tried + " mistakes need few surprises");
+    String message = "surprises that are left: " + more + "; again with " + Rotation.REPLAY;
+    assertTrue(more.size() <= 1, message);
+    assertTrue(Collections.max(left) <= SURPRISES_MAX, message);
+  }
+
+  private static int surprises(Mutant mutant) {
+    long began = System.nanoTime();
+    List<String> shrunk = shrink(mutant);
+    long seconds = (System.nanoTime() - began) / 1_000_000_000;
+    System.out.println(mutant.name() + ", " + seconds + " s: " + String.join("\n  ", shrunk));
+    return Integer.parseInt(shrunk.getFirst());
   }
 
   private static List<String> shrink(Mutant mutant) {
@@ -46,6 +63,9 @@ final class ShrunkMistakesTest {
         .map(loaded::apply)
         .filter(words -> !words.isEmpty())
         .findFirst()
-        .orElseThrow(() -> new AssertionError("no run finds " + mutant.name()));
+        .orElseThrow(
+            () ->
+                new AssertionError(
+                    "no run finds " + mutant.name() + "; again with " + Rotation.REPLAY));
   }
 }

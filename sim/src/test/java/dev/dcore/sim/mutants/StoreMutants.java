@@ -33,7 +33,7 @@ final class StoreMutants {
                   + " name.path()));",
               "case SYNC_ROOT -> ask(Stage.SYNC_DIRECTORY, new DiskOperation.Rename(draft.path(),"
                   + " name.path()));",
-              26),
+              1),
           new Mutant(
               "log-goes-as-far-as-the-newest-checkpoint",
               CHECKPOINTS,
@@ -57,13 +57,13 @@ final class StoreMutants {
               CHECKPOINTS,
               "since.mark(key);",
               "Invariant.check(key.length > 0, \"a key\");",
-              15),
+              2),
           new Mutant(
               "snapshot-sees-later-writes",
               MEMORY,
               "return new Frozen(tree.freeze());",
               "return new Frozen(tree.root());",
-              3),
+              4),
           new Mutant(
               "time-to-live-is-over-too-early",
               COMPANION,

@@ -3,15 +3,17 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.topic.TopicRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mistakes that topics are known for, each of which a run with readers has to find.
 @Tag("slow")
+@Tag("soak")
 class TopicMutantsTest {
   private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/topic/TopicState.java";
 
-  static final List<Mutant> MUTANTS =
+  private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
               "late-reader-goes-on-beside-the-next",
@@ -28,9 +30,18 @@ class TopicMutantsTest {
                   + " topic.next();",
               1));
 
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
   @ParameterizedTest
-  @FieldSource("MUTANTS")
+  @MethodSource("tried")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, TopicRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
   }
 }

@@ -3,6 +3,7 @@ package dev.dcore.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
+import dev.dcore.sim.Rotation;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// Runs mutants until an invariant says that something is wrong. A mutant is killed by the
 /// invariants that every run is held to, never by a test made for it.
 final class Zoo {
-  /// After its recorded seed a mutant has so many more to be found.
-  static final int MORE_SEEDS = 50;
+  /// Any change of a schedule can make a recorded seed miss its mutant. Then this many more are
+  /// tried: the rarest mutants are found by about one seed in 150.
+  private static final int MORE_SEEDS = 1_000;
+
+  /// `check` runs one mutant in this many. Each costs more than a second, most of it to load and
+  /// compile the kernel again.
+  private static final int PARTS = 4;
+
+  /// Shared, so that its classes are loaded and compiled once.
+  private static final MutantLoader UNCHANGED = new MutantLoader(Map.of());
 
   /// How a mutant ended.
   ///
@@ -38,6 +47,12 @@ final class Zoo {
 
   private Zoo() {}
 
+  /// The mutants that are tried: a quarter in `check`, which depends on the commit, and all in
+  /// `soak`.
+  static List<Mutant> share(List<Mutant> mutants) {
+    return Rotation.share(mutants, PARTS);
+  }
+
   /// @param scenario a run that is loaded anew with the mutated class
   /// @throws AssertionError when it survives
   static Killed kill(Mutant mutant, Class<? extends LongFunction<List<String>>> scenario) {
@@ -50,7 +65,8 @@ final class Zoo {
               + mutant.name()
               + " survived "
               + seeds.size()
-              + " seeds: what it breaks is not checked, or does not happen");
+              + " seeds: what it breaks is not checked, or does not happen; again with "
+              + Rotation.REPLAY);
     }
     return killed;
   }
@@ -71,23 +87,24 @@ final class Zoo {
   /// Code without a mistake finds nothing at these mutants' seeds: else the loader would be what
   /// kills.
   static void passes(List<Mutant> mutants, Class<? extends LongFunction<List<String>>> scenario) {
-    LongFunction<List<String>> run = load(Map.of(), scenario);
+    LongFunction<List<String>> run = load(UNCHANGED, scenario);
 
     assertNotSame(scenario, run.getClass());
     for (long seed : mutants.stream().map(Mutant::seed).distinct().toList()) {
-      assertEquals(List.of(), run.apply(seed), "seed " + seed);
+      assertEquals(List.of(), run.apply(seed), "seed " + seed + ", " + Rotation.REPLAY);
     }
   }
 
   /// @param replaced the classes that are not those of the class path
   static LongFunction<List<String>> load(
       Map<String, byte[]> replaced, Class<? extends LongFunction<List<String>>> scenario) {
+    return load(new MutantLoader(replaced), scenario);
+  }
+
+  private static LongFunction<List<String>> load(
+      MutantLoader loader, Class<? extends LongFunction<List<String>>> scenario) {
     try {
-      Object run =
-          new MutantLoader(replaced)
-              .loadClass(scenario.getName())
-              .getDeclaredConstructor()
-              .newInstance();
+      Object run = loader.loadClass(scenario.getName()).getDeclaredConstructor().newInstance();
       @SuppressWarnings("unchecked") // It is the same class, loaded once more.
       LongFunction<List<String>> typed = (LongFunction<List<String>>) run;
       return typed;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.ProjectRoot;
 import java.util.List;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -15,13 +14,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What holds of each zoo: every mistake is found by the invariants that all runs are held to, and
-/// its page tells of all. `check` runs every fourth mistake, `soak` all of them.
+/// its page tells of all. `check` runs a [share][Zoo#share] of the mistakes, `soak` all of them.
 @Tag("slow")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ZooTest {
-  private static final int STRIDE = Integer.getInteger("dcore.mistakes.stride", 4);
-
   private final ZooTable table;
   private final List<Mutant> mutants;
   private final Class<? extends LongFunction<List<String>>> run;
@@ -38,10 +35,7 @@ abstract class ZooTest {
   }
 
   List<Mutant> tried() {
-    return IntStream.range(0, mutants.size())
-        .filter(i -> i % STRIDE == 0)
-        .mapToObj(mutants::get)
-        .toList();
+    return Zoo.share(mutants);
   }
 
   Class<? extends LongFunction<List<String>>> run(Mutant mutant) {
