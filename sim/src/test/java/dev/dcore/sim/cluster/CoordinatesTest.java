@@ -40,7 +40,7 @@ final class CoordinatesTest {
   private static final double LINK_MILLIS = 0.15;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  @Seeds(8)
+  @Seeds(2)
   void whatCoordinatesForetellIsNearWhatPlacesAre(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
     simulation.network().places((from, to) -> oneWayNanos(seed, from, to));

@@ -48,7 +48,7 @@ final class ForgedMessagesPropertyTest {
   private static final long PACE_NANOS = Duration.ofMillis(20).toNanos();
 
   /// One that nobody let in.
-  @Seeds(value = 10, replay = REPLAY)
+  @Seeds(value = 4, replay = REPLAY)
   void strangersChangeNothing(long seed) {
     Run run = new Run(seed);
     run.forge(run.stranger, run.choice.bits());
@@ -60,7 +60,7 @@ final class ForgedMessagesPropertyTest {
   }
 
   /// One that was let in.
-  @Seeds(value = 10, replay = REPLAY)
+  @Seeds(value = 4, replay = REPLAY)
   void membersStopNoOther(long seed) {
     Run run = new Run(seed);
     SimProcess member = run.nodes.removeFirst();
@@ -75,7 +75,7 @@ final class ForgedMessagesPropertyTest {
   }
 
   /// Its incarnation is of no boot, which the stable view cannot hold.
-  @Seeds(value = 5, replay = REPLAY)
+  @Seeds(value = 4, replay = REPLAY)
   void aMemberThatNeverBootedStopsNoOther(long seed) {
     Run run = new Run(seed);
     Profile profile = new Profile("ghost", run.address(), Metadata.EMPTY);

@@ -1,41 +1,36 @@
 package dev.dcore.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.sim.Campaign;
 import dev.dcore.sim.cluster.MembershipScenario.Settings;
 import dev.dcore.sim.junit.Seeds;
-import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// What many nodes hide: of few, one fault takes a majority, all seeds, or everybody that could
 /// confirm a suspicion.
 @Tag("slow")
 final class SmallClustersPropertyTest {
-  private static final int SEEDS = 100;
+  private static final int SEEDS = 40;
   private static final String SWARM = "./dcore sim membership --swarm --nodes ";
 
   /// Of three nodes two that stay down are a majority lost; of 300 seeds 281 had to agree.
   private static final double MUST_AGREE_SHARE = 0.8;
-
-  private static final AtomicInteger THREES = new AtomicInteger();
-  private static final AtomicInteger AGREED = new AtomicInteger();
 
   @Seeds(value = SEEDS, replay = SWARM + "2 --seed")
   void twoNodesHoldTheirGuaranteesUnderFaults(long seed) {
     run(Settings.swarm(seed, 2));
   }
 
-  @Seeds(value = SEEDS, replay = SWARM + "3 --seed")
-  void threeNodesHoldTheirGuaranteesUnderFaults(long seed) {
-    ScenarioResult result = run(Settings.swarm(seed, 3));
-    THREES.incrementAndGet();
-    if (Boolean.TRUE.equals(result.figures().get(MembershipScenario.MUST_AGREE))) {
-      AGREED.incrementAndGet();
-    }
+  @Test
+  @Tag("soak")
+  void threeNodesHoldTheirGuaranteesUnderFaults() {
+    new Campaign()
+        .scenario(
+            SEEDS, SWARM + "3 --seed ", seed -> MembershipScenario.run(Settings.swarm(seed, 3)))
+        .assertStableViewsHadToAgree(MUST_AGREE_SHARE);
   }
 
   /// Faults of all kinds in each run find what those of the seed's own choice do not: a view of one
@@ -50,16 +45,7 @@ final class SmallClustersPropertyTest {
     run(Settings.swarm(seed, 5));
   }
 
-  @AfterAll
-  static void stableViewsHadToAgree() {
-    if (THREES.get() == SEEDS) {
-      assertTrue(AGREED.get() >= MUST_AGREE_SHARE * SEEDS, "only in " + AGREED + " runs");
-    }
-  }
-
-  private static ScenarioResult run(Settings settings) {
-    ScenarioResult result = MembershipScenario.run(settings);
-    assertEquals(List.of(), result.violations());
-    return result;
+  private static void run(Settings settings) {
+    assertEquals(List.of(), MembershipScenario.run(settings).violations());
   }
 }

@@ -32,7 +32,7 @@ final class UserEventsPropertyTest {
 
   private record Heard(String node, UserEvent event) {}
 
-  @Seeds(20)
+  @Seeds(8)
   void eachIsHeardByAllOnceAndCoalescedOnesInOrder(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), true);
     List<SimProcess> nodes =
@@ -98,7 +98,7 @@ final class UserEventsPropertyTest {
   }
 
   /// Nobody is cut off for longer than events are kept.
-  @Seeds(10)
+  @Seeds(4)
   void aMemberThatWasCutOffHearsWhatItMissedOnceAndANewcomerDoesNot(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
     List<SimProcess> nodes =

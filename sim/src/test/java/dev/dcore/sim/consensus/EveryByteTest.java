@@ -1,8 +1,9 @@
 package dev.dcore.sim.consensus;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
@@ -11,6 +12,8 @@ import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.sim.Rotation;
+import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +23,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One byte of one of three replicas is another, at each offset that holds data: the store serves,
-/// and soon that replica has all again. `check` tries some offsets, `soak` all of them.
+/// and soon that replica has all again. `check` tries a share of the offsets of each file, which
+/// depends on the commit, and `soak` all of them.
 @Tag("soak")
 final class EveryByteTest {
-  private static final int STRIDE = Integer.getInteger("dcore.damages.stride", 1_511);
-  private static final int KEYS = 60;
+  /// A prime, so that the offsets of a share fall on different fields of the records.
+  private static final int PARTS = 53;
+
+  private static final int KEYS = 40;
+
   private static final LogConfig LOG =
       new LogConfig("wal", 8 << 10, 1 << 10, 1 << 10, SyncPolicy.EVERY_APPEND);
 
@@ -32,17 +39,11 @@ final class EveryByteTest {
 
   @Test
   void damagedReplicaIsWholeAgain() {
-    SimulatedGroup group =
-        new SimulatedGroup(
-            1,
-            3,
-            3,
-            _ -> new KvMachine(StoreLimits.DEFAULT),
-            voters -> GroupConfig.of(voters).withLog(LOG).withCheckpointBytes(8 << 10));
+    SimulatedGroup group = group();
     group.startAll();
     group.runFor(5);
     for (int i = 0; i < KEYS; i++) {
-      group.put(group.node(1), "key" + i, "value ".repeat(i) + i);
+      group.put(group.node(1), "key" + i, value(i));
     }
     group.runFor(1);
     List<Map<String, byte[]>> images = new ArrayList<>();
@@ -51,12 +52,31 @@ final class EveryByteTest {
       images.add(each.disk().image());
     }
     List<Place> places = places(images.getFirst());
-    int tried = 0;
-    for (int i = 0; i < places.size(); i += STRIDE) {
-      check(group, images, places.get(i));
-      tried++;
-    }
-    System.out.println(tried + " of " + places.size() + " bytes were damaged, one at a time");
+    System.out.println(
+        "damaged, one at a time: "
+            + places.stream().collect(groupingBy(Place::file, TreeMap::new, counting())));
+
+    ParallelSeeds.check(
+        ParallelSeeds.range(0, places.size()),
+        i ->
+            "./dcore test -pl sim -Dtest=EveryByteTest "
+                + Rotation.REPLAY
+                + " # "
+                + places.get((int) i),
+        i -> check(images, places.get((int) i)));
+  }
+
+  private static SimulatedGroup group() {
+    return new SimulatedGroup(
+        1,
+        3,
+        3,
+        _ -> new KvMachine(StoreLimits.DEFAULT),
+        voters -> GroupConfig.of(voters).withLog(LOG).withCheckpointBytes(2 << 10));
+  }
+
+  private static String value(int key) {
+    return "value ".repeat(key % 4) + key;
   }
 
   private static List<Place> places(Map<String, byte[]> image) {
@@ -68,19 +88,17 @@ final class EveryByteTest {
               while (end > 0 && bytes[end - 1] == 0) {
                 end--;
               }
-              for (int i = 0; i < end; i++) {
+              for (int i : Rotation.indexes(end, PARTS)) {
                 places.add(new Place(file, i));
               }
             });
     return places;
   }
 
-  private static void check(SimulatedGroup group, List<Map<String, byte[]>> images, Place place) {
+  private static void check(List<Map<String, byte[]>> images, Place place) {
+    SimulatedGroup group = group();
     List<SimProcess> voters = group.voters();
     for (int i = 0; i < voters.size(); i++) {
-      if (voters.get(i).running()) {
-        voters.get(i).kill();
-      }
       voters.get(i).disk().load(images.get(i));
     }
     SimProcess damaged = voters.getFirst();
@@ -95,8 +113,7 @@ final class EveryByteTest {
     assertFalse(status.notes().contains("does not vote"), () -> place + ": " + status.notes());
     assertEquals(place.toString(), group.get(damaged, "after", ReadLevel.LOCAL));
     for (int i = 0; i < KEYS; i++) {
-      String value = group.get(damaged, "key" + i, ReadLevel.LOCAL);
-      assertTrue(("value ".repeat(i) + i).equals(value), place + ": key" + i);
+      assertEquals(value(i), group.get(damaged, "key" + i, ReadLevel.LOCAL));
     }
   }
 }

@@ -43,7 +43,8 @@ final class GroupCatchUpTest {
   private long writes;
   private int installs;
 
-  private static RaftConfig raft() {
+  /// With little memory for entries.
+  static RaftConfig raft() {
     RaftConfig usual = RaftConfig.DEFAULT;
     return new RaftConfig(
         usual.electionNanos(),

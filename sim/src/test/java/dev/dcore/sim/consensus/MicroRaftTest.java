@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.Campaign;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,15 +18,18 @@ import org.junit.jupiter.api.Test;
 final class MicroRaftTest {
   private static final int SEEDS = 60;
   private static final long FAULT_NANOS = Duration.ofSeconds(24).toNanos();
-  private static final Map<String, Integer> HAPPENED = new TreeMap<>();
-  private static int runs;
 
-  @Seeds(value = SEEDS, replay = "MicroRaftTest, seed")
-  void threeNodesHoldTheGuaranteesUnderFaults(long seed) {
-    MicroRaftRun run = new MicroRaftRun(seed, 3);
-    run.run(FAULT_NANOS);
-    count(run);
-    assertEquals(List.of(), run.violations());
+  /// Voters do not change here, replicas do not stop, and this Raft knows nothing of a log that was
+  /// cut at its end, or of a lost ballot.
+  private static final String NEVER_HAPPENS =
+      "joint_configurations|stopped_replicas|checkpoints|tails_.*|ballots_.*";
+
+  @Test
+  @Tag("soak")
+  void threeNodesHoldTheGuaranteesUnderFaults() {
+    new Campaign()
+        .run(SEEDS, Campaign.replayOf(getClass()), MicroRaftTest::check)
+        .assertEveryFaultHappened();
   }
 
   @Test
@@ -55,23 +57,14 @@ final class MicroRaftTest {
     return run.traceHash();
   }
 
-  /// What never happens tests nothing. Voters do not change here, replicas do not stop, and this
-  /// Raft knows nothing of a log that was cut at its end, or of a lost ballot.
-  @AfterAll
-  static void everyFaultHappened() {
-    System.out.println("MicroRaft: happened in " + runs + " runs: " + HAPPENED);
-    HAPPENED.keySet().removeAll(List.of("joint_configurations", "stopped_replicas", "checkpoints"));
-    HAPPENED.keySet().removeIf(each -> each.startsWith("tails_") || each.startsWith("ballots_"));
-    if (runs == SEEDS) {
-      List<String> never =
-          HAPPENED.keySet().stream().filter(each -> HAPPENED.get(each) == 0).toList();
-      assertEquals(List.of(), never, "these never happened");
-    }
-  }
-
-  private static synchronized void count(MicroRaftRun run) {
-    runs++;
-    HAPPENED.merge("operations", run.workload().operations(), Integer::sum);
-    run.happened().forEach((what, times) -> HAPPENED.merge(what, times, Integer::sum));
+  /// @return how often what happened
+  private static Map<String, Integer> check(long seed) {
+    MicroRaftRun run = new MicroRaftRun(seed, 3);
+    run.run(FAULT_NANOS);
+    assertEquals(List.of(), run.violations());
+    Map<String, Integer> happened = new TreeMap<>(run.happened());
+    happened.keySet().removeIf(each -> each.matches(NEVER_HAPPENS));
+    happened.put("operations", run.workload().operations());
+    return happened;
   }
 }

@@ -82,8 +82,18 @@ final class SimulatedGroup implements Observer {
       int voting,
       IntFunction<StateMachine> machines,
       Function<List<NodeId>, GroupConfig> configs) {
+    this(new Simulation(seed, RunChoices.plain(), false), nodes, voting, machines, configs);
+  }
+
+  /// @param simulation that has no processes yet
+  SimulatedGroup(
+      Simulation simulation,
+      int nodes,
+      int voting,
+      IntFunction<StateMachine> machines,
+      Function<List<NodeId>, GroupConfig> configs) {
     this.configs = configs;
-    simulation = new Simulation(seed, RunChoices.plain(), false);
+    this.simulation = simulation;
     simulation.observe(this);
     for (int i = 1; i <= voting; i++) {
       voters.add(id(i));

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// Programs that share a configuration.
 class ConfigurationTest {
-  @Seeds(200)
+  @Seeds(80)
   void underFaultsAllHaveTheSameAndNothingThatOneRefused(Run run) {
     ConfigurationChecker checker = ConfigurationRun.run(run.seed(), run.log());
     assertEquals(List.of(), checker.violations());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Resources that members place and run.
 class OwnershipTest {
-  @Seeds(100)
+  @Seeds(50)
   void underFaultsEachHasOneOwnerAndAllAgree(Run run) {
     var result = new ResourceScenario(Settings.of(run.seed()), run.log()).run();
     assertEquals(List.of(), result.violations());

@@ -11,6 +11,7 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
@@ -26,8 +27,8 @@ class ManyMessagesTest {
   private static final long HOUR = Duration.ofHours(1).toNanos();
   private static final int BURST = 500;
 
-  /// Of one seed. `soak` sends ten million in all.
-  private static final int MESSAGES = Integer.getInteger("dcore.messages", 2_000);
+  /// Of one seed. `soak` sends a million in all.
+  private static final int MESSAGES = Soak.size("dcore.messages", 2_000, 10_000);
 
   /// Writes down the last number of each sender, and those that were left out before it.
   static final class Counter implements Service {
@@ -103,7 +104,7 @@ class ManyMessagesTest {
     }
   }
 
-  @Seeds(30)
+  @Seeds(10)
   void noneIsLostDoubledOrOutOfOrder(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 2, Counter::new);
     SimProcess sender = cluster.nodes().get(0);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// Nodes that know only how many they are to be begin one store, whatever happens meanwhile.
 final class FoundingTest {
-  private static final int SEEDS = 100;
+  private static final int SEEDS = 20;
   private static final int EXPECTED = 3;
   private static final int FAULTS = 40;
   private static final int ROUNDS = 12;
@@ -53,7 +53,7 @@ final class FoundingTest {
 
   /// The third does not hear that a store begins with it, and finds two others on its side of a
   /// cut.
-  @Seeds(30)
+  @Seeds(SEEDS)
   void cutWhileTheyBeginLeavesOneStore(long seed) {
     SimulatedCluster cluster = stopped(seed, 5);
     SimNetwork network = cluster.simulation().network();

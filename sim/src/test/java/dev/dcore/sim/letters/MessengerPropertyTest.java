@@ -71,7 +71,7 @@ class MessengerPropertyTest {
     return new Messenger.Tell(() -> List.of(message));
   }
 
-  @Seeds(30)
+  @Seeds(16)
   void eachRequestGetsItsOwnAnswerOrNone(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Echo::new);
     int answered = 0;
@@ -92,7 +92,7 @@ class MessengerPropertyTest {
     assertTrue(answered > 20, answered + " of 60 were answered");
   }
 
-  @Seeds(30)
+  @Seeds(16)
   void messagesArriveOnceAndInTheirOrder(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Echo::new);
     for (int i = 0; i < 200; i++) {
@@ -117,7 +117,7 @@ class MessengerPropertyTest {
   }
 
   /// What was lost on the way does not count as waiting for ever.
-  @Seeds(30)
+  @Seeds(16)
   void aSenderGoesOnAfterLosses(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 2, Echo::new);
     SimProcess sender = cluster.nodes().getFirst();

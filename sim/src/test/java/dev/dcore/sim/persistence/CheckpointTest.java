@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.sim.Rotation;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checkpoints on the disk that lies.
 class CheckpointTest {
+  private static final int PARTS = 11;
+
   private final EventQueue queue = new EventQueue();
 
   @Test
@@ -86,8 +91,9 @@ class CheckpointTest {
   }
 
   /// Whatever byte of whatever file is damaged, one of the last two is whole, and it is said which
-  /// file is not.
+  /// file is not. `check` tries a share of the bytes, `soak` all.
   @Test
+  @Tag("soak")
   void anyDamagedByteLeavesOneOfTheLastTwo() {
     SimDisk disk = disk(3);
     CheckpointedState state = open(disk, 3);
@@ -102,22 +108,25 @@ class CheckpointTest {
     List<String> before = CheckpointedState.expected(3, 109);
     int passedOver = 0;
     for (String file : image.keySet()) {
-      for (int at = 0; at < image.get(file).length; at++) {
+      for (int at : Rotation.indexes(image.get(file).length, PARTS)) {
+        String where = file + " at byte " + at + ", " + Rotation.REPLAY;
         disk.load(image);
         disk.damage().flip(file, at, 0x20);
         CheckpointedState after = open(disk, 3);
         CheckpointEffect.Loaded loaded = after.load();
         if (loaded.position() == 110) {
-          assertEquals(newest, after.content());
+          assertEquals(newest, after.content(), where);
         } else {
-          assertEquals(109, loaded.position(), () -> loaded.toString());
-          assertEquals(before, after.content());
-          assertEquals(file, loaded.damages().getFirst().file());
+          assertEquals(109, loaded.position(), () -> where + ": " + loaded);
+          assertEquals(before, after.content(), where);
+          assertEquals(file, loaded.damages().getFirst().file(), where);
           passedOver++;
         }
       }
     }
-    assertTrue(passedOver > 1_000, "the newest was damaged " + passedOver + " times");
+    assertTrue(
+        passedOver > 1_000 / (Soak.ON ? 1 : PARTS),
+        "the newest was damaged " + passedOver + " times");
   }
 
   @Test
@@ -199,10 +208,12 @@ class CheckpointTest {
   /// Long runs of checkpoints, failures, crashes and damage: of the last two that were complete one
   /// is found at least, if one file was damaged since.
   @Test
+  @Tag("soak")
   void whatIsLoadedIsAlwaysAStateThatWas() {
     int fallbacks = 0;
     int failures = 0;
-    for (long seed = 1; seed <= 60; seed++) {
+    int seeds = Soak.size("dcore.checkpoint.runs", 21, 210);
+    for (long seed = 1; seed <= seeds; seed++) {
       Choice draw = Choices.seeded(seed, "run").choice("what");
       SimDisk disk = disk(seed);
       long least = 0;
@@ -240,7 +251,8 @@ class CheckpointTest {
       }
     }
     assertTrue(
-        fallbacks > 20 && failures > 20, fallbacks + " fallbacks, " + failures + " failures");
+        fallbacks > seeds / 3 && failures > seeds / 3,
+        fallbacks + " fallbacks, " + failures + " failures");
   }
 
   private static void damageOne(SimDisk disk, Choice draw) {

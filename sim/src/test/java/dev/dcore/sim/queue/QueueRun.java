@@ -33,6 +33,9 @@ public final class QueueRun implements LongFunction<List<String>> {
 
   private static final long TAKEN_NANOS = 2 * SECOND;
 
+  /// Workers forget jobs and are late after the faults too, so a job may need many attempts.
+  private static final int DRAIN_SECONDS_MAX = 600;
+
   /// @param given the time at which a worker got it
   private record Attempt(QueuedJob job, long given) {}
 
@@ -75,7 +78,7 @@ public final class QueueRun implements LongFunction<List<String>> {
     // A replica whose disk has failed goes on when its node starts again.
     cluster.nodes().forEach(SimProcess::losePower);
     cluster.nodes().forEach(SimProcess::start);
-    for (int i = 0; i < 60 && !isDone(); i++) {
+    for (int i = 0; i < DRAIN_SECONDS_MAX && !isDone(); i++) {
       cluster.runFor(Duration.ofSeconds(1));
     }
     check(left(cluster));

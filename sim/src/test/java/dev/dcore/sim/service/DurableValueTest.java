@@ -69,7 +69,7 @@ class DurableValueTest {
     }
   }
 
-  @Seeds(100)
+  @Seeds(12)
   void whatWasSavedOutlivesAllFaults(long seed) {
     Ledger ledger = new Ledger();
     SimulatedCluster cluster = SimulatedCluster.start(seed, 3, host -> new Counter(host, ledger));

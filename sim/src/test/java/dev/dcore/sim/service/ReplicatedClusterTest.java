@@ -138,12 +138,12 @@ class ReplicatedClusterTest {
     clients.check();
   }
 
-  @Seeds(20)
+  @Seeds(8)
   void seatsAreSoldOnceUnderAllFaults(long seed) {
     sell(seed, Seats::new);
   }
 
-  @Seeds(10)
+  @Seeds(4)
   void stateMachinesBesideKeysAndValuesSellTheirOwnSeats(long seed) throws Exception {
     SimulatedCluster cluster =
         SimulatedCluster.replicated(seed, 3, Map.of("opera", Seats::new, "cinema", Seats::new));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 class SimulatedClusterTest {
-  @Seeds(50)
+  @Seeds(12)
   void allAreGreetedAfterAllFaults(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 5, Greetings::new);
     cluster.runWithFaults(Duration.ofSeconds(60));

@@ -9,7 +9,9 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Invariant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -99,18 +101,20 @@ final class EventQueueTest {
     Choice magnitude = choices.choice("magnitude");
     Choice delay = choices.choice("delay");
     Choice cancel = choices.choice("cancel");
-    TreeMap<String, Named> expected = new TreeMap<>();
-    List<Named> waiting = new ArrayList<>();
+    record Due(long at, int order) {}
+    TreeMap<Due, Named> expected =
+        new TreeMap<>(Comparator.comparingLong(Due::at).thenComparingInt(Due::order));
+    List<Map.Entry<Due, Named>> waiting = new ArrayList<>();
     for (int i = 0; i < 20_000; i++) {
       long at = queue.nowNanos() + delay.between(0, 1L << magnitude.below(36));
       Named event = new Named("e" + i);
       queue.at(at, event);
-      waiting.add(event);
-      expected.put(String.format("%020d %06d", at, i), event);
+      waiting.add(Map.entry(new Due(at, i), event));
+      expected.put(new Due(at, i), event);
       if (cancel.chance(0.2)) {
-        Named victim = waiting.get(cancel.below(waiting.size()));
-        queue.cancel(victim);
-        expected.values().remove(victim);
+        Map.Entry<Due, Named> victim = waiting.get(cancel.below(waiting.size()));
+        queue.cancel(victim.getValue());
+        expected.remove(victim.getKey());
       }
       if (cancel.chance(0.4)) {
         queue.runNext(Long.MAX_VALUE);

@@ -31,6 +31,9 @@ public final class TopicRun implements LongFunction<List<String>> {
   private static final int READERS = 3;
   private static final long READER_NANOS = 2 * SECOND;
 
+  /// Readers die and are late after the faults too. One run in 50 needs more than a minute.
+  private static final int DRAIN_SECONDS_MAX = 600;
+
   private final List<String> violations = new ArrayList<>();
 
   /// Texts by their numbers, as publishers and readers heard of them.
@@ -81,7 +84,7 @@ public final class TopicRun implements LongFunction<List<String>> {
     // A replica whose disk has failed goes on when its node starts again.
     cluster.nodes().forEach(SimProcess::losePower);
     cluster.nodes().forEach(SimProcess::start);
-    for (int i = 0; i < 60 && !isDone(); i++) {
+    for (int i = 0; i < DRAIN_SECONDS_MAX && !isDone(); i++) {
       cluster.runFor(Duration.ofSeconds(1));
     }
     if (!isDone()) {

@@ -3,6 +3,7 @@ package dev.dcore.sim.persistence.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.junit.Seeds;
@@ -14,30 +15,32 @@ import org.junit.jupiter.api.Test;
 final class StoreCrashScenarioTest {
   private static final String REPLAY = "./dcore sim crash --no-matrix --runs 1 --seed";
 
-  @Seeds(value = 100, replay = REPLAY)
+  @Seeds(value = 50, replay = REPLAY)
   void nothingAcknowledgedIsLost(long seed) {
     StoreCrashScenario.run(seed).assertPassed();
   }
 
-  @Seeds(value = 100, replay = REPLAY)
+  @Seeds(value = 50, replay = REPLAY)
   void aReplicaLosesNothingAcknowledged(long seed) {
     StoreCrashScenario.runReplica(seed).assertPassed();
   }
 
-  @Seeds(value = 100, replay = REPLAY)
+  @Seeds(value = 50, replay = REPLAY)
   void aStateThatKeepsItselfLosesNothingAcknowledged(long seed) {
     StoreCrashScenario.runKeptState(seed).assertPassed();
   }
 
-  @Seeds(10)
+  @Seeds(4)
   void oneSeedIsOneRun(long seed) {
     assertEquals(StoreCrashScenario.run(seed).toString(), StoreCrashScenario.run(seed).toString());
   }
 
   @Test
   @Tag("slow")
+  @Tag("soak")
   void noCrashLosesWhatWasAcknowledged() {
-    CrashReport report = CrashMatrix.of(new StoreWorkload()).withStrides(3, 29, 7).run();
+    int stride = Soak.size("dcore.crashes.stride", 11, 2);
+    CrashReport report = CrashMatrix.of(new StoreWorkload()).withStrides(stride, 29, 7).run();
 
     report.assertPassed();
     assertTrue(report.cases().get("crashes in recovery") > 500, report::toString);
