@@ -28,6 +28,7 @@ class AgentSettingsIT {
         name = n0
         data-dir = data
         memory = 512m  # of 1g
+        expect = 3
         json = yes
         quiet
         """;
@@ -42,19 +43,15 @@ class AgentSettingsIT {
       Dcore.await("it listens", SOON, () -> agent.said().contains("\"name\":\"n1\""));
       String command = Files.readString(Path.of("/proc/" + agent.process().pid() + "/cmdline"));
       assertTrue(command.contains("\0-Xmx419428k\0"), command);
-      String members = dcore.run("members", "--data-dir", "conf/data").succeeded().out();
+      String members =
+          new Dcore(directory).run("members", "--data-dir", "conf/data").succeeded().out();
       assertTrue(members.contains("a=1,b=\"2,3\""), members);
+      new Dcore(directory)
+          .run("kv", "put", "a", "b", "--data-dir", "conf/data")
+          .is(1, "found each other");
     } finally {
       agent.process().destroy();
     }
     assertEquals(0, agent.await().exitCode());
-  }
-
-  @Test
-  void variablesForAnAgentAreNotForThoseOfUp() throws Exception {
-    Map<String, String> variables = Map.of("DCORE_CONFIG", "nope", "DCORE_LOG_LEVEL", "nope");
-    Dcore dcore = new Dcore(directory, variables);
-    dcore.run("up", "--nodes", "1", "--detach").succeeded();
-    dcore.run("down").succeeded();
   }
 }

@@ -2,8 +2,8 @@ package dev.dcore.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.kernel.testing.Programs;
 import dev.dcore.node.monitoring.Alert;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AlertRulesIT {
   @Test
   void promtoolAcceptsTheRules(@TempDir Path directory) throws Exception {
-    Path program = Path.of("/usr/bin/promtool");
-    assumeTrue(Files.isExecutable(program), "there is no promtool");
+    Path program = Programs.path("promtool");
     String rules = new Dcore(directory).run("metrics", "--rules").succeeded().out();
     Path file = Files.writeString(directory.resolve("rules.yml"), rules);
 

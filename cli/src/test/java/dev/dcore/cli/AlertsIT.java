@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
@@ -45,9 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
+@Needs("prometheus")
 class AlertsIT {
   private static final Duration SEEN_WITHIN = Duration.ofMinutes(3);
-  private static final boolean ROOT = System.getProperty("user.name").equals("root");
   private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
   private static final String LONE = "lone";
 
@@ -67,13 +68,13 @@ class AlertsIT {
   private final Set<String> fired = new TreeSet<>();
   private Dcore dcore;
   private Path smallDisk;
+  private boolean mounted;
   private Prometheus prometheus;
   private AdminClient leader;
   private List<String> followers;
 
   @BeforeEach
   void start() throws Exception {
-    assumeTrue(Files.isExecutable(Prometheus.PROGRAM), "there is no prometheus");
     dcore = new Dcore(directory);
     started.push(() -> dcore.run("down"));
     dcore.run("up", "--nodes", "5", "--memory", "256m", "--detach").succeeded();
@@ -96,9 +97,11 @@ class AlertsIT {
 
   @Test
   void eachAlertFiresForItsFault() throws Exception {
-    assertEquals(Set.of(), prometheus.labels("alertname", "ALERTS{alertstate='firing'}"));
+    // The disk of this machine may really be filling up.
+    String firing = "ALERTS{alertstate='firing',alertname!='" + Alert.DISK_FILLS.title() + "'}";
+    assertEquals(Set.of(), prometheus.labels("alertname", firing));
     expect(LONE, Alert.NOT_JOINED);
-    if (ROOT) {
+    if (mounted) {
       fillSmallDisk();
     }
     cutOffAndLeaveBehind(followers.get(0));
@@ -124,15 +127,20 @@ class AlertsIT {
             .filter(title -> !fired.contains(title))
             .toList();
     assertEquals(
-        ROOT ? List.of() : List.of(Alert.DISK_FILLS.title()), unprovoked, "add a fault for each");
-    assumeTrue(ROOT, "all but a disk that fills was tried: only root can mount a small one");
+        mounted ? List.of() : List.of(Alert.DISK_FILLS.title()),
+        unprovoked,
+        "add a fault for each");
+    assumeTrue(mounted, "all but a disk that fills was tried: only root can mount a small one");
   }
 
   private AdminClient startWithSilentSeed() throws Exception {
     smallDisk = Files.createDirectory(directory.resolve("small"));
-    if (ROOT) {
-      system("mount", "-t", "tmpfs", "-o", "size=64m,mode=700", "small", smallDisk.toString());
-      started.push(() -> system("umount", smallDisk.toString()));
+    // Root in a container may not mount either.
+    mounted =
+        System.getProperty("user.name").equals("root")
+            && succeeds("mount", "-t", "tmpfs", "-o", "size=64m,mode=700", "small", "" + smallDisk);
+    if (mounted) {
+      started.push(() -> assertTrue(succeeds("umount", smallDisk.toString())));
     }
     ServerSocket seed = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
     started.push(seed);
@@ -253,9 +261,10 @@ class AlertsIT {
     var _ = load.scheduleWithFixedDelay(once, 0, 100, TimeUnit.MILLISECONDS);
   }
 
-  private static void system(String... command) throws Exception {
+  private static boolean succeeds(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), said);
+    IO.print(said);
+    return process.waitFor() == 0;
   }
 }

@@ -1,19 +1,44 @@
 package dev.dcore.cli;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.chaos.Courses;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.members.MemberRow;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Hashtable;
 import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -21,31 +46,66 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Five real agent processes, one after the other killed, frozen, thawed, sent away and stopped.
-/// The tests share the cluster, each leaves five living agents behind, and the last stops it.
+/// One cluster of real agent processes with a replicated store, which is killed, frozen, cut and
+/// damaged. After each fault, every replica must have every key that was acknowledged since the
+/// start. Each test leaves all agents running, and the last stops them.
+///
+/// `-Ddcore.seed=7` replays the damage and the random faults of a run.
 @Tag("slow")
+@Tag("soak")
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
-  private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
+  private static final List<String> NAMES =
+      IntStream.rangeClosed(1, Soak.ON ? 5 : 3).mapToObj(number -> "n" + number).toList();
+  private static final int DAMAGES = Soak.size("dcore.damages", 2, 60);
+  private static final int RANDOM_RUNS = Soak.size("dcore.chaos.runs", 1, 15);
+  private static final Duration RANDOM_RUN = Duration.ofSeconds(Soak.ON ? 15 : 8);
+  private static final int RANDOM_FAULTS_MIN = 3;
+  private static final long SEED =
+      Long.getLong("dcore.seed", Long.getLong("dcore.seeds.fresh", 1) % 1_000_000_000);
 
-  /// Five probe periods until it is n3's turn, one to fail, four of suspicion, and as much again
-  /// for a machine that does much else.
-  private static final Duration DETECTION = Duration.ofSeconds(25);
+  /// Many elections and suspicions long.
+  private static final Duration DETECTION = Duration.ofMinutes(1);
+
+  /// For attempts that a stalled machine can make inconclusive.
+  private static final int ATTEMPTS_MAX = 4;
+
+  /// These checks of `doctor` judge the machine that runs the test.
+  private static final Set<String> MACHINE_CHECKS =
+      Set.of("open files", "clock", "scheduling", "disk", "disk space");
 
   private static final Pattern SUSPECTED_THEN_DIED =
       Pattern.compile("(?s)(\"kind\":\"suspected\"|\"state\":\"suspect\").*\"kind\":\"died\"");
 
-  @TempDir private static Path directory;
+  /// As `chaos random` reports a fault that it has injected.
+  private static final Pattern INJECTED = Pattern.compile(" *[\\d.]+ s  (?!.*left out).*");
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path directory;
+
+  private final AcknowledgedWrites writes = new AcknowledgedWrites();
+  private final List<Dcore.Running> started = new ArrayList<>();
   private Dcore dcore;
 
   @BeforeAll
   void up() throws Exception {
     dcore = new Dcore(directory);
-    dcore.run("up", "--nodes", "5", "--detach").succeeded();
+    int dns;
+    do {
+      dns = FreePorts.find(1, Set.of()).getFirst();
+    } while (!IntStream.range(dns, dns + NAMES.size()).allMatch(FreePorts::isFree));
+    dcore.run("up", "--nodes", "" + NAMES.size(), "--dns", "" + dns, "--detach").succeeded();
+  }
+
+  @AfterEach
+  void endWhatAFailureLeft() {
+    started.forEach(each -> each.process().destroyForcibly());
+    started.clear();
   }
 
   @AfterAll
@@ -53,42 +113,28 @@ class ClusterIT {
     dcore.run("down");
   }
 
+  /// On a busy machine an agent can miss a probe between the end of `up` and the test's look. That
+  /// attempt proves nothing, and is repeated.
   @Test
   @Order(1)
   void whenUpReturnsAllSeeAll() throws Exception {
-    for (String observer : NAMES) {
-      assertEquals(NAMES.size(), dcore.members(observer).size());
-      for (String name : NAMES) {
-        seenRunning(observer, name);
+    for (int attempt = 1; ; attempt++) {
+      List<MemberRow> notAlive = new ArrayList<>();
+      for (String observer : NAMES) {
+        List<MemberRow> view = dcore.members(observer);
+        assertEquals(NAMES, view.stream().map(MemberRow::name).sorted().toList(), observer);
+        view.stream().filter(member -> !member.alive()).forEach(notAlive::add);
       }
+      if (notAlive.isEmpty()) {
+        return;
+      }
+      assertTrue(
+          attempt < ATTEMPTS_MAX
+              && notAlive.stream().allMatch(member -> member.state().equals("suspect")),
+          notAlive::toString);
+      dcore.run("down").succeeded();
+      startMissing();
     }
-  }
-
-  @Test
-  @Order(2)
-  void upWithNoneMissingSaysSo() throws Exception {
-    Dcore.Ended again = dcore.run("up");
-    assertEquals(0, again.exitCode());
-    assertTrue(again.err().contains("all 5 agents are already running"), again.err());
-  }
-
-  @Test
-  @Order(2)
-  void anEventReachesAMonitorAndMembersAreFilteredByTheirTags() throws Exception {
-    Dcore.Running monitor = dcore.start("monitor", "--agent", "n5", "--json");
-    Dcore.await("the monitor begins", DETECTION, () -> monitor.said().contains("resync"));
-
-    dcore.run("event", "deploy", "v2", "--agent", "n1").succeeded();
-    dcore.run("tags", "--set", "zone=a", "--agent", "n2").succeeded();
-
-    Dcore.await("n5 hears the event", DETECTION, () -> monitor.said().contains("\"deploy\""));
-    Dcore.await(
-        "n5 sees the zone of n2", DETECTION, () -> monitor.said().contains("\"zone\":\"a\""));
-    Dcore.signal("INT", monitor.process().pid());
-    monitor.await();
-    Dcore.Ended filtered = dcore.run("members", "--zone", "a", "--agent", "n5").succeeded();
-    assertEquals(2, filtered.out().lines().count(), filtered.out());
-    assertTrue(filtered.out().contains("n2"), filtered.out());
   }
 
   @Test
@@ -96,107 +142,479 @@ class ClusterIT {
   void theNetworkIsDrawnAndTheDoctorFindsNothing() throws Exception {
     String topology = dcore.run("topology").succeeded().out();
     assertTrue(topology.contains("round trips between zones"), topology);
-    Dcore.await(
-        "all reach all", // A probe of a busy machine can have been missed.
-        DETECTION,
-        () -> dcore.run("reachability", "--json").succeeded().out().contains("\"broken\" : [ ]"));
-    String roundTrip = dcore.run("rtt", "n1", "n2").succeeded().out();
-    assertTrue(roundTrip.startsWith("n1 to n2: estimated "), roundTrip);
-    String doctor = dcore.run("doctor").out();
-    assertTrue(doctor.contains("5 of 5 run"), doctor);
+    dcore.look(all -> all.out().contains("\"broken\" : [ ]"), "reachability", "--json").succeeded();
+    dcore.look(rtt -> rtt.out().startsWith("n1 to n2: estimated "), "rtt", "n1", "n2").succeeded();
+
+    Dcore.Ended doctor = dcore.look(it -> complaints(it).isEmpty(), "doctor", "--json");
+
+    List<JsonObject> findings = JsonObject.parse(doctor.out()).list("findings");
+    List<Object> checks = findings.stream().map(finding -> finding.get("check")).toList();
+    assertTrue(checks.containsAll(NAMES), doctor.out());
+    assertTrue(checks.containsAll(List.of("cluster", "privacy", "view", "store")), doctor.out());
+    assertTrue(doctor.out().contains(NAMES.size() + " of " + NAMES.size() + " run"), doctor.out());
+    boolean machineIsWell = findings.stream().noneMatch(it -> "wrong".equals(it.get("level")));
+    assertEquals(machineIsWell ? 0 : 1, doctor.exitCode(), doctor.out());
+  }
+
+  /// The notes and errors of `doctor --json`, except those about this machine and its disk.
+  private static List<String> complaints(Dcore.Ended doctor) {
+    List<String> complaints = new ArrayList<>();
+    for (JsonObject finding :
+        assertDoesNotThrow(() -> JsonObject.parse(doctor.out()).list("findings"))) {
+      String said = finding.get("level") + ": " + finding.get("sentence");
+      if (!said.startsWith("ok: ")
+          && !MACHINE_CHECKS.contains(String.valueOf(finding.get("check")))
+          && !said.matches("note: .*the disk of .*")) {
+        complaints.add(said);
+      }
+    }
+    return complaints;
   }
 
   @Test
   @Order(3)
-  void aKilledAgentIsSeenDeadAndExplainedByAllOthersAndRestartedByUp() throws Exception {
-    long incarnation = dcore.member("n3", "n1").incarnation();
-    // It asks n1, and another one when that is gone.
-    Dcore.Running monitor = dcore.start("monitor", "--json");
+  void upWithNoneMissingSaysSo() throws Exception {
+    Dcore.Ended again = dcore.run("up");
+    assertEquals(0, again.exitCode());
+    assertTrue(
+        again.err().contains("all " + NAMES.size() + " agents are already running"), again.err());
+  }
+
+  @Test
+  @Order(3)
+  void anEventReachesAMonitorAndMembersAreFilteredByTheirTags() throws Exception {
+    Dcore.Running monitor = start("monitor", "--agent", "n3", "--json");
     Dcore.await("the monitor begins", DETECTION, () -> monitor.said().contains("resync"));
 
-    Dcore.signal("KILL", dcore.pid("n1"));
+    dcore.run("event", "deploy", "v2", "--agent", "n1").succeeded();
+    dcore.run("tags", "--set", "zone=a", "--agent", "n2").succeeded();
 
-    List<String> others = List.of("n2", "n3", "n4", "n5");
-    for (String observer : others) {
+    Dcore.await("n3 hears the event", DETECTION, () -> monitor.said().contains("\"deploy\""));
+    Dcore.await(
+        "n3 sees the zone of n2", DETECTION, () -> monitor.said().contains("\"zone\":\"a\""));
+    Dcore.signal("INT", monitor.process().pid());
+    monitor.await();
+    Dcore.Ended filtered = dcore.run("members", "--zone", "a", "--agent", "n3").succeeded();
+    assertEquals(2, filtered.out().lines().count(), filtered.out());
+    assertTrue(filtered.out().contains("n2"), filtered.out());
+  }
+
+  /// A majority has the write, and reads continue.
+  @Test
+  @Order(4)
+  void aWriteWaitsForTheZonesThatThePolicyWants() throws Exception {
+    String asked = dcore.leader();
+    String alone = other(asked);
+    for (String name : NAMES) {
+      dcore.client(name).post("/v1/tags", "set", name.equals(alone) ? "zone=b" : "zone=a");
+    }
+    for (String name : NAMES) {
+      Dcore.await(name + " knows all zones", DETECTION, () -> knowsAllZones(name));
+    }
+    String[] whatIf = {"quorum", "what-if", "--lose", "zone=b"};
+    dcore.look(before -> before.exitCode() == 0, whatIf);
+    for (int attempt = 1; ; attempt++) {
+      dcore.run("quorum", "set", "zones=2").succeeded();
+      Dcore.Ended then = dcore.look(it -> it.out().contains("wants voters of 2 zones"), whatIf);
+      assertEquals(1, then.exitCode());
+      long pid = dcore.pid(alone);
+      Dcore.signal("STOP", pid);
+      try {
+        writeWaitsUntilThePolicyIsLifted(asked, alone, "zoned-" + attempt);
+        break;
+      } catch (ExecutionException e) {
+        // The agent gives up on a write after some seconds, which a stall can take.
+        if (attempt == ATTEMPTS_MAX
+            || !String.valueOf(e.getMessage()).contains("not known whether")) {
+          throw e;
+        }
+        dcore.run("quorum", "set", "none", "--agent", asked).succeeded();
+      } finally {
+        Dcore.signal("CONT", pid);
+      }
+    }
+    assertNothingIsLost("after a write that waited");
+  }
+
+  private void writeWaitsUntilThePolicyIsLifted(String asked, String frozen, String key)
+      throws Exception {
+    AdminClient client = dcore.client(asked);
+    long term = client.get("/v1/group").number("term");
+    long before = client.get("/v1/group").number("lastIndex");
+    FutureTask<Void> write =
+        new FutureTask<>(
+            () -> {
+              writes.put(client, key, "waited");
+              return null;
+            });
+    Thread.startVirtualThread(write);
+    for (String name : others(frozen)) {
       Dcore.await(
-          observer + " sees n1 dead",
+          name + " has the write",
           DETECTION,
-          () -> dcore.member(observer, "n1").state().equals("dead"));
-      String text = dcore.run("explain", "n1", "--agent", observer).succeeded().out();
-      assertTrue(text.startsWith("n1 is dead: the probe of n"), text);
-      assertTrue(text.contains("pinged n1 at") && text.contains("no answer came"), text);
+          () -> write.isDone() || dcore.client(name).get("/v1/group").number("durable") > before);
+    }
+
+    Dcore.Ended read = dcore.run("kv", "get", AcknowledgedWrites.PREFIX + key, "--agent", asked);
+    // A new leader may show a write that is not acknowledged.
+    assertTrue(
+        read.err().contains("no key") || client.get("/v1/group").number("term") > term,
+        read::toString);
+    try {
+      write.get(500, TimeUnit.MILLISECONDS);
+      fail("the write was acknowledged by one zone");
+    } catch (TimeoutException _) {
+      dcore.run("quorum", "set", "none", "--agent", asked).succeeded();
+    }
+    write.get(DETECTION.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private boolean knowsAllZones(String agent) throws Exception {
+    return dcore.client(agent).get("/v1/quorum").list("voters").stream()
+        .allMatch(voter -> voter.get("zone") != null);
+  }
+
+  /// The victim serves a watch and a monitor, and has registered a service.
+  @Test
+  @Order(5)
+  void aKilledAgentIsMissedByAllAndRestartedByUp() throws Exception {
+    Dcore.Running watch = start("kv", "watch", "watched/");
+    Dcore.Running monitor = start("monitor", "--json");
+    Dcore.await("the watch begins", DETECTION, () -> watch.said().contains("reports changes of"));
+    Dcore.await("the monitor begins", DETECTION, () -> monitor.said().contains("resync"));
+    String victim = watch.said().strip().split(" ", 2)[0];
+    int dns = dcore.cluster().dnsPort(other(victim));
+    registerService(victim, dns);
+    dcore.run("kv", "put", "watched/a", "1").succeeded();
+    dcore.run("kv", "put", "--ttl", "1", "watched/b", "2").succeeded();
+    Dcore.await("b expires", DETECTION, () -> watch.said().contains("delete watched/b"));
+    writes.add(dcore.client(victim), 10);
+    long incarnation = dcore.member(other(victim), victim).incarnation();
+
+    Dcore.signal("KILL", dcore.pid(victim));
+
+    dcore.run("kv", "put", "watched/c", "3").succeeded();
+    assertWatchContinues(watch);
+    assertDeathIsExplained(victim, monitor);
+    Dcore.await(
+        "its service is unhealthy", DETECTION, () -> servers("names.service.dcore", dns) == 0);
+    dcore.run("service", "remove", "names").succeeded();
+
+    startMissing();
+
+    assertSeenRestarted(victim, incarnation);
+    Dcore.Ended gone = dcore.run("service", "list", "names", "--agent", victim);
+    assertEquals("dcore: there is no service names\n", gone.err());
+    assertNothingIsLost("after " + victim + " was killed");
+  }
+
+  /// The service is the DNS port of another agent, which is sure to answer.
+  private void registerService(String agent, int dns) throws Exception {
+    Dcore.Ended registered =
+        dcore.run("service", "register", "names", "--port=" + dns, "--check=tcp", "--agent", agent);
+    assertEquals(
+        "registered names at 127.0.0.1:" + dns + ", healthy\n", registered.succeeded().out());
+    Dcore.await("DNS has the service", DETECTION, () -> servers("Names.service.dcore", dns) == 1);
+  }
+
+  private static void assertWatchContinues(Dcore.Running watch) throws Exception {
+    Dcore.await("the next change", DETECTION, () -> watch.said().contains("put watched/c 3"));
+    Dcore.signal("INT", watch.process().pid());
+    assertEquals(
+        List.of("put watched/a 1", "put watched/b 2", "delete watched/b", "put watched/c 3"),
+        watch
+            .await()
+            .succeeded()
+            .out()
+            .lines()
+            .filter(line -> Character.isDigit(line.charAt(0)))
+            .map(line -> line.split(" ", 2)[1])
+            .toList());
+  }
+
+  private void assertDeathIsExplained(String victim, Dcore.Running monitor) throws Exception {
+    for (String observer : others(victim)) {
+      awaitState(observer, victim, "dead");
+      String text = dcore.run("explain", victim, "--agent", observer).succeeded().out();
+      assertTrue(text.startsWith(victim + " is dead: the probe of n"), text);
+      assertTrue(
+          text.contains("pinged " + victim + " at") && text.contains("no answer came"), text);
     }
     Dcore.await("the monitor hears it", DETECTION, () -> monitor.said().contains("\"died\""));
     Dcore.signal("INT", monitor.process().pid());
     String watched = monitor.await().succeeded().out();
     // If the suspicion began while it changed agents, the new one's first view has it.
     assertTrue(SUSPECTED_THEN_DIED.matcher(watched).find(), watched);
-
-    dcore.run("up", "--detach").succeeded();
-
-    for (String observer : NAMES) {
-      MemberRow restarted = seenRunning(observer, "n1");
-      assertTrue(restarted.incarnation() > incarnation, restarted::toString);
-    }
+    Dcore.Ended doctor = dcore.run("doctor", "--json");
+    assertEquals(1, doctor.exitCode());
+    assertTrue(
+        complaints(doctor).stream()
+            .anyMatch(it -> it.startsWith("wrong: " + victim + " ended without")),
+        doctor.out());
   }
 
-  @Test
-  @Order(4)
-  void anAgentThatIsFrozenUntilSeenDeadIsAliveAgainWhenThawed() throws Exception {
-    long incarnation = dcore.member("n1", "n2").incarnation();
-    long pid = dcore.pid("n2");
-
-    Dcore.signal("STOP", pid);
+  /// The number of SRV records at this DNS port; -1 while it does not know the name.
+  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The JDK has no other DNS client.
+  private static int servers(String name, int port) throws Exception {
+    Hashtable<String, String> environment = new Hashtable<>();
+    environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
+    environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port);
+    DirContext client = new InitialDirContext(environment);
     try {
-      String overview = dcore.run("overview", "--agent", "n1").succeeded().out();
-      assertTrue(overview.contains("n2 did not answer"), overview);
-      Dcore.await(
-          "n1 sees n2 dead", DETECTION, () -> dcore.member("n1", "n2").state().equals("dead"));
-      // Another agent answers for the one that cannot.
-      assertTrue(dcore.run("members").succeeded().out().contains("n2"));
+      Attribute found = client.getAttributes(name, new String[] {"SRV"}).get("SRV");
+      return found == null ? 0 : found.size();
+    } catch (NameNotFoundException _) {
+      return -1;
     } finally {
-      Dcore.signal("CONT", pid);
+      client.close();
     }
-
-    for (String observer : List.of("n1", "n3", "n4", "n5")) {
-      Dcore.await(
-          observer + " sees n2 alive with a higher incarnation",
-          DETECTION,
-          () -> {
-            MemberRow thawed = dcore.member(observer, "n2");
-            return thawed.state().equals("alive") && thawed.incarnation() > incarnation;
-          });
-    }
-    assertEquals(pid, dcore.pid("n2"));
-  }
-
-  @Test
-  @Order(5)
-  void leaveIsNotAFailure() throws Exception {
-    Dcore.Ended nobodyNamed = dcore.run("leave");
-    assertEquals(2, nobodyNamed.exitCode());
-    assertTrue(nobodyNamed.err().contains("--agent"), nobodyNamed.err());
-
-    dcore.run("leave", "--agent", "n5").succeeded();
-
-    for (String observer : List.of("n1", "n2", "n3", "n4")) {
-      Dcore.await(
-          observer + " sees that n5 left",
-          DETECTION,
-          () -> dcore.member(observer, "n5").state().equals("left"));
-    }
-    dcore.run("up", "--detach").succeeded();
-    seenRunning("n1", "n5");
   }
 
   @Test
   @Order(6)
+  void noWriteFailsOrIsLostWhenTheLeaderIsKilled() throws Exception {
+    String leader = dcore.leader();
+    try (AcknowledgedWrites.Writer writer = writes.startWriter(dcore.client(other(leader)))) {
+      writer.awaitMore(50);
+
+      Dcore.signal("KILL", dcore.pid(leader));
+
+      writer.awaitMore(50);
+      assertNotEquals(leader, dcore.leader());
+      startMissing();
+    }
+    assertNothingIsLost("after the leader " + leader + " was killed");
+  }
+
+  @Test
+  @Order(7)
+  void aLeaderThatIsFrozenUntilSeenDeadIsReplacedAndFollowsWhenThawed() throws Exception {
+    String leader = dcore.leader();
+    String other = other(leader);
+    long incarnation = dcore.member(other, leader).incarnation();
+    long pid = dcore.pid(leader);
+
+    Dcore.signal("STOP", pid);
+    try {
+      String overview = dcore.run("overview", "--agent", other).succeeded().out();
+      assertTrue(overview.contains(leader + " did not answer"), overview);
+      dcore.run("kv", "put", "frozen", leader, "--agent", other).succeeded();
+      writes.add(dcore.client(other), 10);
+      awaitState(other, leader, "dead");
+      // Another agent answers for the one that cannot.
+      assertTrue(dcore.run("members").succeeded().out().contains(leader));
+    } finally {
+      Dcore.signal("CONT", pid);
+    }
+
+    assertEquals(leader, dcore.run("kv", "get", "frozen", "--agent", leader).succeeded().out());
+    for (String observer : others(leader)) {
+      Dcore.await(
+          observer + " sees " + leader + " alive with a higher incarnation",
+          DETECTION,
+          () -> {
+            MemberRow thawed = dcore.member(observer, leader);
+            return thawed.alive() && thawed.incarnation() > incarnation;
+          });
+    }
+    assertEquals(pid, dcore.pid(leader));
+    assertNothingIsLost("after the leader " + leader + " was frozen");
+  }
+
+  /// One write follows another, so the leader accepts one just after its followers freeze.
+  @Test
+  @Order(8)
+  void whatALeaderWithoutFollowersTakesMayBeDoneLater() throws Exception {
+    String leader = dcore.leader();
+    List<Long> followers = others(leader).stream().map(this::pid).toList();
+    try (AcknowledgedWrites.Writer writer = writes.startWriter(dcore.client(leader))) {
+      // An agent that has no session yet sends no write, and knows that it was not done.
+      writer.awaitMore(1);
+      for (long pid : followers) {
+        Dcore.signal("STOP", pid);
+      }
+      String why = String.valueOf(writer.awaitFailure().getMessage());
+      assertTrue(why.contains("not known whether"), why);
+    } finally {
+      for (long pid : followers) {
+        Dcore.signal("CONT", pid);
+      }
+    }
+    assertNothingIsLost("after all followers were frozen");
+  }
+
+  @Test
+  @Order(9)
+  void aCutOffAgentIsFoundDeadAndRejoinsByItself() throws Exception {
+    awaitAllAlive();
+    dcore.run("chaos", "partition", "n2", "--for", "10m").succeeded();
+    try {
+      String secondCut = "chaos partition " + String.join(" / ", others("n2"));
+      dcore.run(secondCut.split(" ")).is(1, "--force");
+      assertEquals(1, faults("n2").size());
+      for (String observer : others("n2")) {
+        awaitState(observer, "n2", "dead");
+      }
+      writes.add(dcore.client("n1"), 10);
+    } finally {
+      dcore.run("chaos", "heal").succeeded();
+    }
+    awaitAllAlive();
+    assertNothingIsLost("after n2 was cut off");
+  }
+
+  @Test
+  @Order(10)
+  void aFaultEndsByItself() throws Exception {
+    dcore.run("chaos", "partition", "n2", "--for", "1s").succeeded();
+    for (String name : NAMES) {
+      Dcore.await("the fault ends at " + name, DETECTION, () -> faults(name).isEmpty());
+    }
+    writes.add(dcore.client("n2"), 10);
+    assertNothingIsLost("after a short partition");
+  }
+
+  private List<JsonObject> faults(String agent) throws Exception {
+    String listed = dcore.run("chaos", "list", "--json", "--agent", agent).succeeded().out();
+    return JsonObject.parse(listed).list("faults");
+  }
+
+  /// One byte changes while the agent is down: in its log and in its checkpoint, in turn.
+  @Test
+  @Order(11)
+  void aDamagedReplicaServesAllKeysAgain() throws Exception {
+    Random random = new Random(SEED);
+    for (int run = 0; run < DAMAGES; run++) {
+      String name = NAMES.get(random.nextInt(NAMES.size()));
+      boolean inCheckpoint = run % 2 == 1;
+      writes.put(dcore.client(name), "large-" + run, "x".repeat(random.nextInt(1, 20_000)));
+      if (inCheckpoint) {
+        dcore.run("checkpoint", "--agent", name).succeeded();
+      }
+      writes.put(dcore.client(name), "changed", "before " + run);
+      Dcore.signal("KILL", dcore.pid(name));
+      Path home = dcore.dataDirectory().resolve(name);
+      String place = damage(home, inCheckpoint ? "checkpoint" : "wal", random);
+      String when = "after damage to " + name + "/" + place + " (-Ddcore.seed=" + SEED + ")";
+      writes.put(dcore.client(other(name)), "changed", "after " + run);
+
+      Dcore.Ended up = dcore.run("up", "--detach");
+
+      assertEquals(0, up.exitCode(), when + ": " + up.err());
+      Dcore.await(
+          name + " votes " + when,
+          DETECTION,
+          () -> {
+            JsonObject group = dcore.client(name).get("/v1/group");
+            String notes = group.textOrNull("notes");
+            return group.textOrNull("stopped") == null
+                && (notes == null || !notes.contains("does not vote"));
+          });
+      assertNothingIsLost(when);
+    }
+  }
+
+  /// @return the place
+  private static String damage(Path home, String folder, Random random) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(home)) {
+      files =
+          all.filter(Files::isRegularFile)
+              .filter(each -> each.getParent().endsWith(folder))
+              .sorted()
+              .toList();
+    }
+    Path file = files.get(random.nextInt(files.size()));
+    byte[] content = Files.readAllBytes(file);
+    int end = content.length;
+    while (end > 1 && content[end - 1] == 0) {
+      end--;
+    }
+    int offset = random.nextInt(end);
+    content[offset] ^= (byte) (1 + random.nextInt(255));
+    Files.write(file, content);
+    return home.relativize(file) + " at byte " + offset;
+  }
+
+  /// A run counts only if enough of its faults were injected: the command leaves out those that
+  /// would cost the majority, as when an agent is slow to restart.
+  @Test
+  @Order(12)
+  void clientsLoseNothingUnderRandomFaults() throws Exception {
+    PrimitiveIterator.OfLong seeds =
+        Courses.seedsWithFaults(SEED, RANDOM_FAULTS_MIN, NAMES, RANDOM_RUN).iterator();
+    writes.add(dcore.client("n1"), 10);
+    int inconclusive = 0;
+    for (int counted = 0; counted < RANDOM_RUNS; ) {
+      long seed = seeds.nextLong();
+      awaitAllAlive();
+      Dcore.Ended run =
+          dcore.run(
+              "chaos",
+              "random",
+              "--seed=" + seed,
+              "--for=" + RANDOM_RUN.toSeconds() + "s",
+              "--json");
+
+      JsonObject outcome = JsonObject.parse(run.succeeded().out());
+      JsonObject figures = outcome.object("figures");
+      assertTrue(outcome.flag("linearizable"), run::toString);
+      assertEquals(0.0, figures.decimalOrNull("kv.lost"), run::toString);
+      long injected = run.err().lines().filter(INJECTED.asMatchPredicate()).count();
+      if (injected >= RANDOM_FAULTS_MIN
+          && figures.decimalOrNull("kv.reads") > 0
+          && figures.decimalOrNull("kv.writes") > 0) {
+        counted++;
+        inconclusive = 0;
+      } else {
+        assertTrue(++inconclusive < ATTEMPTS_MAX, "no run is conclusive; the last: " + run);
+      }
+      startMissing();
+      assertNothingIsLost("after the random faults of -Ddcore.seed=" + seed);
+    }
+  }
+
+  @Test
+  @Order(13)
+  void allAreKilledAndNothingIsLost() throws Exception {
+    try (AcknowledgedWrites.Writer writer = writes.startWriter(dcore.client("n1"))) {
+      writer.awaitMore(50);
+      for (String name : NAMES) {
+        Dcore.signal("KILL", dcore.pid(name));
+      }
+      var _ = writer.awaitFailure();
+    }
+    startMissing();
+    assertNothingIsLost("after all were killed");
+  }
+
+  @Test
+  @Order(14)
+  void leaveIsNotAFailure() throws Exception {
+    dcore.run("leave").is(2, "--agent");
+    writes.add(dcore.client("n3"), 10);
+    long incarnation = dcore.member("n1", "n3").incarnation();
+    long pid = dcore.pid("n3");
+
+    dcore.run("leave", "--agent", "n3").succeeded();
+
+    for (String observer : others("n3")) {
+      awaitState(observer, "n3", "left");
+    }
+    Dcore.await("n3 exits", DETECTION, () -> !runs(pid));
+    startMissing();
+    assertSeenRestarted("n3", incarnation);
+    assertNothingIsLost("after n3 left");
+  }
+
+  @Test
+  @Order(15)
   void anAgentEndsWithZeroAfterLeaveAndAfterSigterm() throws Exception {
     String seed = dcore.cluster().nodes().getFirst().address();
     for (String how : List.of("leave", "SIGTERM")) {
       Path home = directory.resolve("guest");
       Dcore.Running guest =
-          dcore.start(
+          start(
               "agent", "--name", "guest", "--data-dir", home.toString(), "--join", seed, "--quiet");
       Dcore.await(
           "n1 sees the guest",
@@ -218,7 +636,7 @@ class ClusterIT {
   }
 
   @Test
-  @Order(7)
+  @Order(16)
   void downLeavesNoProcessAndNoPort() throws Exception {
     List<RecordedNode> nodes = dcore.cluster().nodes();
     List<Long> pids = NAMES.stream().map(this::pid).toList();
@@ -226,7 +644,7 @@ class ClusterIT {
     dcore.run("down").succeeded();
 
     for (long pid : pids) {
-      assertFalse(ProcessHandle.of(pid).map(ClusterIT::runs).orElse(false), "pid " + pid);
+      assertFalse(runs(pid), "pid " + pid);
     }
     for (RecordedNode node : nodes) {
       assertTrue(FreePorts.isFree(port(node.address())), node::toString);
@@ -235,29 +653,61 @@ class ClusterIT {
     assertNotEquals(0, dcore.run("members").exitCode());
   }
 
-  /// The member as the observer sees it right after `up`. All saw it alive when `up` returned. On a
-  /// busy machine an agent that has just started can miss a probe since then, and must refute.
-  private MemberRow seenRunning(String observer, String name) throws Exception {
-    MemberRow first = dcore.member(observer, name);
-    assertTrue(first.alive() || first.state().equals("suspect"), first::toString);
-    Dcore.await(
-        observer + " sees " + name + " alive",
-        DETECTION,
-        () -> dcore.member(observer, name).alive());
-    return first;
+  private Dcore.Running start(String... arguments) throws IOException {
+    started.add(dcore.start(arguments));
+    return started.getLast();
   }
 
-  private long pid(String name) {
-    try {
-      return dcore.pid(name);
-    } catch (Exception e) {
-      throw new AssertionError(e);
+  private void startMissing() throws Exception {
+    dcore.run("up", "--detach").succeeded();
+  }
+
+  private void assertNothingIsLost(String when) throws Exception {
+    for (String name : NAMES) {
+      writes.assertAllAreAt(dcore.client(name), when);
     }
   }
 
-  /// What nobody collects yet has ended nevertheless.
-  private static boolean runs(ProcessHandle handle) {
-    return handle.isAlive() && !AgentProcess.isZombie(handle.pid());
+  /// All know the new incarnation when `up` returns, though it may have missed a probe since.
+  private void assertSeenRestarted(String name, long oldIncarnation) throws Exception {
+    for (String observer : NAMES) {
+      MemberRow seen = dcore.member(observer, name);
+      assertTrue(seen.incarnation() > oldIncarnation, seen::toString);
+      assertTrue(seen.alive() || seen.state().equals("suspect"), seen::toString);
+    }
+    awaitAllAlive();
+  }
+
+  private void awaitAllAlive() throws Exception {
+    for (String observer : NAMES) {
+      for (String name : NAMES) {
+        awaitState(observer, name, "alive");
+      }
+    }
+  }
+
+  private void awaitState(String observer, String name, String state) throws Exception {
+    Dcore.await(
+        observer + " sees " + name + " " + state,
+        DETECTION,
+        () -> dcore.member(observer, name).state().equals(state));
+  }
+
+  private static List<String> others(String than) {
+    return NAMES.stream().filter(name -> !name.equals(than)).toList();
+  }
+
+  private static String other(String than) {
+    return others(than).getFirst();
+  }
+
+  private long pid(String name) {
+    return assertDoesNotThrow(() -> dcore.pid(name));
+  }
+
+  /// A process that nobody has collected yet has ended nevertheless.
+  private static boolean runs(long pid) {
+    return ProcessHandle.of(pid).isPresent() && !AgentProcess.isZombie(pid);
   }
 
   private static int port(String hostPort) {

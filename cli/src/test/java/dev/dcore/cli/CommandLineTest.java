@@ -84,11 +84,11 @@ public final class CommandLineTest {
   /// Longer ones would be broken.
   @Test
   void eachCommandHasOneLineInTheList() {
+    String list = run().out();
     for (CommandLine command : Main.commandLine().getSubcommands().values()) {
       CommandLine.Model.CommandSpec spec = command.getCommandSpec();
       String line = spec.usageMessage().description()[0];
-      assertTrue(
-          run().out().contains(String.format("  %-16s%s%n", spec.name(), line)), spec.name());
+      assertTrue(list.contains(String.format("  %-16s%s%n", spec.name(), line)), spec.name());
     }
   }
 

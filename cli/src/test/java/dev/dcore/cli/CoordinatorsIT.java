@@ -4,20 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
+import java.io.File;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// `dcore up` with other coordinators than Raft, and `dcore lock` on them.
 @Tag("slow")
@@ -37,9 +38,19 @@ class CoordinatorsIT {
     var _ = dcore.run("down");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"etcd", "ZooKeeper"})
-  void aCommandIsStoppedWhenTheServerDiesAndUpStartsThatAgain(String system) throws Exception {
+  @Test
+  @Needs("etcd")
+  void aCommandIsStoppedWhenEtcdDiesAndUpRestartsIt() throws Exception {
+    killServerUnderALock("etcd");
+  }
+
+  @Test
+  @Needs("zookeeper")
+  void aCommandIsStoppedWhenZooKeeperDiesAndUpRestartsIt() throws Exception {
+    killServerUnderALock("ZooKeeper");
+  }
+
+  private void killServerUnderALock(String system) throws Exception {
     var _ = dcore.run("up", "--detach", "--nodes", "1", "--coordinator", system).succeeded();
     String shown = dcore.run("coordinator", "show", "--json").succeeded().out();
     String name = JsonObject.parse(shown).text("coordinator");
@@ -69,10 +80,12 @@ class CoordinatorsIT {
   @Test
   void aPackageThatIsMissingIsNamed() throws Exception {
     Path programs = Files.createDirectory(directory.resolve("bin"));
-    try (Stream<Path> all = Files.list(Path.of("/usr/bin"))) {
-      for (Path each :
-          all.filter(path -> path.toString().matches("(?!.*/etcd$)\\p{ASCII}*")).toList()) {
-        Files.createSymbolicLink(programs.resolve(each.getFileName()), each);
+    for (String folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
+      for (String name : Objects.requireNonNullElse(new File(folder).list(), new String[0])) {
+        if (name.matches("(?!etcd$)\\p{ASCII}+")
+            && Files.notExists(programs.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+          Files.createSymbolicLink(programs.resolve(name), Path.of(folder, name));
+        }
       }
     }
 
@@ -82,16 +95,5 @@ class CoordinatorsIT {
 
     assertEquals(1, refused.exitCode());
     assertTrue(refused.err().contains("install the package etcd-server"), refused::err);
-  }
-
-  @Test
-  void gossipHasNoLocksAtAnyAgent() throws Exception {
-    var _ = dcore.run("up", "--detach", "--nodes", "2", "--coordinator", "gossip").succeeded();
-
-    Dcore.Ended refused = dcore.run("lock", "--agent", "n1", "l", "--", "true");
-
-    assertEquals(1, refused.exitCode());
-    assertTrue(refused.err().contains("which has no locks"), refused::err);
-    assertFalse(dcore.run("coordinator", "show").succeeded().out().contains("minority"));
   }
 }

@@ -44,7 +44,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   /// These start agents, let a child process inherit their streams, or replace the JVM's streams or
   /// logging.
   private static final List<List<String>> NEED_A_PROCESS =
-      Stream.of("up", "agent", "dump", "lock", "elect", "queue work")
+      Stream.of(
+              "up", "agent", "chaos random", "chaos restart", "dump", "lock", "elect", "queue work")
           .map(command -> List.of(command.split(" ")))
           .toList();
 
@@ -109,7 +110,12 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
         !environment.isEmpty()
             || NEED_A_PROCESS.stream()
                 .anyMatch(each -> Collections.indexOfSubList(words, each) == 0);
-    return needsProcess ? runProcess(arguments) : runWithInput(new byte[0], arguments);
+    return needsProcess ? runProcess(arguments) : runHere(arguments);
+  }
+
+  /// Runs any command in this JVM: also one that needs a process, if it is refused before that.
+  public Ended runHere(String... arguments) {
+    return runWithInput(new byte[0], arguments);
   }
 
   /// Runs a command in this JVM, with these bytes as its standard input.
@@ -222,7 +228,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
 
   public AdminClient client(String agent) throws Exception {
     RecordedNode node = cluster().node(agent).orElseThrow();
-    Path home = node.directory(workDirectory.resolve(".dcore"));
+    Path home = node.directory(dataDirectory());
     String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
     return new AdminClient(agent, Address.parse(node.admin()), token).within(TIMEOUT);
   }
@@ -247,15 +253,19 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return leader.get();
   }
 
+  public Path dataDirectory() {
+    return workDirectory.resolve(".dcore");
+  }
+
   public ClusterFile cluster() throws Exception {
-    return ClusterFile.read(workDirectory.resolve(".dcore")).orElseThrow();
+    return ClusterFile.read(dataDirectory()).orElseThrow();
   }
 
   public long pid(String name) throws Exception {
     return cluster()
         .node(name)
         .orElseThrow()
-        .running(workDirectory.resolve(".dcore"))
+        .running(dataDirectory())
         .orElseThrow(() -> new AssertionError(name + " is not running"))
         .pid();
   }

@@ -1,62 +1,56 @@
 package dev.dcore.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.agent.Agent;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents that are told how many they are to be begin a store together. No ids are typed.
+/// Agents that are told how many to expect found a store together. No ids are typed.
 @Tag("slow")
 class FoundingIT {
-  private static final Duration SOON = Duration.ofSeconds(60);
+  @TempDir private Path directory;
+  private final List<Agent> agents = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    agents.forEach(agent -> agent.node().halt());
+    agents.forEach(Agent::close);
+  }
 
   @Test
-  void asManyAsExpectedHaveAStore(@TempDir Path directory) throws Exception {
+  void asManyAsExpectedHaveAStore() throws Exception {
     Dcore dcore = new Dcore(directory);
-    List<Dcore.Running> agents = new ArrayList<>();
-    try {
-      String first = "";
-      for (int i = 1; i <= 4; i++) {
-        List<String> command =
-            new ArrayList<>(
-                List.of("agent", "--name", "n" + i, "--data-dir", "d" + i, "--expect", "3"));
-        if (i > 1) {
-          command.addAll(List.of("--join", first));
-        }
-        Dcore.Running agent = dcore.start(command.toArray(new String[0]));
-        agents.add(agent);
-        Dcore.await("it listens", SOON, () -> agent.said().contains("listens at"));
-        if (i == 1) {
-          first = agent.said().replaceFirst("(?s).*listens at ([^,]*),.*", "$1");
-        }
-        if (i == 2) {
-          String early = dcore.run("kv", "put", "a", "b", "--data-dir", "d1").err();
-          assertTrue(early.contains("found each other"), early);
-        }
-        if (i == 3) {
-          Dcore.await(
-              "the store begins",
-              SOON,
-              () -> dcore.run("kv", "put", "a", "b", "--data-dir", "d1").exitCode() == 0);
-        }
-      }
-      Dcore.await(
-          "a further agent has all data",
-          SOON,
-          () -> dcore.run("kv", "get", "a", "--data-dir", "d4", "--read", "local").exitCode() == 0);
-      String voters = dcore.run("voters", "--data-dir", "d4", "--json").succeeded().out();
-      assertEquals(4, voters.split("\"votes\" : true").length, voters);
-    } finally {
-      // One that still writes would keep the directory from being deleted.
-      for (Dcore.Running agent : agents) {
-        agent.process().destroyForcibly().waitFor();
-      }
+    String[] put = {"kv", "put", "a", "b", "--data-dir", "n1"};
+    startAgent("n1");
+    startAgent("n2");
+    dcore.run(put).is(1, "found each other");
+
+    startAgent("n3");
+    dcore.look(stored -> stored.exitCode() == 0, put);
+
+    startAgent("n4");
+    dcore.look(read -> read.out().equals("b"), "kv", "get", "a", "--data-dir=n4", "--read=local");
+    String voters = dcore.run("voters", "--data-dir", "n4", "--json").succeeded().out();
+    assertEquals(3, Pattern.compile("\"votes\" : true").matcher(voters).results().count(), voters);
+  }
+
+  private void startAgent(String name) throws Exception {
+    NodeBuilder builder = Node.builder().name(name).expect(3);
+    if (!agents.isEmpty()) {
+      builder.seeds(agents.getFirst().facts().address());
     }
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    agents.add(Agent.start(builder, directory.resolve(name), any));
   }
 }

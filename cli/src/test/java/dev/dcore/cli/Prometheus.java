@@ -1,6 +1,7 @@
 package dev.dcore.cli;
 
 import dev.dcore.cli.cluster.FreePorts;
+import dev.dcore.kernel.testing.Programs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
@@ -17,8 +18,6 @@ import java.util.TreeSet;
 
 /// A real Prometheus server on loopback, of Debian's package `prometheus`.
 record Prometheus(Process process, String address) implements AutoCloseable {
-  static final Path PROGRAM = Path.of("/usr/bin/prometheus");
-
   /// A scrape that takes longer than its interval fails, and an alert's time begins again.
   private static final String CONFIG =
       """
@@ -44,7 +43,7 @@ record Prometheus(Process process, String address) implements AutoCloseable {
     String address = "127.0.0.1:" + FreePorts.find(1, Set.of()).getFirst();
     Process process =
         new ProcessBuilder(
-                PROGRAM.toString(),
+                Programs.path("prometheus").toString(),
                 "--config.file=prometheus.yml",
                 "--storage.tsdb.path=series",
                 "--web.listen-address=" + address)

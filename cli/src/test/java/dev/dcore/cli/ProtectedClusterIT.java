@@ -3,6 +3,7 @@ package dev.dcore.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Node;
 import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
@@ -14,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -27,17 +29,21 @@ import org.junit.jupiter.api.io.TempDir;
 /// Keys and certificates of real agents that share one cluster. It begins without any, and is
 /// protected while it runs.
 @Tag("slow")
+@Tag("soak")
+@Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProtectedClusterIT {
-  private static final int AGENTS = Integer.getInteger("dcore.agents", 3);
-
-  /// `-Ddcore.rotations=20 -Ddcore.agents=5` goes on for some minutes.
-  private static final int ROTATIONS = Integer.getInteger("dcore.rotations", 1);
+  private static final int AGENTS = Soak.size("dcore.agents", 3, 5);
+  private static final int ROTATIONS = Soak.size("dcore.rotations", 1, 20);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
+  /// Between two requests of the load, which leaves the processors to the agents.
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
   @TempDir private static Path directory;
+  private final AtomicInteger done = new AtomicInteger();
   private Dcore dcore;
 
   @BeforeAll
@@ -54,7 +60,6 @@ class ProtectedClusterIT {
   /// Writes and requests go on, and each of them has to succeed.
   private void underLoad(Callable<?> work) throws Exception {
     DcoreClient client = DcoreClient.connect(directory.resolve(".dcore"));
-    AtomicInteger done = new AtomicInteger();
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     Thread load =
         Thread.ofVirtual()
@@ -71,6 +76,7 @@ class ProtectedClusterIT {
                         failures.add(number + ": " + e.getMessage());
                       }
                     }
+                    LockSupport.parkNanos(PAUSE.toNanos());
                   }
                 });
     try {
@@ -80,7 +86,14 @@ class ProtectedClusterIT {
       load.join();
     }
     assertEquals(List.of(), List.copyOf(failures));
-    assertTrue(done.get() > 10, () -> "only " + done + " requests");
+  }
+
+  /// Runs a command, and waits until the load has reached every agent in the new state.
+  private String step(String... command) throws Exception {
+    String printed = dcore.run(command).succeeded().out();
+    int wanted = done.get() + AGENTS + 1; // Requests count when they begin.
+    Dcore.await("requests after " + List.of(command), TIMEOUT, () -> done.get() >= wanted);
+    return printed;
   }
 
   @Test
@@ -90,11 +103,11 @@ class ProtectedClusterIT {
     underLoad(
         () -> {
           for (int i = 0; i < ROTATIONS; i++) {
-            String number = dcore.run("keys", "install").succeeded().out().strip();
+            String number = step("keys", "install").strip();
             String old = String.valueOf(Integer.parseInt(number) - 1);
-            dcore.run("keys", "use", number).succeeded();
-            dcore.run("keys", "remove", old).succeeded();
-            dcore.run("certs", "renew").succeeded();
+            step("keys", "use", number);
+            step("keys", "remove", old);
+            step("certs", "renew");
           }
           return ROTATIONS;
         });
@@ -124,9 +137,7 @@ class ProtectedClusterIT {
       dcore.run("certs", "revoke", "stranger").succeeded();
 
       Dcore.await(
-          "n1 sees it dead",
-          TIMEOUT,
-          () -> !dcore.member("n1", "stranger").state().equals("alive"));
+          "n1 sees it dead", TIMEOUT, () -> dcore.member("n1", "stranger").state().equals("dead"));
       assertTrue(Files.exists(directory.resolve("stranger/credentials/node.pem")));
       stranger.halt();
     }

@@ -5,35 +5,30 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.Dcore.Ended;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.chaos.FaultPlan;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// What `dcore sim` prints and how it exits.
-@ResourceLock("java.lang.System.out")
+@ResourceLock("java.lang.System.out()")
 final class SimCommandTest {
-  record Ended(int exitCode, String out, String err) {}
-
   @TempDir private Path directory;
 
   @Test
   void oneRunIsOneObject() throws IOException {
     Ended ended = sim("membership", "--nodes", "4", "--seed", "3", "--json");
 
-    JsonObject json = JsonObject.parse(ended.out);
-    assertEquals(0, ended.exitCode);
+    JsonObject json = JsonObject.parse(ended.out());
+    assertEquals(0, ended.exitCode());
     assertEquals("membership", json.text("scenario"));
     assertEquals("pass", json.text("verdict"));
     assertEquals(3, json.number("seed"));
@@ -53,9 +48,9 @@ final class SimCommandTest {
     Ended line = sim("show", "Raft", "--nodes", "3", "--quiet");
     Ended written = sim("show", "raft", "--nodes", "3", "--quiet", "--report", page.toString());
 
-    assertEquals(0, line.exitCode, line.err);
-    assertTrue(line.out.contains(" leads term 1 for "), line.out);
-    assertEquals(0, written.exitCode, written.err);
+    assertEquals(0, line.exitCode(), line.err());
+    assertTrue(line.out().contains(" leads term 1 for "), line.out());
+    assertEquals(0, written.exitCode(), written.err());
     assertTrue(Files.readString(page).startsWith("<!doctype html>"));
   }
 
@@ -64,19 +59,19 @@ final class SimCommandTest {
     Ended ended = sim("crash", "--no-matrix", "--runs", "20", "--seed", "3", "--json");
     Ended again = sim("crash", "--no-matrix", "--runs", "20", "--seed", "3", "--json");
 
-    JsonObject json = JsonObject.parse(ended.out);
-    assertEquals(0, ended.exitCode, ended.out);
+    JsonObject json = JsonObject.parse(ended.out());
+    assertEquals(0, ended.exitCode(), ended.out());
     assertEquals("pass", json.text("verdict"));
     assertEquals(20, json.object("lives").number("runs"));
     assertTrue(json.number("virtualSeconds") > 0);
     assertTrue(json.number("events") > 0);
     assertTrue(json.object("faults").number("power_lost") > 0);
-    assertEquals(json.text("traceHash"), JsonObject.parse(again.out).text("traceHash"));
+    assertEquals(json.text("traceHash"), JsonObject.parse(again.out()).text("traceHash"));
   }
 
   @Test
   void crashWithNothingToDoIsAMistake() {
-    assertEquals(2, sim("crash", "--no-matrix", "--runs", "0").exitCode);
+    assertEquals(2, sim("crash", "--no-matrix", "--runs", "0").exitCode());
   }
 
   @Test
@@ -93,12 +88,12 @@ final class SimCommandTest {
     assertEquals(
         "./dcore sim membership --nodes 3 --seed 1 --fault-seconds 0 --seconds 100"
             + " --settle network/",
-        JsonObject.parse(ended.out).text("replay"));
+        JsonObject.parse(ended.out()).text("replay"));
   }
 
   @Test
   void quietRunHasNoFaults() throws IOException {
-    JsonObject json = JsonObject.parse(sim("membership", "--nodes=3", "--quiet", "--json").out);
+    JsonObject json = JsonObject.parse(sim("membership", "--nodes=3", "--quiet", "--json").out());
 
     assertTrue(json.object("faults").values().stream().allMatch(Integer.valueOf(0)::equals));
   }
@@ -117,7 +112,7 @@ final class SimCommandTest {
   @Test
   void settledFaultDoesNotHappen() throws IOException {
     JsonObject json =
-        JsonObject.parse(sim("membership", "--nodes=3", "--settle=chaos/", "--json").out);
+        JsonObject.parse(sim("membership", "--nodes=3", "--settle=chaos/", "--json").out());
 
     assertTrue(json.object("faults").values().stream().allMatch(Integer.valueOf(0)::equals));
   }
@@ -127,22 +122,22 @@ final class SimCommandTest {
     String only = "chaos/fault-1/happens,kind,duration,target";
     Ended ended = sim("membership", "--nodes=3", "--only=" + only, "--json");
 
-    JsonObject json = JsonObject.parse(ended.out);
+    JsonObject json = JsonObject.parse(ended.out());
     assertEquals("./dcore sim membership --nodes 3 --seed 1 --only " + only, json.text("replay"));
     assertEquals(
         1,
         json.object("faults").values().stream()
             .mapToLong(count -> ((Number) count).longValue())
             .sum());
-    assertEquals(2, sim("membership", "--only=happens").exitCode);
+    assertEquals(2, sim("membership", "--only=happens").exitCode());
   }
 
   @Test
   void campaignSumsUp() throws IOException {
     Ended ended = sim("membership", "--nodes=3", "--seed=5", "--runs=4", "--json");
 
-    JsonObject json = JsonObject.parse(ended.out);
-    assertEquals(0, ended.exitCode);
+    JsonObject json = JsonObject.parse(ended.out());
+    assertEquals(0, ended.exitCode());
     assertEquals(4, json.number("runs"));
     assertEquals(List.of(), json.list("failed"));
     assertTrue(
@@ -155,12 +150,12 @@ final class SimCommandTest {
   @Test
   void swarmIsWhatCampaignsDo() throws IOException {
     String one =
-        JsonObject.parse(sim("membership", "--nodes=3", "--swarm", "--json").out).text("replay");
+        JsonObject.parse(sim("membership", "--nodes=3", "--swarm", "--json").out()).text("replay");
     assertEquals("./dcore sim membership --nodes 3 --seed 1 --swarm", one);
     String all = campaignHash("--no-swarm");
     assertNotEquals(all, campaignHash());
     assertEquals(campaignHash("--swarm"), campaignHash());
-    assertEquals(2, sim("membership", "--quiet", "--swarm").exitCode);
+    assertEquals(2, sim("membership", "--quiet", "--swarm").exitCode());
   }
 
   private static String campaignHash(String... options) throws IOException {
@@ -171,25 +166,26 @@ final class SimCommandTest {
   void unknownScenarioIsToldWhatThereIs() {
     Ended ended = sim("elections");
 
-    assertEquals(2, ended.exitCode);
-    assertTrue(ended.err.contains("no scenario \"elections\"; there are: membership"), ended.err);
-    assertEquals(1, ended.err.lines().count());
+    assertEquals(2, ended.exitCode());
+    assertTrue(
+        ended.err().contains("no scenario \"elections\"; there are: membership"), ended.err());
+    assertEquals(1, ended.err().lines().count());
   }
 
   @Test
   void listSaysWhatThereIs() {
     Ended ended = sim("list");
 
-    assertEquals(0, ended.exitCode);
-    assertTrue(ended.out.contains("membership"), ended.out);
+    assertEquals(0, ended.exitCode());
+    assertTrue(ended.out().contains("membership"), ended.out());
   }
 
   @Test
   void senselessNumbersAreUsageErrors() {
     for (String option : List.of("--nodes=1", "--runs=0", "--fault-seconds=-1", "--seconds=-1")) {
       Ended ended = sim("membership", option);
-      assertEquals(2, ended.exitCode, option);
-      assertFalse(ended.err.contains("Exception"), ended.err);
+      assertEquals(2, ended.exitCode(), option);
+      assertFalse(ended.err().contains("Exception"), ended.err());
     }
   }
 
@@ -197,9 +193,9 @@ final class SimCommandTest {
   void passingRunCannotBeShrunk() {
     Ended ended = sim("membership", "--nodes=3", "--shrink");
 
-    assertEquals(0, ended.exitCode);
-    assertTrue(ended.out.startsWith("membership, 3 nodes, seed 1: pass\n"), ended.out);
-    assertTrue(ended.err.contains("there is nothing to shrink: seed 1 passes"), ended.err);
+    assertEquals(0, ended.exitCode());
+    assertTrue(ended.out().startsWith("membership, 3 nodes, seed 1: pass\n"), ended.out());
+    assertTrue(ended.err().contains("there is nothing to shrink: seed 1 passes"), ended.err());
   }
 
   @Test
@@ -208,36 +204,20 @@ final class SimCommandTest {
 
     Ended ended = sim("raft", "--shrink", "--junit=" + file);
 
-    assertEquals(2, ended.exitCode);
-    assertTrue(ended.err.contains("is there already"), ended.err);
+    assertEquals(2, ended.exitCode());
+    assertTrue(ended.err().contains("is there already"), ended.err());
     assertEquals("mine", Files.readString(file));
-    assertEquals(2, sim("raft", "--shrink", "--junit=" + directory + "/my.Test.java").exitCode);
+    assertEquals(2, sim("raft", "--shrink", "--junit=" + directory + "/my.Test.java").exitCode());
   }
 
   private static String hash(String... options) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("membership", "--nodes=3", "--json"));
     arguments.addAll(List.of(options));
-    return JsonObject.parse(sim(arguments.toArray(String[]::new)).out).text("traceHash");
+    return JsonObject.parse(sim(arguments.toArray(String[]::new)).out()).text("traceHash");
   }
 
   static Ended sim(String... arguments) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    ByteArrayOutputStream complained = new ByteArrayOutputStream();
-    List<String> all = new ArrayList<>(List.of("sim"));
-    all.addAll(List.of(arguments));
-    try {
-      System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-      System.setErr(new PrintStream(complained, true, StandardCharsets.UTF_8));
-      int exitCode = Main.execute(Map.of(), all.toArray(String[]::new));
-      return new Ended(
-          exitCode,
-          printed.toString(StandardCharsets.UTF_8),
-          complained.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
+    return CommandLineTest.run(
+        Stream.concat(Stream.of("sim"), Stream.of(arguments)).toArray(String[]::new));
   }
 }

@@ -4,16 +4,14 @@ import static dev.dcore.cli.SimCommandTest.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.SimCommandTest.Ended;
+import dev.dcore.cli.Dcore.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// `dcore sim lessons`: what it prints.
-@ResourceLock("java.lang.System.out")
 final class SimLessonsTest {
   @TempDir private Path directory;
 

@@ -1,11 +1,12 @@
 package dev.dcore.cli;
 
+
 import static dev.dcore.cli.SimCommandTest.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.SimCommandTest.Ended;
+import dev.dcore.cli.Dcore.Ended;
 import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.service.RunFailed;
@@ -23,10 +24,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// `dcore sim new` and `dcore sim run`: a protocol in one file.
-@ResourceLock("java.lang.System.out")
 final class SimRunTest {
   @TempDir private Path directory;
   private Path file;

@@ -4,7 +4,7 @@ import static dev.dcore.cli.SimCommandTest.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.SimCommandTest.Ended;
+import dev.dcore.cli.Dcore.Ended;
 import dev.dcore.sim.script.Directive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +13,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// `dcore sim script`: a story from a user's file.
-@ResourceLock("java.lang.System.out")
 final class SimScriptTest {
   private static final String STORY =
       """

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The store that three real agents keep together, while data directories are lost, and agents are
-/// added and dropped.
+/// The store that three agents keep together, while data directories are lost, and agents are added
+/// and dropped. The agents are real processes wherever `up` has something to decide.
 @Tag("slow")
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -32,8 +32,6 @@ class StoreRecoveryIT {
   @BeforeAll
   void up() throws Exception {
     dcore = new Dcore(directory);
-    dcore.run("up", "--nodes", "3", "--detach").succeeded();
-    dcore.run("kv", "put", "greeting", "world").succeeded();
   }
 
   @AfterAll
@@ -44,15 +42,18 @@ class StoreRecoveryIT {
   @Test
   @Order(1)
   void backupIsRestoredForAll() throws Exception {
-    dcore.run("backup", "b").succeeded();
-    dcore.run("kv", "put", "greeting", "changed").succeeded();
-    assertEquals(1, dcore.run("restore", "b").exitCode());
-    dcore.run("down").succeeded();
+    try (LocalAgents _ = LocalAgents.up(dcore, NAMES.size(), "raft")) {
+      dcore.run("kv", "put", "greeting", "world").succeeded();
+      dcore.run("backup", "b").succeeded();
+      dcore.run("kv", "put", "greeting", "changed").succeeded();
+      assertEquals(1, dcore.run("restore", "b").exitCode());
+    }
 
     dcore.run("restore", "b").succeeded();
-    dcore.run("up", "--detach").succeeded();
-    dcore.run("kv", "put", "greeting", "changed again").succeeded();
-    dcore.run("down").succeeded();
+    try (LocalAgents _ = LocalAgents.start(dcore)) {
+      assertEquals("world", dcore.run("kv", "get", "greeting").succeeded().out());
+      dcore.run("kv", "put", "greeting", "changed again").succeeded();
+    }
     Files.move(directory.resolve(".dcore/n3"), directory.resolve("lost"));
     dcore.run("restore", "b").succeeded();
     dcore.run("up", "--detach").succeeded();
@@ -95,7 +96,6 @@ class StoreRecoveryIT {
         NAMES, dcore.client(name).get("/v1/group").texts("voters").stream().sorted().toList());
   }
 
-  /// Its agents have the names of those that are recorded here.
   @Test
   @Order(3)
   void agentsThatAreAddedVoteAndTheStoreSurvivesMore() throws Exception {
@@ -131,11 +131,15 @@ class StoreRecoveryIT {
     assertTrue(running.out().contains("\"confirmed\":false"), running.out());
     assertTrue(ordinary.err().contains("--read local --agent n3"), ordinary.err());
     assertTrue(stopped.out().contains("writes that others acknowledged"), stopped.out());
-    for (String backup : List.of("running", "stopped")) {
-      dcore.run("restore", backup).succeeded();
-      dcore.run("up", "--detach").succeeded();
+    dcore.run("restore", "running").succeeded();
+    dcore.run("up", "--detach").succeeded();
+    assertEquals("the last", dcore.run("kv", "get", "greeting").succeeded().out());
+    dcore.run("kv", "put", "greeting", "after the backups").succeeded();
+    dcore.run("down").succeeded();
+
+    dcore.run("restore", "stopped").succeeded();
+    try (LocalAgents _ = LocalAgents.start(dcore)) {
       assertEquals("the last", dcore.run("kv", "get", "greeting").succeeded().out());
-      dcore.run("down").succeeded();
     }
   }
 

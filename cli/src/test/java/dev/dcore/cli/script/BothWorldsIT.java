@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One script file, in the simulator and on real sockets and files: what it awaits comes in both.
 @Tag("slow")
-final class BothWorldsTest {
+final class BothWorldsIT {
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -1,0 +1,87 @@
+package dev.dcore.cli;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// A wrong option or a port in use ends an agent with one sentence and an exit code.
+@Isolated("the command replaces this JVM's logging")
+class AgentErrorsTest {
+  @TempDir private Path directory;
+
+  @Test
+  void aTcpPortInUse() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, loopback())) {
+      agent("127.0.0.1:" + taken.getLocalPort()).is(1, Integer.toString(taken.getLocalPort()));
+    }
+  }
+
+  @Test
+  void aUdpPortInUse() throws Exception {
+    try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress(loopback(), 0))) {
+      agent("127.0.0.1:" + taken.getLocalPort()).is(1, Integer.toString(taken.getLocalPort()));
+    }
+  }
+
+  @Test
+  void anAdminPortInUse() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, loopback())) {
+      String admin = "127.0.0.1:" + taken.getLocalPort();
+      agent("127.0.0.1:0", "--admin", admin).is(1, "--admin");
+    }
+  }
+
+  /// A directory below a regular file cannot be made by anybody, root included.
+  @Test
+  void aDirectoryThatCannotBeMade() throws Exception {
+    Path file = Files.writeString(directory.resolve("file"), "");
+    new Dcore(directory)
+        .runHere("agent", "--name", "n1", "--data-dir", file.resolve("n1").toString(), "--quiet")
+        .is(1, file.toString());
+  }
+
+  @Test
+  void anAddressOffLoopbackWithoutACertificate() throws Exception {
+    agent("0.0.0.0:0", "--advertise", "127.0.0.1:7101", "--join", "127.0.0.1:1")
+        .is(1, "join token");
+  }
+
+  @Test
+  void aWrongFlag() throws Exception {
+    new Dcore(directory).runHere("agent", "--nam", "n1").is(2, "'--nam'");
+  }
+
+  @Test
+  void aWishThatCannotBeHad() throws Exception {
+    new Dcore(directory).runHere("up", "--detect-within", "50ms").is(1, "allow ");
+    assertTrue(
+        Files.notExists(directory.resolve(".dcore")), "a start that failed leaves something");
+  }
+
+  private Dcore.Ended agent(String bind, String... more) throws Exception {
+    String[] arguments = new String[7 + more.length];
+    String home = directory.resolve("n1").toString();
+    System.arraycopy(
+        new String[] {"agent", "--name", "n1", "--quiet", "--data-dir", home, "--bind=" + bind},
+        0,
+        arguments,
+        0,
+        7);
+    System.arraycopy(more, 0, arguments, 7, more.length);
+    Dcore.Ended ended = new Dcore(directory).runHere(arguments);
+    assertTrue(Files.notExists(Path.of(home)), "a start that failed leaves a directory");
+    return ended;
+  }
+
+  private static InetAddress loopback() {
+    return InetAddress.ofLiteral("127.0.0.1");
+  }
+}

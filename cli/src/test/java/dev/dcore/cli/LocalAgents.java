@@ -1,0 +1,89 @@
+package dev.dcore.cli;
+
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.cluster.ClusterPlan;
+import dev.dcore.cli.members.MemberRow;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.agent.Agent;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The agents of a data directory in the test's JVM, without TLS.
+///
+/// Close them before `dcore down`, which would signal this JVM.
+final class LocalAgents implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final Map<String, Agent> agents = new LinkedHashMap<>();
+
+  private LocalAgents() {}
+
+  /// Records a new cluster, as `up --insecure` does, and starts it.
+  static LocalAgents up(Dcore dcore, int nodes, String coordinator) throws Exception {
+    ClusterPlan.Wish wish = new ClusterPlan.Wish(nodes, null, coordinator, null, true, List.of());
+    ClusterPlan.make(dcore.dataDirectory(), wish).cluster().write(dcore.dataDirectory());
+    return start(dcore);
+  }
+
+  /// Starts the recorded cluster, and returns when each agent sees all others.
+  static LocalAgents start(Dcore dcore) throws Exception {
+    ClusterFile cluster = dcore.cluster();
+    LocalAgents started = new LocalAgents();
+    try {
+      for (RecordedNode node : cluster.nodes()) {
+        started.agents.put(node.name(), start(cluster, node, dcore.dataDirectory()));
+      }
+      for (String name : cluster.names()) {
+        Dcore.await(
+            name + " sees all agents",
+            TIMEOUT,
+            () ->
+                dcore.members(name).stream().filter(MemberRow::alive).count()
+                    == cluster.nodes().size());
+      }
+      return started;
+    } catch (Exception | AssertionError e) {
+      started.close();
+      throw e;
+    }
+  }
+
+  private static Agent start(ClusterFile cluster, RecordedNode node, Path dataDirectory)
+      throws Exception {
+    Path home = node.directory(dataDirectory);
+    String[] seeds =
+        cluster.nodes().stream()
+            .filter(other -> !other.equals(node))
+            .map(RecordedNode::address)
+            .toArray(String[]::new);
+    NodeBuilder builder =
+        Node.builder()
+            .name(node.name())
+            .cluster(cluster.cluster())
+            .bind(node.address())
+            .seeds(seeds)
+            .insecure(true);
+    List<String> options = cluster.arguments(Node.findVoters(home));
+    if (options.contains("--voters")) {
+      builder.voters(options.get(options.indexOf("--voters") + 1).split(",", -1));
+    }
+    return Agent.start(builder, home, NodeBuilder.listenAddress(node.admin()));
+  }
+
+  /// Stops an agent without a word to the others.
+  void crash(String name) {
+    try (Agent agent = agents.remove(name)) {
+      agent.node().halt();
+    }
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(agents.keySet()).forEach(this::crash);
+  }
+}

@@ -1,0 +1,96 @@
+package dev.dcore.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands for two agents that only gossip, so that each has its own store.
+class OwnStoresTest {
+  @TempDir private Path directory;
+  private Dcore dcore;
+  private LocalAgents agents;
+
+  @BeforeEach
+  void start() throws Exception {
+    dcore = new Dcore(directory);
+    agents = LocalAgents.up(dcore, 2, "gossip");
+  }
+
+  @AfterEach
+  void stop() {
+    agents.close();
+  }
+
+  @Test
+  void eachAgentHasAStoreOfItsOwnAndTheCommandsSaySo() throws Exception {
+    Dcore.Ended unnamed = dcore.run("kv", "put", "greeting", "hello");
+    assertEquals(2, unnamed.exitCode());
+    assertTrue(unnamed.err().contains("a store of its own"), unnamed.err());
+    dcore.run("kv", "put", "greeting", "hello", "--agent", "n1").succeeded();
+    assertEquals("hello", dcore.run("kv", "get", "greeting", "--agent", "n1").succeeded().out());
+    Dcore.Ended elsewhere = dcore.run("kv", "get", "greeting", "--agent", "n2");
+    assertEquals(1, elsewhere.exitCode());
+    assertTrue(elsewhere.err().contains("n2 has no key"), elsewhere.err());
+    assertEquals(1, dcore.run("kv", "delete", "none", "--agent", "n1").exitCode());
+    assertEquals(2, dcore.run("kv").exitCode());
+  }
+
+  @Test
+  void aBackupIsRestoredIntoAnAgentThatIsDown() throws Exception {
+    dcore.run("kv", "put", "greeting", "hello", "--agent", "n1").succeeded();
+    dcore.run("backup", "b", "--agent", "n1").succeeded();
+    dcore.run("kv", "put", "greeting", "changed", "--agent", "n1").succeeded();
+    dcore.run("compact", "--agent", "n1").succeeded();
+    Dcore.Ended running = dcore.run("restore", "b", "--agent", "n1");
+    assertEquals(1, running.exitCode());
+    assertTrue(running.err().contains("in use"), running.err());
+    agents.close();
+
+    dcore.run("restore", "b", "--agent", "n1").succeeded();
+    dcore.run("restore", "b", "--agent", "n2").succeeded();
+    agents = LocalAgents.start(dcore);
+    for (String agent : new String[] {"n1", "n2"}) {
+      assertEquals("hello", dcore.run("kv", "get", "greeting", "--agent", agent).succeeded().out());
+    }
+  }
+
+  @Test
+  void agentsThatDivergedAreMergedAndOneThatIsGoneIsNamed() throws Exception {
+    dcore.run("kv", "put", "merge/names", "a\r\nb", "--agent", "n1").succeeded();
+    dcore.run("kv", "put", "merge/names", "c\na\n", "--agent", "n2").succeeded();
+    dcore.run("kv", "put", "merge/last", "older", "--agent", "n2").succeeded();
+    dcore.run("kv", "put", "merge/last", "newer", "--agent", "n1").succeeded();
+
+    String shown =
+        dcore.run("reconcile", "merge/last", "--rule", "last", "--dry-run").succeeded().out();
+    assertTrue(shown.contains("newer at n1; older at n2 => newer"), shown);
+    dcore.run("reconcile", "merge/last", "--rule", "LAST").succeeded();
+    dcore.run("reconcile", "merge/names", "--rule", "union").succeeded();
+    assertEquals("newer", dcore.run("kv", "get", "merge/last", "--agent", "n2").succeeded().out());
+    for (String agent : new String[] {"n1", "n2"}) {
+      String merged = dcore.run("kv", "get", "merge/names", "--agent", agent).succeeded().out();
+      assertEquals("a\nb\nc", merged);
+    }
+
+    agents.crash("n2");
+    dcore.run("kv", "put", "merge/last", "text", "--agent", "n1").succeeded();
+    Dcore.Ended partly = dcore.run("reconcile", "merge/", "--rule", "max", "--agent", "n1");
+    assertEquals(1, partly.exitCode());
+    assertTrue(partly.out().contains("n2 was not reached"), partly.out());
+  }
+
+  @Test
+  void gossipHasNoLocksAtAnyAgent() throws Exception {
+    Dcore.Ended refused = dcore.runHere("lock", "--agent", "n1", "l", "--", "true");
+
+    assertEquals(1, refused.exitCode());
+    assertTrue(refused.err().contains("which has no locks"), refused::err);
+    assertFalse(dcore.run("coordinator", "show").succeeded().out().contains("minority"));
+  }
+}

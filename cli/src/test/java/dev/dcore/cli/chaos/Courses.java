@@ -1,0 +1,22 @@
+package dev.dcore.cli.chaos;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/// Chooses seeds for `dcore chaos random`.
+public final class Courses {
+  private Courses() {}
+
+  /// The seeds from `first` on whose course has at least this many faults, of several kinds.
+  public static LongStream seedsWithFaults(
+      long first, int faults, List<String> agents, Duration duration) {
+    return LongStream.iterate(first, seed -> seed + 1)
+        .filter(
+            seed -> {
+              List<Course.Step> steps = Course.of(seed, agents, duration).steps();
+              return steps.size() >= faults
+                  && steps.stream().map(step -> step.fault().getClass()).distinct().count() > 1;
+            });
+  }
+}
