@@ -21,4 +21,5 @@ module dev.dcore.node {
   exports dev.dcore.node.client;
   exports dev.dcore.node.junit;
   exports dev.dcore.node.monitoring;
+  exports dev.dcore.node.storage;
 }

@@ -39,6 +39,16 @@ public final class OfflineGroup {
     return reader.whole();
   }
 
+  /// Restores a backup; each node keeps its state where it had it.
+  ///
+  /// @deprecated Use [#restore(Path, List, List, String)] with an empty `kind`.
+  @Deprecated(since = "0.2")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+  public static void restore(Path backup, List<Path> dataDirectories, List<NodeId> voters)
+      throws IOException, InterruptedException {
+    restore(backup, dataDirectories, voters, "");
+  }
+
   /// Puts a backup in place of what all nodes of a group hold. Nothing is touched unless all of it
   /// is whole and no node runs.
   ///

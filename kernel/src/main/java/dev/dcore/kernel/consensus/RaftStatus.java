@@ -24,10 +24,42 @@ public record RaftStatus(
     followers = List.copyOf(followers);
   }
 
+  /// @deprecated Leave out `applied`, which follows from `commit` and `durable`.
+  @Deprecated(since = "0.2")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+  public RaftStatus(
+      Role role,
+      long term,
+      @Nullable NodeId leader,
+      long lastIndex,
+      long durable,
+      long commit,
+      long applied,
+      long boundary,
+      Configuration configuration,
+      List<Follower> followers) {
+    this(role, term, leader, lastIndex, durable, commit, boundary, configuration, followers);
+  }
+
+  /// The last entry that the state machine may apply: it is committed, and on this node's disk.
+  ///
+  /// @deprecated Use the lesser of [#commit] and [#durable].
+  @Deprecated(since = "0.2")
+  public long applied() {
+    return Math.min(commit, durable);
+  }
+
   /// @param able whether it can execute all that the voters can
   /// @param mode `probe`, `replicate` or `snapshot`
   /// @param match it has all up to here, durably
   /// @param heardAgoNanos since its last answer
   public record Follower(
-      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {}
+      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
+    /// @deprecated Also pass `able`, which is true here.
+    @Deprecated(since = "0.2")
+    @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+    public Follower(NodeId id, boolean votes, String mode, long match, long heardAgoNanos) {
+      this(id, votes, true, mode, match, heardAgoNanos);
+    }
+  }
 }

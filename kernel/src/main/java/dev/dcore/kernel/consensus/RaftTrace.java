@@ -93,7 +93,13 @@ public sealed interface RaftTrace extends TraceRecord {
   ///
   /// @param acknowledgedTerm it acknowledged nothing in a later term
   @TraceName("raft-tail-cut")
-  record TailCut(long last, long acknowledgedTerm) implements RaftTrace, Warning {}
+  record TailCut(long last, long acknowledgedTerm) implements RaftTrace, Warning {
+    /// @deprecated Use [#last].
+    @Deprecated(since = "0.2")
+    public long lastIndex() {
+      return last;
+    }
+  }
 
   /// It is known how far a log goes at least that lacks nothing of it.
   ///

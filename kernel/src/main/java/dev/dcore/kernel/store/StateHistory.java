@@ -134,6 +134,13 @@ public final class StateHistory implements StateReader {
     return changes == null ? null : space.out(changes);
   }
 
+  /// @deprecated Use [#changes(KeyRange, long, int, long)], which also bounds the result's size.
+  @Deprecated(since = "0.2")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+  public @Nullable List<Entry> changes(KeyRange range, long after, int scanMax) {
+    return changes(range, after, scanMax, Long.MAX_VALUE);
+  }
+
   /// Horizon up to which replaced versions are kept: a number of positions, and fewer when much was
   /// written at them, since these versions take memory that no other limit counts.
   ///

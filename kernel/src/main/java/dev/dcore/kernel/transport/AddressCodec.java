@@ -9,6 +9,10 @@ public final class AddressCodec {
   /// Any that a node keeps for itself.
   public static final RecordCodec<Address> KEPT = schema().build(AddressCodec::address);
 
+  /// @deprecated Use [#KEPT], or [#ADVERTISED] for an address that a peer sends.
+  @Deprecated(since = "0.2")
+  public static final RecordCodec<Address> CODEC = KEPT;
+
   private AddressCodec() {}
 
   private static RecordCodec.Schema<Address> schema() {

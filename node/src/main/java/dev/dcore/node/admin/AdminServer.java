@@ -19,7 +19,7 @@ import java.util.List;
 /// The token is in a file that only its owner can read. A program that can read the file may do
 /// what the process's user may. Each start makes another token, which begins with `start-`; one
 /// that the user wrote into the file stays.
-public final class AdminServer {
+public final class AdminServer implements AutoCloseable {
   /// The largest value that a store takes.
   public static final int VALUE_BYTES_MAX = StoreLimits.DEFAULT.valueBytesMax();
 
@@ -54,7 +54,38 @@ public final class AdminServer {
           SecurityRoutes::new,
           StoreRoutes::new);
 
-  private AdminServer() {}
+  private final HttpPort port;
+  private final Routes routes;
+
+  private AdminServer(HttpPort port, Routes routes) {
+    this.port = port;
+    this.routes = routes;
+  }
+
+  /// Serves the routes of a node until [#close].
+  ///
+  /// @deprecated Use [dev.dcore.node.agent.Agent], or serve [#routes] at the port of [#listen].
+  @Deprecated(since = "0.2")
+  public static AdminServer start(Node node, AdminToken token, AdminPort port) {
+    HttpPort http = port.http();
+    Routes routes =
+        routes(node, token.value(), AgentFacts.ofThisProcess(node, http.address()), List.of());
+    http.serve(routes, node.credentials().isEmpty() ? null : node.security()::server);
+    return new AdminServer(http, routes);
+  }
+
+  /// @deprecated Use [Routes#facts].
+  @Deprecated(since = "0.2")
+  public AgentFacts facts() {
+    return routes.facts();
+  }
+
+  /// Stops what [#start] began, and frees the port.
+  @Override
+  public void close() {
+    port.close();
+    routes.close();
+  }
 
   /// The routes of a node.
   ///

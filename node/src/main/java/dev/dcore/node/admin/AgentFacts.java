@@ -21,7 +21,8 @@ import java.util.Optional;
 /// @param admin HOST:PORT of its admin API
 /// @param startedAt of the process, as the operating system says
 public record AgentFacts(
-    String name, String cluster, String address, String admin, long pid, Instant startedAt) {
+    String name, String cluster, String address, String admin, long pid, Instant startedAt)
+    implements JsonMap {
   public static final String FILE = "agent.json";
 
   /// @param admin where its admin API listens
@@ -64,6 +65,7 @@ public record AgentFacts(
     PrivateFiles.replace(directory.resolve(FILE), new String(line, StandardCharsets.UTF_8));
   }
 
+  @Override
   public JsonObject json() {
     return new JsonObject()
         .with("name", name)

@@ -65,13 +65,18 @@ final class MemberRoutes {
     }
   }
 
-  /// Name, address and state of a member are null where the node's weak view does not know it.
   private JsonObject stableView() throws RequestRefused {
     StableView view =
         node.cluster()
             .stableView()
             .orElseThrow(() -> new RequestRefused(404, node.name() + " has no stable view yet"));
-    List<Member> known = node.members();
+    return stableView(view, node.members());
+  }
+
+  /// Name, address and state of a member are null where the node's weak view does not know it.
+  ///
+  /// @param known the weak view, which begins with the node itself
+  static JsonObject stableView(StableView view, List<Member> known) {
     Member self = known.getFirst();
     List<JsonObject> members = new ArrayList<>();
     for (StableMember each : view.members()) {
@@ -93,10 +98,13 @@ final class MemberRoutes {
         .with("members", members);
   }
 
+  private JsonObject explain(String member) throws RequestRefused {
+    return explanation(await(node.explain(member)).orElseThrow(() -> unknown(node, member)));
+  }
+
   /// `accuser` is null where no member accuses, `accuserSteps` where its record is not known or is
   /// `steps`.
-  private JsonObject explain(String member) throws RequestRefused {
-    Explanation explanation = await(node.explain(member)).orElseThrow(() -> unknown(node, member));
+  static JsonObject explanation(Explanation explanation) {
     List<Explanation.Step> accuserSteps = explanation.accuserSteps();
     return new JsonObject()
         .with("member", explanation.member())

@@ -40,6 +40,13 @@ public final class Agent implements AutoCloseable {
     this.routes = routes;
   }
 
+  /// Starts an agent that has no routes of the application. Binaries of release 0.1 link to this
+  /// form. It is not deprecated, because every call with three arguments selects it.
+  public static Agent start(NodeBuilder builder, Path directory, InetSocketAddress admin)
+      throws NodeFailed, InterruptedException {
+    return start(builder, directory, admin, new Routes.Subject[0]);
+  }
+
   /// Starts the node that the builder describes, and its admin API.
   ///
   /// @param admin port 0 takes any that is free

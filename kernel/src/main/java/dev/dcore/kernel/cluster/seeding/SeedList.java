@@ -82,6 +82,13 @@ public final class SeedList {
     return all.isEmpty() && !awaited;
   }
 
+  /// @deprecated Use [#isEmpty].
+  @Deprecated(since = "0.2")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
+  public boolean nobody() {
+    return isEmpty();
+  }
+
   /// Whether only this node's own memory says that there is a cluster. Then its members may all be
   /// gone, and the node does not wait for them for ever.
   public boolean onlyRemembered() {

@@ -51,10 +51,22 @@ public sealed interface SwimTrace extends TraceRecord {
   }
 
   /// Another member accused this node, which now claims a higher incarnation.
-  record Refuted(long accused, long incarnation, String accuser) implements SwimTrace, Notable {}
+  record Refuted(long accused, long incarnation, String accuser) implements SwimTrace, Notable {
+    /// @deprecated Use [#accused].
+    @Deprecated(since = "0.2")
+    public long accusedIncarnation() {
+      return accused;
+    }
+  }
 
   /// This node is accused of an incarnation that it cannot have reached: no honest member does so.
-  record AccusationIgnored(long accused, String accuser) implements SwimTrace, Warning {}
+  record AccusationIgnored(long accused, String accuser) implements SwimTrace, Warning {
+    /// @deprecated Use [#accused].
+    @Deprecated(since = "0.2")
+    public long accusedIncarnation() {
+      return accused;
+    }
+  }
 
   /// Full state, or with no entries only its digest, went to this address.
   ///

@@ -1,0 +1,17 @@
+package dev.dcore.cli;
+
+import dev.dcore.cli.command.HelpOption;
+import picocli.CommandLine.Option;
+
+/// The options `--json` and `--help`, as a mixin of commands.
+///
+/// @deprecated Use [dev.dcore.cli.command.Output].
+@Deprecated(since = "0.2")
+public final class OutputOptions extends HelpOption {
+  @Option(names = "--json", description = "Prints JSON.")
+  private boolean json;
+
+  public boolean json() {
+    return json;
+  }
+}

@@ -1,0 +1,33 @@
+package dev.dcore.kernel.cluster.planning;
+
+/// @deprecated Use [Requirements], which has the same components.
+@Deprecated(since = "0.2")
+public record Wish(int members, long detectWithinNanos, double mistakesPerDay, double loss) {
+  /// As [Requirements.Plan].
+  public record Plan(Timing timing, Forecast forecast) {}
+
+  /// As [Requirements.Refused].
+  public static final class Refused extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    Refused(Requirements.Refused cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /// @throws IllegalArgumentException in one sentence for people
+  public Wish {
+    Requirements _ = new Requirements(members, detectWithinNanos, mistakesPerDay, loss);
+  }
+
+  /// As [Requirements#plan].
+  public Plan plan() throws Refused {
+    try {
+      Requirements.Plan plan =
+          new Requirements(members, detectWithinNanos, mistakesPerDay, loss).plan();
+      return new Plan(plan.timing(), plan.forecast());
+    } catch (Requirements.Refused e) {
+      throw new Refused(e);
+    }
+  }
+}

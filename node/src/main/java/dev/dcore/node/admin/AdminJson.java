@@ -1,0 +1,44 @@
+package dev.dcore.node.admin;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.node.Explanation;
+import dev.dcore.node.MemberChange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Members, views and explanations as the admin API shows them.
+///
+/// @deprecated Use [MemberJson], or ask the agent with an [AdminClient].
+@Deprecated(since = "0.2")
+public final class AdminJson {
+  private AdminJson() {}
+
+  public static Map<String, @Nullable Object> member(Member member) {
+    return MemberJson.of(member);
+  }
+
+  public static List<Map<String, @Nullable Object>> members(List<Member> members) {
+    return List.copyOf(MemberJson.list(members));
+  }
+
+  /// @param members the weak view, which begins with the node itself
+  public static Map<String, @Nullable Object> stableView(StableView view, List<Member> members) {
+    return MemberRoutes.stableView(view, members);
+  }
+
+  public static Map<String, @Nullable Object> change(MemberChange change) {
+    return MemberJson.of(change);
+  }
+
+  public static Map<String, @Nullable Object> explanation(Explanation explanation) {
+    return MemberRoutes.explanation(explanation);
+  }
+
+  /// On one line.
+  public static String text(Object json) {
+    return new String(JsonObject.line(json), StandardCharsets.UTF_8).stripTrailing();
+  }
+}

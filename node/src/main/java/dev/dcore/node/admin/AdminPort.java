@@ -1,0 +1,31 @@
+package dev.dcore.node.admin;
+
+import dev.dcore.io.http.HttpPort;
+import dev.dcore.node.NodeFailed;
+import java.net.InetSocketAddress;
+
+/// The port of an admin API, taken before there is a node.
+///
+/// @deprecated Use [AdminServer#listen].
+@Deprecated(since = "0.2")
+public final class AdminPort implements AutoCloseable {
+  private final HttpPort port;
+
+  private AdminPort(HttpPort port) {
+    this.port = port;
+  }
+
+  /// As [AdminServer#listen].
+  public static AdminPort take(InetSocketAddress bind) throws NodeFailed {
+    return new AdminPort(AdminServer.listen(bind));
+  }
+
+  HttpPort http() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    port.close();
+  }
+}
