@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "Exits 1 if something could not be measured. A missed target is printed, and is no failure."
     })
 public final class BenchCommand implements Callable<Integer> {
-  private static final List<String> NAMES =
+  static final List<String> NAMES =
       List.of(
           "ground",
           "membership",

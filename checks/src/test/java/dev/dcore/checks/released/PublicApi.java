@@ -1,197 +1,289 @@
 package dev.dcore.checks.released;
 
-import java.lang.reflect.AccessFlag;
+import static java.util.stream.Collectors.joining;
+
+import dev.dcore.cli.released.Promises;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
-import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.GenericDeclaration;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
-import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// The API that programs can use, as lines of text: one for each type, with all that a program
-/// which implements it, switches over it or takes it apart depends on, and one for each member.
+/// What the sources and binaries of programs depend on in a set of types.
 ///
-/// A later release is compatible if it still has each of these lines.
+/// A release promises facts about each type: its kind, supertypes, record components and members,
+/// and which methods a subtype has to implement. A later version keeps a promise if it offers the
+/// same fact, also by inheritance. It may add enum constants and permitted subtypes.
 final class PublicApi {
-  private final SortedMap<String, Class<?>> types = new TreeMap<>();
+  private static final String EXTENSIBLE = "can be extended";
+  private static final String ABSTRACT = "requires ";
+  private static final Pattern OWN_PREFIX =
+      Pattern.compile("dev\\.dcore\\.|java\\.lang\\.(?=[A-Z])");
 
-  /// @param front types that programs begin with; what their signatures name is part of the API too
-  PublicApi(Collection<Class<?>> front) {
-    for (Class<?> type : front) {
-      if (isVisible(type)) {
-        add(type);
-        SortedSet<String> named = new TreeSet<>();
-        signatures(type).forEach(signature -> addNamed(signature, named));
-      }
-    }
+  /// Supertypes that follow from other facts.
+  private static final List<Class<?>> IMPLIED = List.of(Object.class, Record.class, Enum.class);
+
+  private static final List<String> OF_EVERY_RECORD =
+      List.of("boolean equals(Object)", "int hashCode()", "String toString()");
+
+  private final Map<String, Class<?>> types = new TreeMap<>();
+
+  /// @param exported all classes of the exported packages, whatever their access
+  PublicApi(Collection<Class<?>> exported) {
+    exported.stream().filter(PublicApi::isVisible).forEach(type -> types.put(name(type), type));
   }
 
-  List<String> lines() {
-    List<String> lines = new ArrayList<>();
-    for (Class<?> type : types.values()) {
-      lines.add(header(type));
-      SortedSet<String> members = new TreeSet<>();
-      for (Field field : type.getDeclaredFields()) {
-        if (isOpen(type, field.getModifiers()) && !field.isEnumConstant()) {
-          members.add(field.toGenericString());
-        }
-      }
-      for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-        if (isOpen(type, constructor.getModifiers()) && !constructor.isSynthetic()) {
-          members.add(constructor.toGenericString());
-        }
-      }
-      for (Method method : type.getDeclaredMethods()) {
-        if (isOpen(type, method.getModifiers()) && !method.isSynthetic()) {
-          members.add(method.toGenericString().replace("synchronized ", ""));
-        }
-      }
-      members.forEach(member -> lines.add("  " + member));
-    }
-    lines.replaceAll(line -> line.replace("dev.dcore.", "").replace("java.lang.", ""));
-    return lines;
+  /// What a release of these types promises.
+  Promises promises() {
+    Promises promises = new Promises();
+    types.forEach(
+        (name, type) -> {
+          promises.addAll(name, shape(type));
+          // A visible supertype makes its own promises.
+          List<Class<?>> owners =
+              ancestry(type).stream().filter(each -> each == type || !isVisible(each)).toList();
+          owners.stream()
+              .flatMap(PublicApi::supertypes)
+              .filter(each -> isVisible(raw(each)) && !IMPLIED.contains(raw(each)))
+              .forEach(each -> promises.add(name, "extends " + name(each)));
+          members(type)
+              .filter(member -> owners.contains(member.getDeclaringClass()))
+              .map(member -> describe(member, type))
+              .filter(fact -> !type.isRecord() || !OF_EVERY_RECORD.contains(fact))
+              .forEach(fact -> promises.add(name, fact));
+          promises.addAll(name, abstractMethods(type));
+        });
+    return promises;
   }
 
-  private void add(Class<?> type) {
-    types.put(type.getName(), type);
+  /// The promises that these types break, each as `TYPE: FACT`.
+  List<String> breaks(Promises released) {
+    List<String> breaks = new ArrayList<>();
+    for (String name : released.subjects()) {
+      Class<?> type = types.get(name);
+      if (type == null) {
+        breaks.add(name + ": is exported");
+        continue;
+      }
+      Set<String> promised = released.of(name);
+      Set<String> offered = offers(type);
+      promised.stream()
+          .filter(fact -> !fact.startsWith(ABSTRACT) && !offered.contains(fact))
+          .forEach(fact -> breaks.add(name + ": " + fact));
+      if (promised.contains(EXTENSIBLE)) {
+        abstractMethods(type).stream()
+            .filter(fact -> !promised.contains(fact))
+            .forEach(fact -> breaks.add(name + ": never " + fact));
+      }
+    }
+    return breaks;
   }
 
-  private void addNamed(Type named, SortedSet<String> seen) {
-    switch (named) {
-      case Class<?> type when type.isArray() -> addNamed(type.getComponentType(), seen);
-      case Class<?> type -> {
-        if (type.getName().startsWith("dev.dcore.") && isVisible(type)) {
-          add(type);
-        }
-      }
-      case ParameterizedType type -> {
-        addNamed(type.getRawType(), seen);
-        addAll(type.getActualTypeArguments(), seen);
-      }
-      case GenericArrayType type -> addNamed(type.getGenericComponentType(), seen);
-      case WildcardType type -> {
-        addAll(type.getUpperBounds(), seen);
-        addAll(type.getLowerBounds(), seen);
-      }
-      case TypeVariable<? extends GenericDeclaration> type -> {
-        if (seen.add(type.getGenericDeclaration() + " " + type.getName())) {
-          addAll(type.getBounds(), seen);
-        }
-      }
-      default -> throw new AssertionError("no such kind of type: " + named);
-    }
+  private static Set<String> offers(Class<?> type) {
+    Set<String> offered = new TreeSet<>(shape(type));
+    ancestry(type).stream()
+        .flatMap(PublicApi::supertypes)
+        .forEach(each -> offered.add("extends " + name(each)));
+    members(type)
+        .map(member -> describe(member, type))
+        .forEach(
+            fact -> {
+              // Dropping `final`, or accepting varargs for an array, takes nothing away.
+              for (String form : List.of(fact, fact.replace("...)", "[])"))) {
+                offered.add(form);
+                offered.add("final " + form);
+              }
+            });
+    return offered;
   }
 
-  private void addAll(Type[] named, SortedSet<String> seen) {
-    for (Type type : named) {
-      addNamed(type, seen);
-    }
-  }
-
-  private static List<Type> signatures(Class<?> type) {
-    List<Type> named = new ArrayList<>(Arrays.asList(type.getGenericInterfaces()));
-    if (type.getGenericSuperclass() != null) {
-      named.add(type.getGenericSuperclass());
-    }
-    if (type.isSealed()) {
-      named.addAll(Arrays.asList(type.getPermittedSubclasses()));
-    }
-    for (Field field : type.getDeclaredFields()) {
-      if (isOpen(type, field.getModifiers())) {
-        named.add(field.getGenericType());
-      }
-    }
-    for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-      if (isOpen(type, constructor.getModifiers())) {
-        named.addAll(Arrays.asList(constructor.getGenericParameterTypes()));
-      }
-    }
-    for (Method method : type.getDeclaredMethods()) {
-      if (isOpen(type, method.getModifiers()) && !method.isSynthetic()) {
-        named.add(method.getGenericReturnType());
-        named.addAll(Arrays.asList(method.getGenericParameterTypes()));
-        named.addAll(Arrays.asList(method.getGenericExceptionTypes()));
-      }
-    }
-    return named;
-  }
-
-  private static String header(Class<?> type) {
-    StringBuilder line = new StringBuilder(type.toGenericString());
+  private static List<String> shape(Class<?> type) {
+    List<String> facts = new ArrayList<>();
+    facts.add("is " + kind(type) + parameters(type.getTypeParameters()));
     if (type.isRecord()) {
-      line.append(
+      // Record patterns depend on these.
+      facts.add(
           Arrays.stream(type.getRecordComponents())
-              .map(PublicApi::component)
-              .collect(Collectors.joining(", ", "(", ")")));
+              .map(each -> name(each.getGenericType()) + " " + each.getName())
+              .collect(joining(", ", "has the components (", ")")));
     }
-    if (type.getGenericSuperclass() != null && !type.isRecord() && !type.isEnum()) {
-      line.append(" extends ").append(type.getGenericSuperclass().getTypeName());
+    if (type.isSealed() && !type.isEnum()) {
+      // A switch without a default depends on it.
+      facts.add("is sealed");
     }
-    append(line, " implements ", names(type.getGenericInterfaces()));
-    if (type.isSealed()) {
-      append(line, " permits ", names(type.getPermittedSubclasses()));
-    } else if (type.isInterface() || type.accessFlags().contains(AccessFlag.ABSTRACT)) {
-      append(line, " leaves open ", abstractMethods(type));
+    if (isExtensible(type)) {
+      facts.add(EXTENSIBLE);
     }
-    if (type.isEnum()) {
-      List<String> constants = new ArrayList<>();
-      for (Field field : type.getDeclaredFields()) {
-        if (field.isEnumConstant()) {
-          constants.add(field.getName());
+    if (!Modifier.isAbstract(type.getModifiers()) && constructors(type).findAny().isPresent()) {
+      facts.add("can be instantiated");
+    }
+    return facts;
+  }
+
+  private static String kind(Class<?> type) {
+    if (type.isInterface()) {
+      return type.isAnnotation() ? "an annotation" : "an interface";
+    }
+    return type.isEnum() ? "an enum" : "a class";
+  }
+
+  private static boolean isExtensible(Class<?> type) {
+    return !type.isSealed()
+        && !Modifier.isFinal(type.getModifiers())
+        && (type.isInterface() || constructors(type).findAny().isPresent());
+  }
+
+  /// For an annotation, the elements that have no default.
+  private static SortedSet<String> abstractMethods(Class<?> type) {
+    SortedSet<String> facts = new TreeSet<>();
+    if (isExtensible(type)) {
+      methods(type)
+          .filter(each -> Modifier.isAbstract(each.getModifiers()))
+          .filter(each -> each.getDefaultValue() == null)
+          .forEach(each -> facts.add(ABSTRACT + erased(each)));
+    }
+    return facts;
+  }
+
+  /// Those that a program can use, inherited ones included.
+  private static Stream<Member> members(Class<?> type) {
+    Stream<Field> fields =
+        ancestry(type).stream().flatMap(each -> Arrays.stream(each.getDeclaredFields()));
+    Stream<Method> methods = methods(type).map(each -> each.isBridge() ? overridden(each) : each);
+    return Stream.<Stream<? extends Member>>of(constructors(type), fields, methods)
+        .<Member>flatMap(each -> each)
+        .filter(PublicApi::isAccessible)
+        .filter(each -> Modifier.isPublic(each.getModifiers()) || isExtensible(type));
+  }
+
+  private static Stream<Constructor<?>> constructors(Class<?> type) {
+    return Arrays.stream(type.getDeclaredConstructors()).filter(PublicApi::isAccessible);
+  }
+
+  /// Without overridden ones.
+  private static Stream<Method> methods(Class<?> type) {
+    List<Method> methods = new ArrayList<>(List.of(type.getMethods()));
+    Set<String> seen = new TreeSet<>();
+    for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+      for (Method method : each.getDeclaredMethods()) {
+        if (seen.add(erased(method)) && !Modifier.isPublic(method.getModifiers())) {
+          methods.add(method);
         }
       }
-      append(line, " is one of ", constants);
     }
-    return line.toString();
+    return methods.stream();
   }
 
-  private static String component(RecordComponent component) {
-    return component.getGenericType().getTypeName() + " " + component.getName();
+  /// A bridge stands for the method that it overrides: binaries link to the bridge, and sources
+  /// accept the narrower return type.
+  private static Method overridden(Method bridge) {
+    return ancestry(bridge.getDeclaringClass()).stream()
+        .flatMap(each -> Arrays.stream(each.getDeclaredMethods()))
+        .filter(each -> !each.isBridge() && erased(each).equals(erased(bridge)))
+        .filter(each -> each.getReturnType() == bridge.getReturnType())
+        .findFirst()
+        .orElse(bridge);
   }
 
-  private static List<String> names(Type[] types) {
-    return Arrays.stream(types).map(Type::getTypeName).toList();
+  private static String describe(Member member, Class<?> type) {
+    int modifiers = member.getModifiers() & (Modifier.PROTECTED | Modifier.STATIC);
+    boolean isFinal =
+        Modifier.isFinal(member.getModifiers()) && (member instanceof Field || isExtensible(type));
+    String prefix =
+        (isFinal ? "final " : "") + (modifiers == 0 ? "" : Modifier.toString(modifiers) + " ");
+    return prefix
+        + switch (member) {
+          case Field field -> name(field.getGenericType()) + " " + field.getName();
+          case Method method ->
+              signature(method, name(method.getGenericReturnType()) + " " + method.getName());
+          default -> signature((Executable) member, "new");
+        };
   }
 
-  private static List<String> abstractMethods(Class<?> type) {
-    return Arrays.stream(type.getDeclaredMethods())
-        .filter(method -> Modifier.isAbstract(method.getModifiers()))
-        .map(Method::getName)
-        .sorted()
-        .toList();
+  private static String signature(Executable executable, String name) {
+    String arguments = names(Arrays.stream(executable.getGenericParameterTypes()), ", ");
+    String checked =
+        Arrays.stream(executable.getGenericExceptionTypes())
+            .filter(PublicApi::isChecked)
+            .map(PublicApi::name)
+            .sorted()
+            .collect(joining(", "));
+    return (parameters(executable.getTypeParameters()) + " " + name).strip()
+        + "("
+        + (executable.isVarArgs() ? arguments.replaceFirst("\\[]$", "...") : arguments)
+        + ")"
+        + (checked.isEmpty() ? "" : " throws " + checked);
   }
 
-  private static void append(StringBuilder line, String what, List<String> names) {
-    if (!names.isEmpty()) {
-      line.append(what).append(String.join(", ", names));
-    }
+  private static String erased(Method method) {
+    return method.getName() + "(" + names(Arrays.stream(method.getParameterTypes()), ", ") + ")";
   }
 
-  private static boolean isOpen(Class<?> type, int modifiers) {
-    return Modifier.isPublic(modifiers)
-        || (Modifier.isProtected(modifiers) && !Modifier.isFinal(type.getModifiers()));
+  private static String parameters(TypeVariable<?>[] variables) {
+    return variables.length == 0
+        ? ""
+        : Arrays.stream(variables)
+            .map(each -> each + " extends " + names(Arrays.stream(each.getBounds()), " & "))
+            .map(each -> each.replaceFirst(" extends Object$", ""))
+            .collect(joining(", ", " <", ">"));
+  }
+
+  private static boolean isChecked(Type thrown) {
+    return !(thrown instanceof Class<?> type
+        && (RuntimeException.class.isAssignableFrom(type) || Error.class.isAssignableFrom(type)));
+  }
+
+  /// The type and all its supertypes.
+  private static Set<Class<?>> ancestry(Class<?> type) {
+    Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
+    supertypes(type).forEach(each -> all.addAll(ancestry(raw(each))));
+    return all;
+  }
+
+  private static Stream<Type> supertypes(Class<?> type) {
+    return Stream.concat(
+        Stream.ofNullable(type.getGenericSuperclass()), Arrays.stream(type.getGenericInterfaces()));
+  }
+
+  private static Class<?> raw(Type supertype) {
+    return (Class<?>)
+        (supertype instanceof ParameterizedType generic ? generic.getRawType() : supertype);
+  }
+
+  private static String names(Stream<? extends Type> types, String separator) {
+    return types.map(PublicApi::name).collect(joining(separator));
+  }
+
+  private static String name(Type type) {
+    return OWN_PREFIX.matcher(type.getTypeName()).replaceAll("");
+  }
+
+  private static boolean isAccessible(Member member) {
+    return isAccessible(member.getModifiers()) && !member.isSynthetic();
+  }
+
+  private static boolean isAccessible(int modifiers) {
+    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
   private static boolean isVisible(Class<?> type) {
-    for (Class<?> each = type; each != null; each = each.getDeclaringClass()) {
-      if (!Modifier.isPublic(each.getModifiers())) {
-        return false;
-      }
-    }
-    return !type.isAnonymousClass() && !type.isLocalClass();
+    Class<?> outer = type.getDeclaringClass();
+    return isAccessible(type.getModifiers()) && (outer == null || isVisible(outer));
   }
 }

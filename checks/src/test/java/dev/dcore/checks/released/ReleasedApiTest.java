@@ -1,98 +1,64 @@
 package dev.dcore.checks.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.adapters.rocksdb.RocksBytes;
+import dev.dcore.cli.Main;
+import dev.dcore.cli.released.Promises;
 import dev.dcore.io.persistence.WriteAheadLog;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.node.Node;
 import dev.dcore.sim.runtime.Simulation;
-import java.net.URI;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Programs written against the released API compile and run with this one.
+/// Programs written against a released API compile and link with this one.
 class ReleasedApiTest {
-  private static final Path RECORDED = Path.of("src/test/resources/released/api.txt");
+  private static final String FILE = "api.txt";
 
-  /// Where programs begin. A name that ends with a dot stands for all packages below it.
-  private static final List<String> FRONT =
-      List.of(
-          "dev.dcore.node",
-          "dev.dcore.io.persistence",
-          "dev.dcore.kernel.persistence.",
-          "dev.dcore.adapters.rocksdb",
-          "dev.dcore.sim.");
-
-  /// One class of each module in which these packages are.
+  /// One class of each published module.
   private static final List<Class<?>> MODULES =
-      List.of(Node.class, WriteAheadLog.class, Disk.class, RocksBytes.class, Simulation.class);
+      List.of(
+          Disk.class,
+          WriteAheadLog.class,
+          Simulation.class,
+          Node.class,
+          RocksBytes.class,
+          Main.class);
 
-  /// `-Ddcore.released.api=FILE` writes today's API to the file: what the next release promises.
   @Test
-  void nothingReleasedIsGone() throws Exception {
-    List<String> now = api();
-    String target = System.getProperty("dcore.released.api");
-    if (target != null) {
-      Files.write(Path.of(target), now);
-    }
-    List<String> gone = new ArrayList<>(Files.readAllLines(RECORDED));
-    gone.removeAll(new TreeSet<>(now));
-    assertEquals(
-        "",
-        String.join("\n", gone),
-        "programs use these: keep them as they are, and put the better form beside them");
-  }
+  void everyReleasedTypeAndMemberIsKept() throws Exception {
+    PublicApi today = today();
+    today.promises().recordIfAsked(FILE);
 
-  private static List<String> api() throws Exception {
-    List<Class<?>> front = new ArrayList<>();
-    for (Class<?> module : MODULES) {
-      for (String name : classNames(module)) {
-        if (isFront(name.substring(0, name.lastIndexOf('.')))) {
-          front.add(Class.forName(name, false, module.getClassLoader()));
-        }
+    for (Map.Entry<String, Promises> release : Promises.released(FILE).entrySet()) {
+      List<String> breaks = today.breaks(release.getValue());
+      for (String withdrawn : Promises.withdrawn(release.getKey())) {
+        Predicate<String> covered =
+            Pattern.compile(Pattern.quote(withdrawn) + "[$: ].*").asMatchPredicate();
+        assertTrue(breaks.removeIf(covered), withdrawn + " is kept: delete it from withdrawn.txt");
       }
-    }
-    return new PublicApi(front).lines();
-  }
-
-  private static boolean isFront(String packageName) {
-    return FRONT.stream()
-        .anyMatch(
-            each ->
-                each.endsWith(".")
-                    ? (packageName + ".").startsWith(each)
-                    : packageName.equals(each));
-  }
-
-  /// All classes that stand where this one does: in a folder, or in a jar.
-  private static List<String> classNames(Class<?> module) throws Exception {
-    Path place = Path.of(module.getProtectionDomain().getCodeSource().getLocation().toURI());
-    if (Files.isDirectory(place)) {
-      return classNames(place);
-    }
-    try (FileSystem jar = FileSystems.newFileSystem(URI.create("jar:" + place.toUri()), Map.of())) {
-      return classNames(jar.getPath("/"));
+      assertEquals(
+          "",
+          String.join("\n", breaks),
+          "programs written for "
+              + release.getKey()
+              + " rely on these: keep them, deprecated if need be");
     }
   }
 
-  private static List<String> classNames(Path root) throws Exception {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .map(file -> root.relativize(file).toString())
-          .filter(file -> file.endsWith(".class") && file.startsWith("dev"))
-          .map(file -> file.substring(0, file.length() - ".class".length()).replace('/', '.'))
-          .filter(name -> !name.endsWith(".package-info"))
-          .sorted()
-          .toList();
+  static PublicApi today() throws Exception {
+    List<Class<?>> exported = new ArrayList<>();
+    for (Class<?> module : MODULES) {
+      Path place = Path.of(module.getProtectionDomain().getCodeSource().getLocation().toURI());
+      exported.addAll(ExportedClasses.of(place, module.getClassLoader()));
     }
+    return new PublicApi(exported);
   }
 }

@@ -1,0 +1,42 @@
+package dev.dcore.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.figures.Statistic;
+import dev.dcore.cli.Main;
+import dev.dcore.cli.released.CommandFacts;
+import dev.dcore.cli.released.JsonFields;
+import dev.dcore.cli.released.Promises;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// Scripts written for a release find the options of `dcore bench` and the fields of its rows.
+class ReleasedBenchTest {
+  private static final String FILE = "bench.txt";
+
+  @Test
+  void everyReleasedOptionAndFieldIsKept() throws IOException {
+    Promises today = CommandFacts.of(Main.commandLine().getSubcommands().get("bench"));
+    BenchCommand.NAMES.forEach(name -> today.add("dcore bench", "parameter 0 can be " + name));
+    today.addAll("dcore bench --json", JsonFields.of(Row.json(rows())));
+    today.recordIfAsked(FILE);
+
+    for (Map.Entry<String, Promises> release : Promises.released(FILE).entrySet()) {
+      assertEquals(
+          "",
+          String.join("\n", CommandFacts.breaks(release.getValue(), today)),
+          "scripts written for " + release.getKey() + " rely on these");
+    }
+  }
+
+  /// A row in which no field is null.
+  private static List<Row> rows() {
+    Samples samples = Samples.of(1).withErrors("one run failed");
+    return List.of(Row.of(Figure.atMost("start", "s", 2), samples, Statistic.MEDIAN, "peer", 2.0));
+  }
+}

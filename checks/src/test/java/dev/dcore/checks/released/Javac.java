@@ -1,0 +1,35 @@
+package dev.dcore.checks.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/// The Java compiler, with the class path of the test.
+final class Javac {
+  private Javac() {}
+
+  /// Compiles the sources of a directory, and fails with the compiler's messages.
+  static void compile(Path sources, Path classes) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
+    try (Stream<Path> files = Files.list(sources)) {
+      files
+          .map(Path::toString)
+          .filter(file -> file.endsWith(".java"))
+          .sorted()
+          .forEach(arguments::add);
+    }
+    ByteArrayOutputStream complaints = new ByteArrayOutputStream();
+    int exitCode =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, complaints, complaints, arguments.toArray(String[]::new));
+    assertEquals(0, exitCode, () -> complaints.toString(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.dcore.checks.released;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The comparison of APIs finds each kind of break, and allows each kind of addition.
+class PublicApiTest {
+  /// Each row has the nested types of a class before, these after, and a part of the complaint.
+  private static final String BREAKS =
+      """
+      public class A {}                                 |                                                  | $A: is exported
+      public class A {}                                 | class A {}                                       | $A: is exported
+      public class A {}                                 | public final class A {}                          | can be extended
+      public class A {}                                 | public abstract class A {}                       | can be instantiated
+      public class A {}                                 | public class A { private A() {} }                | new(
+      public static class A {}                          | public class A {}                                | new()
+      public class A {}                                 | public interface A {}                            | is a class
+      public class A<T> {}                              | public class A<T extends Number> {}              | is a class <T>
+      public interface A {}                             | public sealed interface A {} record B() implements A {} | can be extended
+      public sealed interface A {} record B() implements A {} | public interface A {}                      | is sealed
+      public class A implements Cloneable {}            | public class A {}                                | extends Cloneable
+      public record A(int a) {}                         | public record A(int a, int b) { public A(int a) { this(a, 0); } } | has the components
+      public enum A { X, Y }                            | public enum A { X }                              | A Y
+      public int f;                                     |                                                  | int f
+      public int f;                                     | public long f;                                   | int f
+      public int f;                                     | public final int f = 0;                          | int f
+      public void m() {}                                |                                                  | void m()
+      protected void m() {}                             |                                                  | protected void m()
+      public void m() {}                                | protected void m() {}                            | void m()
+      public void m() {}                                | public static void m() {}                        | void m()
+      public void m() {}                                | public final void m() {}                         | void m()
+      public void m(int a) {}                           | public void m(long a) {}                         | void m(int)
+      public void m(int a) {}                           | public void m(int a, int... b) {}                | void m(int)
+      public void m(int... a) {}                        | public void m(int[] a) {}                        | void m(int...)
+      public Object m() { return 1; }                   | public Integer m() { return 1; }                 | Object m()
+      public void m(Iterable<Long> a) {}                | public void m(Iterable<Byte> a) {}               | m(Iterable<Long>)
+      public void m() {}                                | public void m() throws Exception {}              | void m()
+      public void m() throws Exception {}               | public void m() {}                               | m() throws Exception
+      class B { public void m() {} } public class A extends B {} | class B {} public class A extends B {}  | $A: void m()
+      public interface A {}                             | public interface A { void m(); }                 | never requires m()
+      public interface A {}                             | public interface A extends Runnable {}           | never requires run()
+      public interface A { default void m() {} }        | public interface A { void m(); }                 | never requires m()
+      public abstract class A {}                        | public abstract class A { abstract void m(); }   | never requires m()
+      public @interface A {}                            | public @interface A { int a(); }                 | never requires a()
+      """;
+
+  private static final String ADDITIONS =
+      """
+                                                        | public class A {} public int f; public void m() {}
+      public class A {}                                 | public class A extends Exception implements Cloneable {}
+      public final class A { public final void m() {} } | public class A { public void m() {} }
+      public final void m() {}                          | public void m() {}
+      public enum A { X }                               | public enum A { W, X, Y {} }
+      public interface A {}                             | public interface A { default void m() {} static void n() {} }
+      public interface A { void m(); }                  | public interface A { default void m() {} }
+      public interface A { void m(); }                  | public interface B { void m(); } public interface A extends B {}
+      public class A { public void m() {} }             | class B { public void m() {} } public class A extends B {}
+      public class A { public Object m() { return 1; } } | interface B { Object m(); } public class A implements B { public Long m() { return 1L; } }
+      public sealed interface A {} record B() implements A {} | public sealed interface A { int c(); } record B(int c) implements A {} public record C(int c) implements A {}
+      public @interface A {}                            | public @interface A { int a() default 0; }
+      public void m(int[] a) {}                         | public void m(int... a) {}
+      public void m() {}                                | public synchronized void m() throws IllegalStateException {}
+      void m() {} private int f; class A {}             |
+      """;
+
+  @TempDir private Path directory;
+
+  @TestFactory
+  Stream<DynamicTest> breaksAreFoundAndAdditionsAllowed() throws Exception {
+    List<String[]> rows = (BREAKS + ADDITIONS).lines().map(line -> line.split("\\|", -1)).toList();
+    PublicApi before = compile("before", rows, row -> row[0], "exports dropped;");
+    PublicApi after = compile("after", rows, row -> row[1], "exports dropped to java.base;");
+    List<String> breaks = after.breaks(before.promises());
+
+    List<DynamicTest> tests = new ArrayList<>();
+    for (int i = 0; i < rows.size(); i++) {
+      String[] row = rows.get(i);
+      String type = "kept.Row" + i;
+      String found =
+          breaks.stream().filter(each -> each.matches(type + "[$:].*")).collect(joining("\n"));
+      tests.add(
+          DynamicTest.dynamicTest(
+              row[0].strip() + " -> " + row[1].strip(),
+              row.length == 2
+                  ? () -> assertEquals("", found)
+                  : () -> assertTrue(found.contains(row[2].strip()), found)));
+    }
+    tests.add(
+        DynamicTest.dynamicTest(
+            "a package that is not exported to everyone",
+            () -> assertTrue(breaks.contains("dropped.A: is exported"), breaks::toString)));
+    return tests.stream();
+  }
+
+  private PublicApi compile(
+      String version, List<String[]> rows, Function<String[], String> body, String export)
+      throws Exception {
+    Path sources = Files.createDirectory(directory.resolve(version));
+    Files.writeString(
+        sources.resolve("module-info.java"), "module m { exports kept; " + export + " }");
+    Files.writeString(sources.resolve("A.java"), "package dropped; public class A {}");
+    for (int i = 0; i < rows.size(); i++) {
+      Files.writeString(
+          sources.resolve("Row" + i + ".java"),
+          "package kept; public class Row" + i + " { " + body.apply(rows.get(i)) + " }");
+    }
+    Path classes = directory.resolve(version + "-classes");
+    Javac.compile(sources, classes);
+    // It stays open, since reflection loads classes later. For a directory it holds no file.
+    URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
+    return new PublicApi(ExportedClasses.of(classes, loader));
+  }
+}

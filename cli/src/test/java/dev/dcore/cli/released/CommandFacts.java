@@ -1,0 +1,125 @@
+package dev.dcore.cli.released;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgGroupSpec;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Range;
+
+/// What scripts depend on in commands: names, aliases, options, parameters and variables.
+///
+/// Most facts say what a command accepts, and must stay. Those that begin with `requires` say what
+/// it demands, and a command must not gain one.
+public final class CommandFacts {
+  private static final String REQUIRES = "requires ";
+
+  /// Stands for all larger numbers of values.
+  private static final int MANY = 5;
+
+  private CommandFacts() {}
+
+  /// Of a command and all its subcommands.
+  public static Promises of(CommandLine command) {
+    Promises promises = new Promises();
+    add(command.getCommandSpec(), promises);
+    return promises;
+  }
+
+  /// The released promises that today's commands break, each as `COMMAND: FACT`.
+  public static List<String> breaks(Promises released, Promises today) {
+    List<String> breaks = new ArrayList<>(released.missingFrom(today));
+    breaks.removeIf(each -> each.contains(": " + REQUIRES));
+    for (String command : released.subjects()) {
+      today.of(command).stream()
+          .filter(fact -> fact.startsWith(REQUIRES) && !released.of(command).contains(fact))
+          .forEach(fact -> breaks.add(command + ": never " + fact));
+    }
+    return breaks;
+  }
+
+  private static void add(CommandSpec command, Promises promises) {
+    String name = command.qualifiedName();
+    promises.add(name, "exists");
+    for (String alias : command.aliases()) {
+      promises.add(name, "has the alias " + alias);
+    }
+    command.options().forEach(option -> promises.addAll(name, facts(command, option)));
+    promises.addAll(name, parameters(command.positionalParameters()));
+    for (ArgGroupSpec group : command.argGroups()) {
+      if (group.multiplicity().min() > 0 && group.positionalParameters().isEmpty()) {
+        promises.add(name, REQUIRES + "a choice from a group");
+      } else if (group.exclusive() && !group.positionalParameters().isEmpty()) {
+        group
+            .options()
+            .forEach(each -> promises.add(name, each.longestName() + " replaces a parameter"));
+      }
+    }
+    command.subcommands().values().forEach(each -> add(each.getCommandSpec(), promises));
+  }
+
+  private static List<String> facts(CommandSpec command, OptionSpec option) {
+    List<String> facts = new ArrayList<>();
+    for (String name : option.names()) {
+      counts(option.arity()).forEach(count -> facts.add(name + " takes " + count));
+    }
+    String name = option.longestName();
+    if (option.negatable()) {
+      facts.add(command.negatableOptionTransformer().makeNegative(name, command) + " takes 0");
+    }
+    if (option.isMultiValue()) {
+      facts.add(name + " can be repeated");
+    }
+    if (!option.splitRegex().isEmpty()) {
+      facts.add(name + " is split at " + option.splitRegex());
+    }
+    if (option.required() && option.group() == null) {
+      facts.add(REQUIRES + name);
+    }
+    if (command.findOption("--config") != null && !option.usageHelp()) {
+      facts.add("reads DCORE_" + name.substring(2).replace('-', '_').toUpperCase(Locale.ROOT));
+    }
+    facts.addAll(choices(name, option));
+    return facts;
+  }
+
+  private static List<String> parameters(List<PositionalParamSpec> parameters) {
+    List<String> facts = new ArrayList<>();
+    int least = 0;
+    int most = 0;
+    for (PositionalParamSpec each : parameters) {
+      least +=
+          each.group() == null || each.group().multiplicity().min() > 0 ? each.arity().min() : 0;
+      most +=
+          each.isMultiValue() && each.index().max() >= MANY
+              ? MANY
+              : Math.min(each.arity().max(), MANY);
+      facts.addAll(choices("parameter " + each.index(), each));
+    }
+    counts(Range.valueOf(least + ".." + most)).forEach(count -> facts.add("parameters: " + count));
+    return facts;
+  }
+
+  private static List<String> counts(Range arity) {
+    List<String> counts = new ArrayList<>();
+    for (int count = arity.min(); count <= Math.min(arity.max(), MANY); count++) {
+      counts.add(count == MANY ? "many" : Integer.toString(count));
+    }
+    return counts;
+  }
+
+  /// The constants of an enum.
+  private static List<String> choices(String name, ArgSpec argument) {
+    List<String> facts = new ArrayList<>();
+    if (argument.completionCandidates() != null) {
+      for (String choice : argument.completionCandidates()) {
+        facts.add(name + " can be " + choice.toLowerCase(Locale.ROOT));
+      }
+    }
+    return facts;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.dcore.cli.released;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Facts that programs rely on, by subject: a type, a command or a route. Thread-safe.
+///
+/// Each release has its files in `released/promises/VERSION` of the module `checks`. In a file a
+/// subject begins a line, and its facts follow, indented. `-Ddcore.release=VERSION` makes the tests
+/// write the files of a new release from today's code.
+public final class Promises {
+  private static final Path RELEASES = Path.of("../checks/src/test/resources/released/promises");
+  private static final String INDENT = "  ";
+
+  private final SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
+
+  /// The promises of each release that has this file, by version.
+  public static SortedMap<String, Promises> released(String file) throws IOException {
+    SortedMap<String, Promises> releases = new TreeMap<>();
+    try (Stream<Path> versions = Files.list(RELEASES)) {
+      for (Path version : versions.filter(each -> Files.exists(each.resolve(file))).toList()) {
+        releases.put(
+            version.getFileName().toString(), parse(Files.readAllLines(version.resolve(file))));
+      }
+    }
+    if (releases.isEmpty()) {
+      throw new AssertionError("no release in " + RELEASES + " has " + file);
+    }
+    return releases;
+  }
+
+  /// The entries of a release's `withdrawn.txt`: what a later release did not keep, and why.
+  public static SortedSet<String> withdrawn(String version) throws IOException {
+    Path file = RELEASES.resolve(version).resolve("withdrawn.txt");
+    return parse(Files.exists(file) ? Files.readAllLines(file) : List.of()).subjects();
+  }
+
+  private static Promises parse(List<String> lines) {
+    Promises promises = new Promises();
+    String subject = "";
+    for (String line : lines) {
+      if (line.startsWith(INDENT)) {
+        promises.add(subject, line.strip());
+      } else if (!line.isEmpty() && !line.startsWith("#")) {
+        subject = line;
+        promises.addAll(subject, List.of());
+      }
+    }
+    return promises;
+  }
+
+  /// Writes these as the promises of the release that `dcore.release` names, if it is set.
+  ///
+  /// @throws java.nio.file.FileAlreadyExistsException when that release has the file already
+  public void recordIfAsked(String file) throws IOException {
+    String version = System.getProperty("dcore.release");
+    if (version != null) {
+      Path directory = Files.createDirectories(RELEASES.resolve(version));
+      Files.write(directory.resolve(file), lines(), StandardOpenOption.CREATE_NEW);
+    }
+  }
+
+  public void add(String subject, String fact) {
+    addAll(subject, List.of(fact));
+  }
+
+  public synchronized void addAll(String subject, Collection<String> more) {
+    facts.computeIfAbsent(subject, _ -> new TreeSet<>()).addAll(more);
+  }
+
+  public synchronized SortedSet<String> subjects() {
+    return new TreeSet<>(facts.keySet());
+  }
+
+  public synchronized Set<String> of(String subject) {
+    return new TreeSet<>(facts.getOrDefault(subject, Collections.emptySortedSet()));
+  }
+
+  /// The facts that the other lacks, each as `SUBJECT: FACT`.
+  public List<String> missingFrom(Promises other) {
+    List<String> missing = new ArrayList<>();
+    for (String subject : subjects()) {
+      Set<String> kept = other.of(subject);
+      of(subject).stream()
+          .filter(fact -> !kept.contains(fact))
+          .forEach(fact -> missing.add(subject + ": " + fact));
+    }
+    return missing;
+  }
+
+  private synchronized List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    facts.forEach(
+        (subject, ofSubject) -> {
+          lines.add(subject);
+          ofSubject.forEach(fact -> lines.add(INDENT + fact));
+        });
+    return lines;
+  }
+}
