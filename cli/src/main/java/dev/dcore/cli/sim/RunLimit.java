@@ -3,6 +3,7 @@ package dev.dcore.cli.sim;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,15 @@ import java.util.List;
 /// Stops runs that do not end: those in which no virtual time passes, and those that take too long.
 /// Thread-safe.
 final class RunLimit implements AutoCloseable {
-  /// A step of a simulated cluster takes microseconds; a machine that swaps or sleeps is not
-  /// blamed.
+  /// A step of a simulated cluster takes microseconds.
   private static final Duration STANDSTILL = Duration.ofSeconds(5);
+
+  /// More processor time than the first step needs, which loads the classes of a node. On a busy
+  /// machine that step can last longer than [#STANDSTILL].
+  private static final Duration WORK_MAX = Duration.ofSeconds(2);
+
+  /// A thread that waits in native code seems runnable, and uses no processor time.
+  private static final Duration STARVATION_MAX = Duration.ofMinutes(1);
 
   private static final Duration LOOK = Duration.ofMillis(250);
 
@@ -35,6 +42,7 @@ final class RunLimit implements AutoCloseable {
     final long beganNanos = System.nanoTime();
     long movedNanos = beganNanos;
     long virtualNanos;
+    long processorNanosWhenMoved = processorNanos(thread);
     String stopped = "";
 
     Watched(Trial trial) {
@@ -80,8 +88,13 @@ final class RunLimit implements AutoCloseable {
     if (virtual != run.virtualNanos || (cluster != null && cluster.judging())) {
       run.virtualNanos = virtual;
       run.movedNanos = now;
+      run.processorNanosWhenMoved = processorNanos(run.thread);
     }
-    boolean stands = now - run.movedNanos > STANDSTILL.toNanos();
+    boolean stands =
+        stands(
+            Duration.ofNanos(now - run.movedNanos),
+            Duration.ofNanos(processorNanos(run.thread) - run.processorNanosWhenMoved),
+            run.thread.getState());
     if (stands || now - run.beganNanos > longest.toNanos()) {
       if (run.stopped.isEmpty()) {
         String line = file.line(run.thread.getStackTrace());
@@ -96,6 +109,21 @@ final class RunLimit implements AutoCloseable {
       }
       run.thread.interrupt();
     }
+  }
+
+  /// Whether a run in which no virtual time passes is at fault, rather than waiting for a
+  /// processor.
+  ///
+  /// @param real time since virtual time last passed
+  /// @param worked processor time that its thread has used since
+  static boolean stands(Duration real, Duration worked, Thread.State state) {
+    boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+    return real.compareTo(STANDSTILL) > 0
+        && (waits || worked.compareTo(WORK_MAX) > 0 || real.compareTo(STARVATION_MAX) > 0);
+  }
+
+  private static long processorNanos(Thread thread) {
+    return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
   }
 
   @Override
