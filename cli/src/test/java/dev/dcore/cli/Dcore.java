@@ -181,22 +181,20 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   /// Starts a command as a real process.
   public Running start(String... arguments) throws IOException {
     Path root = Path.of("").toAbsolutePath().getParent();
-    // A shell's background job ignores SIGINT, and so would all that it starts.
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "/usr/bin/env",
-                "--default-signal=INT",
-                "/bin/bash",
-                root.resolve("dcore").toString()));
+    List<String> command = new ArrayList<>(List.of("/bin/bash", root.resolve("dcore").toString()));
     command.addAll(List.of(arguments));
     Path out = Files.createTempFile(workDirectory, "out", ".txt");
     Path err = Files.createTempFile(workDirectory, "err", ".txt");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(workDirectory.toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile());
+    Process process =
+        process(command).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+    return new Running(process, out, err);
+  }
+
+  /// Any program in the work directory, with the variables that `./dcore` has in tests.
+  public ProcessBuilder process(List<String> command) throws IOException {
+    // A shell's background job ignores SIGINT, and so would all that it starts.
+    ProcessBuilder builder = new ProcessBuilder("/usr/bin/env", "--default-signal=INT");
+    builder.directory(workDirectory.toFile()).command().addAll(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("DCORE_"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("DCORE_NO_BUILD", "1");
@@ -204,7 +202,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
       builder.environment().put("DCORE_JVM_FLAGS", QUICK_COMPILER + " -Ddcore.java=" + quickJava());
     }
     builder.environment().putAll(environment);
-    return new Running(builder.start(), out, err);
+    return builder;
   }
 
   /// A `java` with [#QUICK_COMPILER], for the agents that `up` starts. Its path is relative, since

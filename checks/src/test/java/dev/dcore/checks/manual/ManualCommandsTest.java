@@ -1,5 +1,6 @@
 package dev.dcore.checks.manual;
 
+import static dev.dcore.checks.manual.ManualPage.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.Main;
@@ -18,7 +19,6 @@ import picocli.CommandLine;
 /// Each `./dcore …` that a page names, also one that no test could run, is a command with such
 /// options.
 class ManualCommandsTest {
-  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern NAMED =
       Pattern.compile("(?:\\./|bin/)dcore ([^ `\n|;)>&][^`\n|;)>&]*)");
   private static final Pattern OPTION = Pattern.compile("--?[a-z][a-z-]*");
@@ -32,8 +32,10 @@ class ManualCommandsTest {
   @Test
   void pagesNameCommandsAndOptionsThatThereAre() throws IOException {
     List<Path> pages = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+    for (String folder : List.of("docs", "examples")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+        files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+      }
     }
     for (String page : List.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")) {
       pages.add(ROOT.resolve(page));
@@ -50,10 +52,13 @@ class ManualCommandsTest {
     assertEquals(List.of(), wrong);
   }
 
-  private static String complaint(String arguments) {
+  private static String complaint(String arguments) throws IOException {
     String[] words = arguments.split("\\s+", -1);
     if (words[0].isEmpty() || OF_THE_LAUNCHER.contains(words[0]) || !words[0].matches("[a-z-]+")) {
       return "";
+    }
+    if (words[0].equals("bench")) {
+      return complaintOfBench(words);
     }
     CommandLine command = ALL;
     for (String word : words) {
@@ -73,5 +78,19 @@ class ManualCommandsTest {
       }
     }
     return "";
+  }
+
+  /// Its module is not among those of this one, but a golden test keeps its help on the page true.
+  private static String complaintOfBench(String[] words) throws IOException {
+    String reference = Files.readString(ROOT.resolve("docs/commands.md"));
+    int start = reference.indexOf("Usage: dcore bench");
+    String help = reference.substring(start, reference.indexOf("```", start));
+    List<String> options = OPTION.matcher(help).results().map(MatchResult::group).toList();
+    return Stream.of(words)
+        .map(word -> word.replaceFirst("=.*", ""))
+        .filter(word -> OPTION.matcher(word).matches() && !options.contains(word))
+        .map(option -> "no option " + option)
+        .findFirst()
+        .orElse("");
   }
 }

@@ -1,191 +1,244 @@
 package dev.dcore.checks.manual;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.dcore.checks.manual.ManualPage.Block;
 import dev.dcore.checks.manual.ManualPage.Kind;
-import java.io.ByteArrayOutputStream;
+import dev.dcore.kernel.testing.Soak;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
 
-/// Every command of the manual runs, and every program of it compiles and runs, page by page in an
-/// empty directory. How a block is marked says how it is run: [ManualPage.Kind].
-/// `-Ddcore.pages=store|log` runs only these pages.
+/// The examples of the manual run, and print what their pages show. [ManualPage] says how a page
+/// marks them, and [ShownOutput] how outputs are compared.
+///
+/// `check` runs all programs, the commands of the README, and those of one more page, which changes
+/// with the commit. `soak` runs all commands, also the long ones. `-Ddcore.pages='store|log'` runs
+/// these pages only, and with `-Ddcore.soak=true` their long commands too.
 @Tag("slow")
+@Tag("soak")
 @Order(1)
 class ManualIT {
-  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-  private static final int PAGE_SECONDS = 300;
-  private static final int AT_ONCE = 3;
+  private static final String CHOSEN = System.getProperty("dcore.pages");
 
-  /// A compact source file has no class declaration at its top.
-  private static final Pattern CLASS =
-      Pattern.compile("^(?:public |final )*(?:class|record|interface) (\\w+)", Pattern.MULTILINE);
+  /// A page with more commands does not fit into `check`: each starts a JVM.
+  private static final int COMMANDS_IN_CHECK_MAX = 25;
 
-  private static final Pattern MAIN = Pattern.compile("\\bvoid main\\(");
+  /// Programs mostly wait for their clusters.
+  private static final ExecutorService programThreads = Executors.newFixedThreadPool(4);
 
-  /// `endless COMMAND` interrupts it as Ctrl-C does once it has printed something. A shell's
-  /// background job would ignore that signal.
-  private static final String PREAMBLE =
-      """
-      set -e
-      trap 'echo "failed: $BASH_COMMAND"' ERR
-      trap './dcore down || true' EXIT
-      endless() {
-        env --default-signal=INT bash -c "exec $1" >said 2>&1 &
-        for i in {1..600}; do
-          [[ ! -s said ]] && kill -0 $! || break
-          sleep 0.05
-        done
-        kill -INT $! && wait $! || [[ $? == 130 ]]
-        test -s said
-      }
-      """;
+  private static final ExecutorService shellThreads = Executors.newFixedThreadPool(Soak.ON ? 3 : 2);
 
-  private static final Map<String, CompletableFuture<String>> said = new HashMap<>();
-  private static final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+  /// Applications take the next free ports, so those of two pages would get each other's.
+  private static final ExecutorService applicationThread = Executors.newSingleThreadExecutor();
 
-  @TempDir private static Path classes;
+  private static final List<DynamicTest> examples = new ArrayList<>();
+  private static PagePrograms programs;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path scratch;
 
-  static Stream<ManualPage> pages() throws IOException {
-    List<ManualPage> pages = new ArrayList<>();
-    try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".md")).sorted().toList()) {
-        pages.add(ManualPage.read(file));
-      }
-    }
-    pages.add(ManualPage.read(ROOT.resolve("README.md")));
-    String chosen = System.getProperty("dcore.pages", ".*");
-    return pages.stream().filter(page -> page.runs() && page.name().matches(chosen));
+  private interface Example {
+    void run(Path directory) throws Exception;
   }
 
-  /// They mostly wait for clusters, so some run beside each other.
   @BeforeAll
   static void startAll() throws IOException {
-    compile();
-    for (ManualPage page : pages().toList()) {
-      said.put(page.name(), CompletableFuture.supplyAsync(() -> run(page), threads));
+    List<ManualPage> pages =
+        ManualPage.all().stream()
+            .filter(page -> CHOSEN == null || page.name().matches(CHOSEN))
+            .toList();
+    List<Block> java = pages.stream().flatMap(page -> page.blocks(Kind.JAVA).stream()).toList();
+    programs = new PagePrograms(java, Files.createDirectory(scratch.resolve("classes")));
+    for (ManualPage page : withCommandsToRun(pages)) {
+      ExecutorService threads = servesApplications(page) ? applicationThread : shellThreads;
+      start(threads, page.name(), "the commands", directory -> runCommands(page, directory));
+    }
+    for (Block program : java) {
+      if (!PagePrograms.needsAgents(program)) {
+        String what = "the program at line " + program.line();
+        start(programThreads, program.page(), what, directory -> programs.run(program, directory));
+      }
     }
   }
 
   @AfterAll
-  static void endAll() {
-    threads.shutdownNow();
+  static void endAll() throws IOException {
+    programThreads.close();
+    shellThreads.close();
+    applicationThread.close();
+    if (programs != null) {
+      programs.close();
+    }
   }
 
-  /// All at once, which takes the compiler little longer than one.
-  private static void compile() throws IOException {
-    Path sources = Files.createDirectory(classes.resolve("sources"));
-    List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
-    for (ManualPage page : pages().toList()) {
+  private static List<ManualPage> withCommandsToRun(List<ManualPage> pages) {
+    List<ManualPage> all =
+        pages.stream().filter(page -> page.blocks().stream().anyMatch(ManualIT::runs)).toList();
+    if (Soak.ON || CHOSEN != null) {
+      return all;
+    }
+    List<ManualPage> others = all.stream().skip(1).filter(ManualIT::fitsIntoCheck).toList();
+    int turn = Math.floorMod(Long.getLong("dcore.seeds.fresh", 0), others.size());
+    return List.of(all.getFirst(), others.get(turn));
+  }
+
+  private static boolean runs(Block block) {
+    return PageShell.runs(block) && (Soak.ON || block.kind() != Kind.LONG);
+  }
+
+  private static boolean servesApplications(ManualPage page) {
+    return page.blocks().stream()
+        .anyMatch(block -> block.kind() == Kind.BACKGROUND || block.code().contains(" --app "));
+  }
+
+  private static boolean fitsIntoCheck(ManualPage page) {
+    long commands =
+        page.blocks().stream()
+            .filter(ManualIT::runs)
+            .flatMap(block -> block.code().lines())
+            .filter(line -> line.contains("./dcore "))
+            .count();
+    return commands <= COMMANDS_IN_CHECK_MAX && !page.name().startsWith("examples/");
+  }
+
+  private static void runCommands(ManualPage page, Path directory) throws Exception {
+    List<Executable> comparisons = new ArrayList<>();
+    try (PageShell shell = new PageShell(page, directory)) {
       for (Block block : page.blocks()) {
-        if (block.kind() == Kind.JAVA) {
-          Path folder = sources.resolve(page.name() + page.blocks().indexOf(block));
-          Path file = folder.resolve(className(page, block) + ".java");
-          Files.createDirectories(folder);
-          arguments.add(Files.writeString(file, block.code()).toString());
+        if (runs(block)) {
+          String printed = shell.run(block);
+          comparisons.add(() -> block.compare(printed));
+        } else if (block.kind() == Kind.JAVA && PagePrograms.sharesFiles(block)) {
+          programs.run(block, directory);
         }
       }
     }
-    ByteArrayOutputStream complaints = new ByteArrayOutputStream();
-    int exitCode =
-        ToolProvider.getSystemJavaCompiler()
-            .run(null, complaints, complaints, arguments.toArray(String[]::new));
-    assertEquals(0, exitCode, () -> complaints.toString(StandardCharsets.UTF_8));
+    assertAll(comparisons);
   }
 
-  private static String className(ManualPage page, Block block) {
-    Matcher declared = CLASS.matcher(block.code());
-    boolean compact =
-        Pattern.compile("^void main\\(", Pattern.MULTILINE).matcher(block.code()).find();
-    return !compact && declared.find()
-        ? declared.group(1)
-        : page.name().replace('-', '_') + page.blocks().indexOf(block);
+  /// The example has deadlines of its own.
+  private static void start(ExecutorService threads, String page, String what, Example example)
+      throws IOException {
+    Path directory = Files.createTempDirectory(scratch, page.replace('/', '-'));
+    Future<?> outcome =
+        threads.submit(
+            () -> {
+              example.run(directory);
+              return null;
+            });
+    examples.add(dynamicTest(page + ": " + what, () -> await(outcome, page, what)));
   }
 
-  @ParameterizedTest
-  @MethodSource("names")
-  void whatAPageShowsRuns(String page) {
-    assertEquals("", said.get(page).join());
-  }
-
-  static Stream<String> names() throws IOException {
-    return pages().map(ManualPage::name);
-  }
-
-  /// @return what the page's commands printed, if one failed
-  private static String run(ManualPage page) {
+  private static void await(Future<?> outcome, String page, String what) throws Throwable {
     try {
-      Path directory = Files.createDirectory(scratch.resolve(page.name()));
-      Files.createSymbolicLink(directory.resolve("dcore"), ROOT.resolve("dcore"));
-      Path script = Files.writeString(directory.resolve(".page"), script(page));
-      Path output = directory.resolve(".output");
-      ProcessBuilder builder =
-          new ProcessBuilder("bash", script.toString())
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile());
-      builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-      builder.environment().put("DCORE_NO_BUILD", "1");
-      Process process = builder.start();
-      boolean ended = process.waitFor(PAGE_SECONDS, TimeUnit.SECONDS);
-      if (!ended) {
-        process.destroy();
+      outcome.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof TestAbortedException missingProgram) {
+        throw missingProgram;
       }
-      return ended && process.exitValue() == 0 ? "" : "it failed: " + Files.readString(output);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
+      String again = "-Ddcore.pages=" + page + (Soak.ON ? " -Ddcore.soak=true" : "");
+      throw new AssertionError(
+          "%s: %s failed; run ManualIT again with %s%n%s"
+              .formatted(page, what, again, e.getCause().getMessage()),
+          e.getCause());
     }
   }
 
-  private static String script(ManualPage page) {
-    StringBuilder script = new StringBuilder(PREAMBLE);
-    for (Block block : page.blocks()) {
-      switch (block.kind()) {
-        case SHELL -> script.append(block.code());
-        case ENDLESS -> block.commands().forEach(line -> script.append("endless '" + line + "'\n"));
-        case LONG, HOSTS -> {}
-        case JAVA -> {
-          boolean test = block.code().contains("@Test\n") || block.code().contains("@Seeds(");
-          if (test || MAIN.matcher(block.code()).find()) {
-            script.append("\"$JAVA_HOME/bin/java\" --enable-native-access=ALL-UNNAMED ");
-            // Most programs are over before anything else pays off.
-            script.append(test ? "-cp '" : "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '");
-            script.append(classes + ":" + System.getProperty("java.class.path") + "' ");
-            script.append(test ? PageTests.class.getName() + " " : "");
-            script.append(className(page, block)).append('\n');
-          }
+  @TestFactory
+  Stream<DynamicTest> examplesPrintWhatTheirPagesShow() {
+    assertFalse(examples.isEmpty(), "no page with an example matches " + CHOSEN);
+    return examples.stream();
+  }
+
+  @Test
+  void aProgramFailsWhenItsPageShowsAnotherOutput(@TempDir Path directory) throws Exception {
+    String page =
+        """
+        ```java
+        void main() {
+          IO.println(6 * 7); // 42
         }
-      }
+        ```
+        ```java
+        void main() {
+          IO.println(6 * 7); // 43
+        }
+        ```
+        ```java
+        void main() {
+          IO.println(6 * 7);
+        }
+        ```
+        """;
+    List<Block> blocks = ManualPage.parse("wrong", page).blocks();
+
+    try (PagePrograms wrong = new PagePrograms(blocks, directory)) {
+      wrong.run(blocks.get(0), directory);
+      assertTrue(failure(() -> wrong.run(blocks.get(1), directory)).contains("line 6 shows:\n43"));
+      assertTrue(failure(() -> wrong.run(blocks.get(2), directory)).contains("printed:\n42"));
     }
-    return script.toString();
+  }
+
+  @Test
+  void commandsFailWhenTheirPageShowsAnotherOutput(@TempDir Path directory) {
+    String page =
+        """
+        ```sh
+        answer=42
+        printf one
+        printf two
+        ```
+        ```text output
+        one
+        two
+        ```
+        ```sh
+        echo $answer
+        ```
+        ```text output
+        43
+        ```
+        """;
+
+    String why = failure(() -> runCommands(ManualPage.parse("wrong", page), directory));
+
+    assertTrue(why.contains("line 10 shows:\n43\n\nbut the example printed:\n42"), why);
+    assertFalse(why.contains("line 1 shows"), why);
+  }
+
+  @Test
+  void commandsFailWhenOneOfThemFails(@TempDir Path directory) {
+    ManualPage page = ManualPage.parse("wrong", "```sh\nfalse\ntrue\n```\n");
+
+    String why = failure(() -> runCommands(page, directory));
+
+    assertTrue(why.contains("failed: false"), why);
+  }
+
+  private static String failure(Executable example) {
+    return assertThrows(AssertionError.class, example).getMessage();
   }
 }

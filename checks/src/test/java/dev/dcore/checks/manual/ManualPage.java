@@ -5,72 +5,130 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// A page of the manual, and the blocks of code that it shows.
+/// A page of the manual, and the examples that it shows.
 ///
-/// @param text all of it
-record ManualPage(Path file, String text, List<Block> blocks) {
+/// A block `text output` is the output of the last example before it. A program without one prints
+/// the comments at the ends of its lines with `println`, and nothing else. Commands without one
+/// only have to succeed.
+///
+/// @param name `README`, `store` for `docs/store.md`, `examples/api` for that example's page
+record ManualPage(String name, String text, List<Block> blocks) {
+  static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+
+  /// A longer fence encloses a text that has blocks itself.
   private static final Pattern FENCED =
-      Pattern.compile("^```(sh|java)\\b *([^\n]*)\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+      Pattern.compile("^(```+)([^\n]*)\n(.*?)^\\1$", Pattern.DOTALL | Pattern.MULTILINE);
 
-  /// A text that has such blocks itself.
-  private static final Pattern QUOTED =
-      Pattern.compile("^````.*?^````$", Pattern.DOTALL | Pattern.MULTILINE);
+  private static final Pattern PRINTED = Pattern.compile("\\bprintln\\b.*; // (.*)");
 
-  /// How a block is meant, by the words behind its opening fence.
+  /// How a block is run, by the words after its opening fence.
   enum Kind {
-    /// `sh`: runs in order, in one shell for the page.
+    /// `sh`: in order, in one shell for the page.
     SHELL,
-    /// `sh endless`: each line runs until Ctrl-C.
-    ENDLESS,
-    /// `sh long`: takes minutes, or rights, or installs something.
+    /// `sh long`: likewise, but only in `soak`.
     LONG,
-    /// `sh hosts`: on several machines, which `SeveralMachinesIT` has.
+    /// `sh endless`: one command, which gets Ctrl-C once it has printed its output.
+    ENDLESS,
+    /// `sh background`: likewise, but the rest of the page runs before the Ctrl-C. Such a page
+    /// takes the ports of the examples, so it runs only in `soak`.
+    BACKGROUND,
+    /// `sh hosts`: needs several machines, and is not run here; see `SeveralMachinesIT`.
     HOSTS,
-    /// `java`: a whole file.
+    /// `java`: a whole file. Its `main` or its tests are run.
     JAVA;
 
-    static Kind of(String language, String word) {
-      return switch (language + " " + word) {
-        case "sh " -> SHELL;
-        case "sh endless" -> ENDLESS;
+    static Kind of(String info) {
+      return switch (info) {
+        case "sh" -> SHELL;
         case "sh long" -> LONG;
+        case "sh endless" -> ENDLESS;
+        case "sh background" -> BACKGROUND;
         case "sh hosts" -> HOSTS;
-        case "java " -> JAVA;
-        default -> throw new AssertionError("no kind of block: " + language + " " + word);
+        case "java" -> JAVA;
+        default -> throw new IllegalArgumentException("no kind of block: " + info);
       };
     }
   }
 
-  record Block(Kind kind, String code) {
-    /// The lines that are commands, without comments and blank lines.
-    List<String> commands() {
-      return code.lines()
-          .map(line -> line.replaceFirst("(^|\\s)#\\s.*", "").strip())
-          .filter(line -> !line.isEmpty())
-          .toList();
+  /// @param line of the opening fence
+  record Block(String page, int line, Kind kind, String code, Optional<ShownOutput> shown) {
+    /// @throws AssertionError if the page shows another output
+    void compare(String printed) {
+      if (shown.isPresent() && !shown.get().matches(printed)) {
+        throw new AssertionError(
+            place() + " shows:\n" + shown.get().text() + "\nbut the example printed:\n" + printed);
+      }
+    }
+
+    String place() {
+      return page + ", line " + line;
+    }
+
+    private Block showing(String output) {
+      return new Block(page, line, kind, code, Optional.of(new ShownOutput(output)));
     }
   }
 
-  static ManualPage read(Path file) throws IOException {
-    String text = Files.readString(file);
+  /// The README first, then the pages in `docs` and `examples`.
+  static List<ManualPage> all() throws IOException {
+    List<ManualPage> pages = new ArrayList<>(List.of(readme()));
+    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"));
+        Stream<Path> examples = Files.list(ROOT.resolve("examples"))) {
+      for (Path file : docs.filter(each -> each.toString().endsWith(".md")).sorted().toList()) {
+        pages.add(parse(file.getFileName().toString().replace(".md", ""), Files.readString(file)));
+      }
+      for (Path folder : examples.filter(Files::isDirectory).sorted().toList()) {
+        String text = Files.readString(folder.resolve("README.md"));
+        pages.add(parse("examples/" + folder.getFileName(), text));
+      }
+    }
+    return pages;
+  }
+
+  static ManualPage readme() throws IOException {
+    return parse("README", Files.readString(ROOT.resolve("README.md")));
+  }
+
+  static ManualPage parse(String name, String text) {
     List<Block> blocks = new ArrayList<>();
-    String shown = QUOTED.matcher(text).replaceAll("");
-    for (MatchResult block : FENCED.matcher(shown).results().toList()) {
-      blocks.add(new Block(Kind.of(block.group(1), block.group(2).strip()), block.group(3)));
+    int endOfExample = -1;
+    for (MatchResult fenced : FENCED.matcher(text).results().toList()) {
+      String info = fenced.group(2).strip();
+      String content = fenced.group(3);
+      int line = (int) text.substring(0, fenced.start()).lines().count() + 1;
+      String place = name + ", line " + line;
+      if (info.matches("(sh|java)\\b.*")) {
+        Block block = new Block(name, line, Kind.of(info), content, Optional.empty());
+        blocks.add(block.kind() == Kind.JAVA ? block.showing(printedComments(content)) : block);
+        endOfExample = fenced.end();
+      } else if (info.equals("text output")) {
+        if (endOfExample < 0 || blocks.getLast().kind() == Kind.HOSTS) {
+          throw new IllegalArgumentException(place + ": no example that runs has this output");
+        }
+        blocks.add(blocks.removeLast().showing(content));
+        endOfExample = -1;
+      } else if (endOfExample >= 0 && text.substring(endOfExample, fenced.start()).isBlank()) {
+        throw new IllegalArgumentException(place + ": mark an example's output `text output`");
+      }
     }
-    return new ManualPage(file, text, blocks);
+    return new ManualPage(name, text, List.copyOf(blocks));
   }
 
-  String name() {
-    return file.getFileName().toString().replace(".md", "");
+  private static String printedComments(String program) {
+    return PRINTED
+        .matcher(program)
+        .results()
+        .map(comment -> comment.group(1))
+        .collect(Collectors.joining("\n"));
   }
 
-  /// Whether there is something to run.
-  boolean runs() {
-    return blocks.stream()
-        .anyMatch(block -> block.kind() != Kind.LONG && block.kind() != Kind.HOSTS);
+  List<Block> blocks(Kind kind) {
+    return blocks.stream().filter(block -> block.kind() == kind).toList();
   }
 }

@@ -1,17 +1,26 @@
 package dev.dcore.checks.manual;
 
+import static dev.dcore.checks.manual.ManualPage.ROOT;
+import static dev.dcore.checks.manual.ManualPage.readme;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.manual.ManualPage.Kind;
 import java.io.IOException;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,27 +29,142 @@ import org.junit.jupiter.api.io.TempDir;
 /// README says and nothing else.
 @Tag("slow")
 class OutsideIT {
-  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-  private static final int MINUTES = 10;
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   /// A Maven repository of the test's own, with what the user's has: nothing of it stays there.
   @TempDir private static Path repository;
 
+  /// What `./dcore dist` makes, unpacked.
+  @TempDir private static Path archive;
+
   @TempDir private Path directory;
 
   @BeforeAll
-  static void installTheLibraries() throws Exception {
-    Path users = Path.of(System.getProperty("user.home"), ".m2", "repository");
-    if (Files.isDirectory(users)) {
-      // Links instead of copies where both are on one disk.
-      run("cp -al " + users + "/. . 2>/dev/null || cp -R " + users + "/. .", repository);
-      // What is installed here would be written through a link to the user's own.
-      run("rm -rf dev/dcore", repository);
-    }
-    // Documentation takes longer than all else here, and nothing below needs it.
-    String printed = run("./dcore install -Dmaven.javadoc.skip=true", ROOT);
+  static void unpackTheArchive() throws Exception {
+    String made = run("./dcore dist", ROOT);
+    Matcher name = Pattern.compile("made (\\S+\\.tar\\.gz)").matcher(made);
+    assertTrue(name.find(), made);
+    run("tar -xzf '" + ROOT.resolve(name.group(1)) + "' --strip-components 1", archive);
+  }
 
-    assertTrue(readme().text().contains(dependencyIn(printed)), printed);
+  @Test
+  void theArchiveRunsACluster() throws Exception {
+    String dcore = "'" + archive.resolve("bin/dcore") + "' ";
+    try {
+      run(dcore + "up --nodes 1 --detach", directory);
+      run(dcore + "kv put greeting hello", directory);
+      assertEquals("hello", run(dcore + "kv get greeting", directory).strip());
+    } finally {
+      run(dcore + "down", directory);
+    }
+  }
+
+  @Test
+  void theFirstProgramOfTheReadmeRunsOnTheJarsOfTheArchive() throws Exception {
+    Files.writeString(directory.resolve("Hello.java"), hello().code());
+    String java = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+
+    hello().compare(run(java + " -cp '" + archive.resolve("lib") + "/*' Hello.java", directory));
+  }
+
+  @Test
+  void aModularProgramCompilesAgainstTheJars() throws Exception {
+    Path sources = layModule();
+
+    PagePrograms.javac(
+        List.of(
+            "--module-path",
+            modulePath("dev.dcore.node"),
+            "-d",
+            directory.resolve("classes").toString(),
+            sources.resolve("module-info.java").toString(),
+            sources.resolve("hello/Hello.java").toString()));
+  }
+
+  /// The jars of a module and of all that it requires. The whole archive is no module path: the
+  /// clients of etcd and ZooKeeper split packages between their jars.
+  private static String modulePath(String root) throws IOException {
+    ModuleFinder jars;
+    try (Stream<Path> files = Files.list(archive.resolve("lib"))) {
+      jars =
+          ModuleFinder.of(
+              files.filter(file -> file.toString().endsWith(".jar")).sorted().toArray(Path[]::new));
+    }
+    Set<String> found = new TreeSet<>();
+    Deque<String> wanted = new ArrayDeque<>(List.of(root));
+    while (!wanted.isEmpty()) {
+      jars.find(wanted.remove())
+          .filter(module -> found.add(Path.of(module.location().orElseThrow()).toString()))
+          .ifPresent(
+              module -> module.descriptor().requires().forEach(each -> wanted.add(each.name())));
+    }
+    return String.join(":", found);
+  }
+
+  /// By the libraries that `./dcore install` puts into a Maven repository.
+  @Nested
+  @Tag("soak")
+  @Tag("soak-only")
+  class WithMaven {
+    @BeforeAll
+    static void installTheLibraries() throws Exception {
+      Path users = Path.of(System.getProperty("user.home"), ".m2", "repository");
+      if (Files.isDirectory(users)) {
+        // Links instead of copies where both are on one disk.
+        run("cp -al " + users + "/. . 2>/dev/null || cp -R " + users + "/. .", repository);
+        // What is installed here would be written through a link to the user's own.
+        run("rm -rf dev/dcore", repository);
+      }
+      // Documentation takes longer than all else here, and nothing below needs it.
+      String printed = run("./dcore install -Dmaven.javadoc.skip=true", ROOT);
+
+      assertTrue(readme().text().contains(dependencyIn(printed)), printed);
+    }
+
+    @Test
+    void theFirstProgramOfTheReadmeRuns() throws Exception {
+      Files.writeString(layProject().resolve("Hello.java"), hello().code());
+
+      String said = run(command("mvn .*exec:java.*"), directory);
+
+      // Maven ends with a code for the terminal.
+      hello().compare(said.lines().findFirst().orElse(""));
+    }
+
+    @Test
+    void aModularProgramCompiles() throws Exception {
+      layModule();
+
+      // The compiler plugin that older Mavens bring knows no modules.
+      run("mvn -q org.apache.maven.plugins:maven-compiler-plugin:3.16.0:compile", directory);
+
+      assertTrue(Files.exists(directory.resolve("target/classes/module-info.class")));
+    }
+  }
+
+  /// Writes the README's `pom.xml`.
+  ///
+  /// @return the directory of the sources
+  private Path layProject() throws IOException {
+    Matcher pom = Pattern.compile("```xml\n(.*?)```", Pattern.DOTALL).matcher(readme().text());
+    assertTrue(pom.find(), "the README has a pom.xml");
+    Files.writeString(directory.resolve("pom.xml"), pom.group(1));
+    return Files.createDirectories(directory.resolve("src/main/java"));
+  }
+
+  /// That project as a module, which needs its classes in a package.
+  private Path layModule() throws IOException {
+    Path sources = layProject();
+    Files.writeString(
+        sources.resolve("module-info.java"), "module hello { requires dev.dcore.node; }");
+    Files.writeString(
+        Files.createDirectory(sources.resolve("hello")).resolve("Hello.java"),
+        "package hello;\n" + hello().code());
+    return sources;
+  }
+
+  private static ManualPage.Block hello() throws IOException {
+    return readme().blocks(Kind.JAVA).getFirst();
   }
 
   /// The snippet to paste, as both the command and the README show it.
@@ -51,75 +175,11 @@ class OutsideIT {
     return version.group().replaceAll("\n *", "\n      ");
   }
 
-  @Test
-  void theFirstProgramOfTheReadmeRuns() throws Exception {
-    layProject();
-
-    String said = run(command("mvn .*exec:java.*"), directory);
-
-    // Maven ends with a code for the terminal.
-    assertEquals("hello ALIVE", said.lines().findFirst().orElse(""));
-  }
-
-  @Test
-  void aModularProgramCompiles() throws Exception {
-    layProject();
-    Files.writeString(
-        directory.resolve("src/main/java/module-info.java"),
-        "module hello { requires dev.dcore.node; }");
-    // A module needs its classes in packages.
-    Path source = directory.resolve("src/main/java/Hello.java");
-    Files.createDirectories(directory.resolve("src/main/java/hello"));
-    Files.writeString(
-        directory.resolve("src/main/java/hello/Hello.java"),
-        "package hello;\n" + Files.readString(source));
-    Files.delete(source);
-
-    // The compiler plugin that older Mavens bring knows no modules.
-    run("mvn -q org.apache.maven.plugins:maven-compiler-plugin:3.16.0:compile", directory);
-
-    assertTrue(Files.exists(directory.resolve("target/classes/module-info.class")));
-  }
-
-  @Test
-  void theArchiveRunsACluster() throws Exception {
-    String made = run("./dcore dist", ROOT);
-    Matcher archive = Pattern.compile("made (\\S+)\\.tar\\.gz").matcher(made);
-    assertTrue(archive.find(), made);
-
-    run("tar -xzf " + ROOT.resolve(archive.group(1)) + ".tar.gz --strip-components 1", directory);
-    run("bin/dcore up --nodes 1 --detach", directory);
-    try {
-      run("bin/dcore kv put greeting hello", directory);
-      assertEquals("hello", run("bin/dcore kv get greeting", directory).strip());
-    } finally {
-      run("bin/dcore down", directory);
-    }
-  }
-
-  /// What the README says to write.
-  private void layProject() throws IOException {
-    Matcher pom = Pattern.compile("```xml\n(.*?)```", Pattern.DOTALL).matcher(readme().text());
-    assertTrue(pom.find(), "the README has a pom.xml");
-    Files.writeString(directory.resolve("pom.xml"), pom.group(1));
-    Files.createDirectories(directory.resolve("src/main/java"));
-    List<String> programs =
-        readme().blocks().stream()
-            .filter(block -> block.kind() == Kind.JAVA)
-            .map(ManualPage.Block::code)
-            .toList();
-    Files.writeString(directory.resolve("src/main/java/Hello.java"), programs.getFirst());
-  }
-
   private static String command(String pattern) throws IOException {
     Matcher command =
         Pattern.compile("^" + pattern + "$", Pattern.MULTILINE).matcher(readme().text());
     assertTrue(command.find(), "the README has the command " + pattern);
     return command.group();
-  }
-
-  private static ManualPage readme() throws IOException {
-    return ManualPage.read(ROOT.resolve("README.md"));
   }
 
   /// Runs it as a shell does.
@@ -137,7 +197,7 @@ class OutsideIT {
     builder.environment().put("MAVEN_OPTS", "-Dmaven.repo.local=" + repository);
     builder.environment().put("DCORE_NO_BUILD", "1");
     Process process = builder.start();
-    if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
+    if (!process.waitFor(PATIENCE)) {
       process.destroyForcibly().waitFor();
     }
     String said = Files.readString(err) + Files.readString(out);
