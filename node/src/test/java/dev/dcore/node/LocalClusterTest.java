@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.TextKeyValues.Compared;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -31,6 +34,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 class LocalClusterTest {
   /// It outlasts a stall of some seconds, and passes while the other tests run.
   private static final Duration LEASE_TIME = Duration.ofSeconds(6);
+
+  /// A stall of a second is rare even on a busy machine.
+  private static final int ATTEMPTS_MAX = 10;
 
   private static LocalCluster cluster;
   private static KeptLease lease;
@@ -66,28 +72,56 @@ class LocalClusterTest {
 
   @Test
   void aWriteOfATracedCallerIsToldWithTheWorkOfAllReplicas() throws Exception {
-    String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
-    String header = "00-" + traceId + "-00f067aa0ba902b7-01";
-    LinkedBlockingQueue<WriteTrace> told = new LinkedBlockingQueue<>();
-    try (Subscription _ = cluster.node(1).writeTraces().subscribe(0, told::add);
-        WriteTraces.Caller _ = WriteTraces.callBy(header)) {
-      // A replica that lags, is suspected or answers late is left out of a trace.
-      WriteTrace trace =
-          Awaited.value(
-              () -> {
-                cluster.node(1).keyValues().put("traced", "value");
-                WriteTrace each = told.poll(30, TimeUnit.SECONDS);
-                assertNotNull(each);
-                assertEquals(traceId, each.traceId());
-                assertEquals("00f067aa0ba902b7", each.parentId());
-                return each;
-              },
-              each -> each.parts().size() >= 6);
-
-      assertEquals(
-          List.of("n1 apply", "n1 log", "n2 apply", "n2 log", "n3 apply", "n3 log"),
-          trace.parts().stream().map(part -> part.node() + " " + part.work()).sorted().toList());
+    Optional<WriteTrace> undisturbed = Optional.empty();
+    for (int i = 0; i < ATTEMPTS_MAX && undisturbed.isEmpty(); i++) {
+      undisturbed = traceOfAWriteThatAllHave();
     }
+    WriteTrace trace = undisturbed.orElseThrow(() -> new AssertionError("each attempt stalled"));
+
+    assertEquals(
+        List.of("n1 apply", "n1 log", "n2 apply", "n2 log", "n3 apply", "n3 log"),
+        trace.parts().stream().map(part -> part.node() + " " + part.work()).sorted().toList());
+  }
+
+  /// A listener that does not return holds the next trace back, until no replica lags.
+  ///
+  /// @return empty if a replica may be left out rightly: it was suspected, or had no answer within
+  ///   its second
+  private static Optional<WriteTrace> traceOfAWriteThatAllHave() throws Exception {
+    String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
+    Node node = cluster.node(1);
+    LinkedBlockingQueue<WriteTrace> told = new LinkedBlockingQueue<>();
+    CompletableFuture<Void> allHaveIt = new CompletableFuture<>();
+    Consumer<WriteTrace> listener =
+        trace -> {
+          told.add(trace);
+          allHaveIt.join();
+        };
+    try (Subscription _ = node.writeTraces().subscribe(0, listener);
+        WriteTraces.Caller _ = WriteTraces.callBy("00-" + traceId + "-00f067aa0ba902b7-01")) {
+      node.keyValues().put("traced", "first");
+      assertNotNull(told.poll(30, TimeUnit.SECONDS));
+      node.keyValues().put("traced", "second");
+      cluster.awaitHealthy();
+      List<Long> unsuspected = incarnationsOfTheLiving(node);
+      long asked = System.nanoTime();
+      allHaveIt.complete(null);
+
+      WriteTrace trace = told.poll(30, TimeUnit.SECONDS);
+      assertNotNull(trace);
+      assertEquals(traceId, trace.traceId());
+      assertEquals("00f067aa0ba902b7", trace.parentId());
+      boolean prompt = System.nanoTime() - asked < Duration.ofSeconds(1).toNanos();
+      boolean stable = unsuspected.size() == 3 && unsuspected.equals(incarnationsOfTheLiving(node));
+      return prompt && stable ? Optional.of(trace) : Optional.empty();
+    } finally {
+      allHaveIt.complete(null);
+    }
+  }
+
+  /// A member refutes a suspicion with a new incarnation.
+  private static List<Long> incarnationsOfTheLiving(Node node) {
+    return node.members().stream().filter(Member::alive).map(Member::incarnation).toList();
   }
 
   @Test
@@ -201,6 +235,7 @@ class LocalClusterTest {
     do {
       assertTrue(lease.held());
       assertEquals(Optional.of("mine"), store.get("lock"));
+      Thread.sleep(50);
     } while (System.nanoTime() < end);
     lease.close();
     assertEquals(Optional.empty(), store.get("lock"));

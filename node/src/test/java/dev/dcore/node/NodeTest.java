@@ -14,6 +14,8 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
+import dev.dcore.kernel.testing.ClosedPort;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +37,12 @@ class NodeTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   @TempDir private Path directory;
+  @AutoClose private static ClosedPort nobody;
+
+  @BeforeAll
+  static void reservePort() throws IOException {
+    nobody = new ClosedPort();
+  }
 
   @Test
   void twoNodesSeeEachOtherWithTheirTags() throws Exception {
@@ -224,7 +234,7 @@ class NodeTest {
                 builder("n1")
                     .bind("0.0.0.0:0")
                     .advertise("127.0.0.1:7101")
-                    .seeds("127.0.0.1:1")
+                    .seeds(nobody.endpoint())
                     .start());
     assertTrue(String.valueOf(refused.getMessage()).contains("join token"), refused::toString);
   }
@@ -240,7 +250,7 @@ class NodeTest {
 
   @Test
   void aNodeThatFindsNoSeedSaysSo() throws Exception {
-    try (Node node = builder("n1").seeds("127.0.0.1:1").start()) {
+    try (Node node = builder("n1").seeds(nobody.endpoint()).start()) {
       NodeFailed late = assertThrows(NodeFailed.class, () -> node.awaitUp(Duration.ofMillis(50)));
       assertTrue(String.valueOf(late.getMessage()).contains("no seed"), late::toString);
     }

@@ -2,35 +2,40 @@ package dev.dcore.node;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
-/// A process that [ReliableKillsTest] kills: it sends numbers, or keeps those that it gets.
+/// A process that [ReliableKillsTest] kills. For each number on its standard input, it sends a
+/// burst that begins there. It prints each number that it has sent durably, or has handled.
 final class ReliableChild {
   static final String CHANNEL = "numbers";
+  static final int BURST = 200;
+
+  private static final int IN_FLIGHT_MAX = 20;
 
   private ReliableChild() {}
 
-  /// @param arguments the node's name, its directory, a seed, and the first number to send
+  /// @param arguments the node's name, its directory, and a seed
   public static void main(String[] arguments) throws Exception {
-    Node node = start(arguments[0], Path.of(arguments[1]), arguments[2]);
+    Node node = start(arguments[0], Path.of(arguments[1]), System.out::println, arguments[2]);
     ReliableChannel numbers = node.messages().reliable(CHANNEL);
-    System.out.println("started");
-    if (arguments.length == 4) {
-      for (long number = Long.parseLong(arguments[3]); ; number++) {
-        long sent = number;
-        CompletableFuture<Long> kept = numbers.send("receiver", sent);
-        var _ = kept.thenAccept(_ -> System.out.println(sent));
-        if (number % 20 == 0) {
+    for (String line = IO.readln(); line != null; line = IO.readln()) {
+      for (int i = 1; i <= BURST; i++) {
+        long number = Long.parseLong(line) + i;
+        CompletableFuture<Long> kept = numbers.send("receiver", number);
+        var _ = kept.thenAccept(_ -> System.out.println(number));
+        if (i % IN_FLIGHT_MAX == 0) {
           kept.join();
         }
       }
     }
-    node.whenDown().join();
+    node.halt();
   }
 
   /// Keeps each number under the next free key.
-  static Node start(String name, Path directory, String seed) throws Exception {
+  static Node start(String name, Path directory, LongConsumer handled, String... seeds)
+      throws Exception {
     Node node =
-        Node.builder().name(name).bind("127.0.0.1:0").dataDirectory(directory).seeds(seed).start();
+        Node.builder().name(name).bind("127.0.0.1:0").dataDirectory(directory).seeds(seeds).start();
     node.messages()
         .reliable(CHANNEL)
         .on(
@@ -40,6 +45,7 @@ final class ReliableChild {
               int next = count == null ? 1 : count + 1;
               received.put("count", next);
               received.put(String.valueOf(next), number);
+              handled.accept(number);
             });
     return node;
   }

@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Soak;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,71 +24,91 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 class ReliableKillsTest {
-  private static final int KILLS = Soak.size("dcore.kills", 4, 200);
-
-  /// Numbers that a killed sender had not been told of may have been kept all the same.
-  private static final long GAP = 1_000;
+  /// Before both are killed in the end.
+  private static final int KILLS = Soak.size("dcore.kills", 2, 100);
 
   @TempDir private Path directory;
 
-  private final TreeSet<Long> kept = new TreeSet<>();
+  /// Numbers that a sender was told are durable. It may have sent others too.
+  private final NavigableSet<Long> kept = new ConcurrentSkipListSet<>();
+
+  private final NavigableSet<Long> handled = new ConcurrentSkipListSet<>();
+  private final List<Process> children = new ArrayList<>();
   private String seed = "";
+  private long last;
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    for (Process each : children) {
+      kill(each);
+    }
+  }
 
   @Test
   void eachNumberHasItsEffectOnceAndInOrder() throws Exception {
-    try (Node hub = ReliableChild.start("hub", directory.resolve("hub"), "127.0.0.1:1")) {
+    try (Node hub = ReliableChild.start("hub", directory.resolve("hub"), _ -> {})) {
       seed = hub.address().toString();
-      Process receiver = start("receiver");
-      Process sender = start("sender", "1");
-      for (int kill = 0; kill < KILLS; kill++) {
-        Thread.sleep(kill * 53 % 700);
-        if (kill % 2 == 0) {
+      Process receiver = start("receiver", handled);
+      Process sender = start("sender", kept);
+      for (int kill = 0; kill <= KILLS; kill++) {
+        // The transfer has recovered, and the kill comes in the middle of the next burst.
+        await(handled, burst(sender) + ReliableChild.BURST);
+        long middle = burst(sender) + 1 + (kill + 1) * 53 % (ReliableChild.BURST / 2);
+        if (kill == KILLS) {
+          await(handled, middle);
+          stop();
+        } else if (kill % 2 == 0) {
+          await(handled, middle);
           kill(receiver);
-          receiver = start("receiver");
+          receiver = start("receiver", handled);
         } else {
+          await(kept, middle);
           kill(sender);
-          sender = start("sender", String.valueOf(last() + GAP));
+          sender = start("sender", kept);
         }
       }
-      Thread.sleep(500);
-      kill(receiver);
-      kill(sender);
       compare();
     }
   }
 
-  private synchronized long last() {
-    return kept.isEmpty() ? 0 : kept.last();
+  /// @return the number before the burst
+  private long burst(Process sender) throws IOException {
+    long before = last;
+    last += ReliableChild.BURST;
+    sender.outputWriter().append(before + "\n").flush();
+    return before;
   }
 
-  private Process start(String name, String... first) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
+  private static void await(NavigableSet<Long> said, long number) {
+    long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    while (said.ceiling(number) == null) {
+      assertTrue(System.nanoTime() - end < 0, () -> "the transfer stalls at " + said.floor(number));
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  /// @param said gets the numbers that it prints
+  private Process start(String name, Set<Long> said) throws IOException {
+    Process child =
+        new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 ReliableChild.class.getName(),
                 name,
                 directory.resolve(name).toString(),
-                seed));
-    command.addAll(List.of(first));
-    Process child =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    BufferedReader said = child.inputReader();
-    assertEquals("started", said.readLine());
-    Thread.ofVirtual().start(() -> said.lines().forEach(this::heard));
+                seed)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    children.add(child);
+    // A line is one write to a pipe, so a kill tears none.
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> child.inputReader().lines().map(Long::valueOf).forEach(said::add));
     return child;
-  }
-
-  private synchronized void heard(String line) {
-    try {
-      kept.add(Long.valueOf(line));
-    } catch (NumberFormatException _) {
-      // The process was killed while it wrote.
-    }
   }
 
   private static void kill(Process child) throws InterruptedException {
@@ -93,9 +117,9 @@ class ReliableKillsTest {
   }
 
   private void compare() throws Exception {
-    try (Node to = ReliableChild.start("receiver", directory.resolve("receiver"), seed);
-        Node from = ReliableChild.start("sender", directory.resolve("sender"), seed)) {
-      long end = last() + GAP;
+    try (Node to = ReliableChild.start("receiver", directory.resolve("receiver"), _ -> {}, seed);
+        Node from = ReliableChild.start("sender", directory.resolve("sender"), _ -> {}, seed)) {
+      long end = last + 1;
       ReliableChannel sender = from.messages().reliable(ReliableChild.CHANNEL);
       long message = sender.send("receiver", end).get(30, TimeUnit.SECONDS);
       sender.handled(message).get(Duration.ofMinutes(2).toSeconds(), TimeUnit.SECONDS);
@@ -106,7 +130,8 @@ class ReliableKillsTest {
         got.add(numbers.get(String.valueOf(i), Long.class).join().orElseThrow());
       }
       assertEquals(List.copyOf(new TreeSet<>(got)), got);
-      assertTrue(got.containsAll(kept), "numbers are missing");
+      assertTrue(new TreeSet<>(got).containsAll(kept), "numbers are missing");
+      assertEquals(end, got.getLast());
       System.out.println(KILLS + " kills, " + count + " numbers, " + kept.size() + " known");
     }
   }

@@ -15,6 +15,7 @@ import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.kernel.testing.ClosedPort;
 import dev.dcore.kernel.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,14 +220,20 @@ class UserCodeTest {
     Node node = start(1).getFirst();
     node.close();
 
-    assertEquals(List.of(), node.join("127.0.0.1:7000"));
+    try (ClosedPort nobody = new ClosedPort()) {
+      assertEquals(List.of(), node.join(nobody.endpoint()));
+    }
   }
 
-  /// Grows one value until no message takes it.
+  /// Makes a value that no message takes, when it gets [#GROW].
   static final class Growing extends Moody {
+    static final byte GROW = 10;
+
     @Override
     public byte[] apply(byte[] command, StateWriter state) {
-      state.put(new byte[] {'k'}, new byte[Transport.STREAM_FRAME_BYTES_MAX]);
+      state.put(
+          new byte[] {command[0]},
+          new byte[command[0] == GROW ? Transport.STREAM_FRAME_BYTES_MAX : 1]);
       return command;
     }
   }
@@ -238,8 +245,8 @@ class UserCodeTest {
       Group group = nodes.getFirst().group().orElseThrow();
       nodes.removeLast().halt();
       // The log waits for a follower that lags through eight checkpoints.
-      for (int i = 0; i < 11; i++) {
-        await(group.submit(new byte[1]));
+      for (byte i = 0; i <= Growing.GROW; i++) {
+        await(group.submit(new byte[] {i}));
         for (Node each : nodes) {
           var _ = each.group().orElseThrow().checkpoint().get(20, TimeUnit.SECONDS);
         }
@@ -258,13 +265,16 @@ class UserCodeTest {
               .seeds(nodes.getFirst().address().toString())
               .start());
 
-      String notes = "";
-      for (int i = 0; i < 200 && notes.isEmpty(); i++) {
-        Thread.sleep(50);
-        for (Node each : nodes.subList(0, 2)) {
-          notes += each.group().orElseThrow().status().get(20, TimeUnit.SECONDS).notes();
-        }
-      }
+      String notes =
+          Awaited.value(
+              () -> {
+                String all = "";
+                for (Node each : nodes.subList(0, 2)) {
+                  all += each.group().orElseThrow().status().get(20, TimeUnit.SECONDS).notes();
+                }
+                return all;
+              },
+              all -> !all.isEmpty());
 
       assertTrue(notes.contains("a value in the store is too large to send"), notes);
       await(group.submit(new byte[1]));

@@ -3,7 +3,9 @@ package dev.dcore.node.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Awaited;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
 import dev.dcore.node.agent.Agent;
@@ -20,12 +22,16 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that go, stop reading, or bring much: the agent answers the others.
 class AdminClientsTest {
-  private static final int ABANDONED = 10_000;
+  /// Several times the streams that an agent serves at once.
+  private static final int ABANDONED = Soak.size("dcore.abandoned", 2_000, 10_000);
+
+  private static final String OK = "HTTP/1.1 200";
 
   @TempDir private static Path directory;
   private static Agent agent;
@@ -52,6 +58,7 @@ class AdminClientsTest {
   }
 
   @Test
+  @Tag("soak")
   void thousandsOfAbandonedStreamsLeaveTheAgentWell() throws Exception {
     for (int i = 0; i < ABANDONED; i++) {
       try (Socket client = open("GET /v1/events HTTP/1." + i % 2, "")) {
@@ -62,6 +69,13 @@ class AdminClientsTest {
       }
     }
     assertStatus(200, ask("GET /v1/status HTTP/1.0", ""));
+    assertEquals(OK, Awaited.value(AdminClientsTest::statusOfAStream, OK::equals));
+  }
+
+  private static String statusOfAStream() throws IOException {
+    try (Socket client = open("GET /v1/events HTTP/1.1", "")) {
+      return new String(client.getInputStream().readNBytes(OK.length()), StandardCharsets.US_ASCII);
+    }
   }
 
   @Test

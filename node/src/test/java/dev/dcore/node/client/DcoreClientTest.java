@@ -64,8 +64,9 @@ class DcoreClientTest {
     }
   }
 
-  /// A closed port may take connections for a moment, and reset them. A request that was sent there
-  /// is not repeated.
+  /// While another test starts a process, the child holds copies of this JVM's sockets until it
+  /// executes its program. A closed port accepts connections for that long, and then resets them; a
+  /// request that was sent there is not repeated.
   private static void awaitRefusal(Address closed) throws IOException, InterruptedException {
     long end = System.nanoTime() + SOON.toNanos();
     while (true) {

@@ -125,7 +125,10 @@ class DcoreClusterTest {
       System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
       LauncherFactory.create()
           .execute(
-              LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Users.class)).build(),
+              LauncherDiscoveryRequestBuilder.request()
+                  .enableImplicitConfigurationParameters(false)
+                  .selectors(selectClass(Users.class))
+                  .build(),
               listener);
     } finally {
       System.setErr(before);
