@@ -34,17 +34,15 @@ import org.opentest4j.TestAbortedException;
 /// The examples of the manual run, and print what their pages show. [ManualPage] says how a page
 /// marks them, and [ShownOutput] how outputs are compared.
 ///
-/// `check` runs all programs, the commands of the README, and those of one more page, which changes
-/// with the commit. `soak` runs all commands, also the long ones. `-Ddcore.pages='store|log'` runs
-/// these pages only, and with `-Ddcore.soak=true` their long commands too.
+/// `check` runs all programs, the commands of the README, and those of one page in `docs`, which
+/// changes with the commit. `soak` runs all commands, also the long ones.
+/// `-Ddcore.pages='store|log'` runs these pages only, and with `-Ddcore.soak=true` their long
+/// commands too.
 @Tag("slow")
 @Tag("soak")
 @Order(1)
 class ManualIT {
   private static final String CHOSEN = System.getProperty("dcore.pages");
-
-  /// A page with more commands does not fit into `check`: each starts a JVM.
-  private static final int COMMANDS_IN_CHECK_MAX = 25;
 
   /// Programs mostly wait for their clusters.
   private static final ExecutorService programThreads = Executors.newFixedThreadPool(4);
@@ -100,7 +98,9 @@ class ManualIT {
     if (Soak.ON || CHOSEN != null) {
       return all;
     }
-    List<ManualPage> others = all.stream().skip(1).filter(ManualIT::fitsIntoCheck).toList();
+    // The tests of the examples have their ports meanwhile.
+    List<ManualPage> others =
+        all.stream().skip(1).filter(page -> !page.name().startsWith("examples/")).toList();
     int turn = Math.floorMod(Long.getLong("dcore.seeds.fresh", 0), others.size());
     return List.of(all.getFirst(), others.get(turn));
   }
@@ -112,16 +112,6 @@ class ManualIT {
   private static boolean servesApplications(ManualPage page) {
     return page.blocks().stream()
         .anyMatch(block -> block.kind() == Kind.BACKGROUND || block.code().contains(" --app "));
-  }
-
-  private static boolean fitsIntoCheck(ManualPage page) {
-    long commands =
-        page.blocks().stream()
-            .filter(ManualIT::runs)
-            .flatMap(block -> block.code().lines())
-            .filter(line -> line.contains("./dcore "))
-            .count();
-    return commands <= COMMANDS_IN_CHECK_MAX && !page.name().startsWith("examples/");
   }
 
   private static void runCommands(ManualPage page, Path directory) throws Exception {

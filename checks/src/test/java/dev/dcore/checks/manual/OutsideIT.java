@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The libraries and the archive serve in an empty directory outside the checkout, by what the
 /// README says and nothing else.
 @Tag("slow")
+@Tag("soak")
 class OutsideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -103,7 +104,6 @@ class OutsideIT {
 
   /// By the libraries that `./dcore install` puts into a Maven repository.
   @Nested
-  @Tag("soak")
   @Tag("soak-only")
   class WithMaven {
     @BeforeAll
