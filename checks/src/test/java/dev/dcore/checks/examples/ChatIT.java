@@ -97,7 +97,7 @@ class ChatIT {
             document.forms.send.requestSubmit();
           }).observe(document.querySelector('#agent'), { childList: true })
           """);
-      long killed = System.nanoTime(); // The call returns up to seconds after the signal.
+      long killed = System.nanoTime();
       cluster.kill(victim);
       assertEquals(10, say("ann", left, "message-10"), "it is there once");
       assertTrue(say("bob", left, "message-11") >= 11, "what the page sent may come before it");

@@ -1,8 +1,7 @@
 package dev.dcore.checks.examples;
 
-import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.cli.Dcore;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,26 +13,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Three real agents, each with all examples that are applications. The tests of the examples share
 /// them, one after the other; the agents end with the JVM.
 final class ExampleCluster {
   private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("examples");
-  private static final Duration COMMAND_MAX = Duration.ofMinutes(3);
 
   /// The longest wait is for a program that compiles itself, sees a death and starts an agent.
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  private static final Duration POLL = Duration.ofMillis(50);
-
   private static ExampleCluster running;
 
-  private final Path directory;
+  private final Dcore dcore;
 
-  private ExampleCluster(Path directory) {
-    this.directory = directory;
+  private ExampleCluster(Path workDirectory) {
+    this.dcore = new Dcore(workDirectory);
   }
 
   /// The agents; starts those that are missing.
@@ -63,29 +58,11 @@ final class ExampleCluster {
   }
 
   Path directory() {
-    return directory;
+    return dcore.workDirectory().resolve(".dcore");
   }
 
-  /// Runs a command of `dcore`.
-  ///
-  /// @return what it printed
-  String run(String... arguments) throws Exception {
-    String classPath = System.getProperty("java.class.path");
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Ddcore.classpath=" + classPath,
-                "-cp",
-                classPath,
-                "dev.dcore.cli.Main"));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--data-dir", directory.toString()));
-    return Child.run(COMMAND_MAX, command).out();
+  private String run(String... arguments) throws Exception {
+    return dcore.run(arguments).succeeded().out();
   }
 
   /// Addresses at which the agents run an application, by the agent's name.
@@ -107,45 +84,28 @@ final class ExampleCluster {
 
   /// The agent that leads the store, when there is one.
   String leader() throws Exception {
-    String[] leader = {null};
-    await(
-        "a leader",
-        () -> {
-          leader[0] = JsonObject.parse(run("status", "--json")).textOrNull("leader");
-          return leader[0] != null;
-        });
-    return leader[0];
+    return dcore.leader();
   }
 
   /// With SIGKILL.
-  void kill(String agent) throws IOException {
-    AgentFacts facts = AgentFacts.read(directory.resolve(agent)).orElseThrow();
-    ProcessHandle process = ProcessHandle.of(facts.pid()).orElseThrow();
-    process.destroyForcibly();
-    // Where nothing asks for its exit code it never ends, though nothing of it runs.
-    process.onExit().completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
+  void kill(String agent) throws Exception {
+    Dcore.signal("KILL", dcore.pid(agent));
   }
 
   static void await(String what, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.call()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what);
-      }
-      Thread.sleep(POLL);
-    }
+    Dcore.await(what, PATIENCE, condition);
   }
 
   private void end() {
     try {
-      run("down");
-      try (Stream<Path> files = Files.walk(directory)) {
+      dcore.runProcess("down").succeeded();
+      try (Stream<Path> files = Files.walk(dcore.workDirectory())) {
         for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(each);
         }
       }
     } catch (Exception e) {
-      System.err.println("the agents in " + directory + " may still run: " + e);
+      System.err.println("the agents in " + directory() + " may still run: " + e);
     }
   }
 }
