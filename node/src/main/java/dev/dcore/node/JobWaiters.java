@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 /// for a job when there may be one; the others wait for their turn. So a job that arrives wakes one
 /// worker of each node, and workers that wait write nothing to the log.
 final class JobWaiters {
+  private static final QueueAnswer.Taken NONE = new QueueAnswer.Taken(0, List.of(), 0);
+
   private final MachineCalls<?, QueueQuestion, QueueAnswer> calls;
   private final Map<String, Turn> turns = new ConcurrentHashMap<>();
 
@@ -58,10 +60,14 @@ final class JobWaiters {
       Duration wait)
       throws InterruptedException {
     long begun = System.nanoTime();
+    long epoch = calls.group().waitEpoch();
     if (!turn.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
-      return new QueueAnswer.Taken(0, List.of(), 0);
+      return NONE;
     }
     try {
+      if (calls.group().waitEpoch() != epoch) {
+        return NONE;
+      }
       return StoreWaiter.await(
           calls.group(),
           QueueMachine.NAME,

@@ -700,6 +700,13 @@ public final class Node implements AutoCloseable {
         : leaveNow();
   }
 
+  /// Makes the calls that now wait for a job or for a message of a [KeptTopic] return within a
+  /// second, as if their time were over. A server calls this to finish its requests before it
+  /// leaves.
+  public void endWaits() {
+    home().endWaits();
+  }
+
   private void giveBack() {
     Resources own = resources;
     if (!stopped.get()) {

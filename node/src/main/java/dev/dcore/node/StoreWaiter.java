@@ -16,13 +16,15 @@ import java.util.function.Supplier;
 /// A caller that waits until a state machine has something for it. This node's replica tells it
 /// when that may be, and only then it asks.
 final class StoreWaiter implements AutoCloseable {
-  /// Time after which a node without a replica, which cannot watch, looks by itself.
+  /// Time after which a node without a replica, which cannot watch, looks by itself; and after
+  /// which any caller notices [Node#endWaits].
   private static final long LOOK_NANOS = 500_000_000;
 
   /// The clock of the log is not quite this node's.
   private static final long SLACK_NANOS = 1_000_000;
 
   private final Group group;
+  private final long epoch;
   private final BooleanSupplier isDue;
   private final CompletableFuture<Long> watch;
   private CompletableFuture<GroupAnswer.Noticed> notices;
@@ -34,6 +36,7 @@ final class StoreWaiter implements AutoCloseable {
 
   private StoreWaiter(Group group, String machine, String watched, BooleanSupplier isDue) {
     this.group = group;
+    this.epoch = group.waitEpoch();
     this.isDue = isDue;
     byte[] name = watched.getBytes(StandardCharsets.UTF_8);
     GroupRequest request = new GroupRequest.Watch(NamedMachines.request(machine, name));
@@ -80,13 +83,13 @@ final class StoreWaiter implements AutoCloseable {
     long due = last.nextNanos() == 0 ? nanos : inNanos(last.nextNanos(), last);
     while (true) {
       long passed = System.nanoTime() - begun;
-      if (passed >= nanos) {
+      if (passed >= nanos || group.waitEpoch() != epoch) {
         return false;
       }
       if (passed >= due) {
         return true;
       }
-      long wait = Math.min(nanos, due) - passed;
+      long wait = Math.min(Math.min(nanos, due) - passed, LOOK_NANOS);
       try {
         for (byte[] notice : notices.get(wait, TimeUnit.NANOSECONDS).notices()) {
           due = Math.min(due, inNanos(Bytes.getLong(notice, 0), last));
@@ -95,7 +98,7 @@ final class StoreWaiter implements AutoCloseable {
       } catch (TimeoutException _) {
         // The same notices are waited for next time.
       } catch (ExecutionException _) {
-        Thread.sleep(Duration.ofNanos(Math.min(wait, LOOK_NANOS)));
+        Thread.sleep(Duration.ofNanos(wait));
         if (isDue.getAsBoolean()) {
           return true;
         }

@@ -63,6 +63,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Deque<HttpObject> unread = new ArrayDeque<>();
   private State state = State.WAITING;
   private long begunBytes;
+  private boolean used;
   // Of the request under way.
   private boolean bodyEnded = true;
   private @Nullable Wanted wanted;
@@ -129,6 +130,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return begunBytes > 0;
   }
 
+  /// Whether a request is being served or is arriving; a new connection is about to send one.
+  boolean isOwedAnswer() {
+    return state == State.SERVING || (state == State.WAITING && (!used || hasBegun()));
+  }
+
   /// Closes it for the room that it takes, which is free at once: the channel says only later that
   /// it is closed, and others would go as well.
   void giveWay() {
@@ -181,6 +187,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } else if (channel.isActive()) {
       end();
     }
+    port.noteAnswered();
   }
 
   private void end() {
@@ -248,6 +255,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void onRequest(HttpRequest head) {
     dropBegun();
     state = State.SERVING;
+    used = true;
     bodyEnded = head instanceof LastHttpContent;
     port.onBusy(this);
     stopLimit();

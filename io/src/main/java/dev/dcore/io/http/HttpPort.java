@@ -7,14 +7,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,9 @@ public final class HttpPort implements AutoCloseable {
   private final Set<Connection> idle = new LinkedHashSet<>();
 
   private long beginningsBytes;
+
+  /// From [#close(Duration)] on: counted down when no connection is owed an answer.
+  private @Nullable CountDownLatch answered;
 
   private HttpPort(LoopThread thread, HttpLimits limits, InetSocketAddress bind)
       throws IOException {
@@ -114,6 +120,36 @@ public final class HttpPort implements AutoCloseable {
     executor.shutdownNow();
   }
 
+  /// As [#close()], but first lets the clients that have connected get their answers. Streams of
+  /// events and connections between two requests are not waited for.
+  ///
+  /// @param grace how long to wait at most
+  public synchronized void close(Duration grace) {
+    if (server.isOpen() && handler != null) {
+      server.close().awaitUninterruptibly();
+      CountDownLatch all = new CountDownLatch(1);
+      later(
+          () -> {
+            answered = all;
+            noteAnswered();
+          });
+      try {
+        boolean _ = all.await(grace.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    close();
+  }
+
+  /// A connection may have got what it was owed.
+  void noteAnswered() {
+    CountDownLatch all = answered;
+    if (all != null && connections.stream().noneMatch(Connection::isOwedAnswer)) {
+      all.countDown();
+    }
+  }
+
   HttpLimits limits() {
     return limits;
   }
@@ -172,6 +208,7 @@ public final class HttpPort implements AutoCloseable {
   void onClosed(Connection connection) {
     connections.remove(connection);
     idle.remove(connection);
+    noteAnswered();
   }
 
   /// Counts the bytes that are held of requests with an incomplete beginning.

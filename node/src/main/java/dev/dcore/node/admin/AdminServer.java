@@ -95,7 +95,8 @@ public final class AdminServer implements AutoCloseable {
       Node node, String token, AgentFacts facts, List<Routes.Subject> more) {
     Access access = new Access(node, token);
     AgentMetrics metrics = new AgentMetrics(node);
-    Routes routes = new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics);
+    Routes routes =
+        new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics, new InFlight(node));
     AccessRoutes _ = new AccessRoutes(access, routes);
     DashboardRoutes _ = new DashboardRoutes(node, routes, access);
     SUBJECTS.forEach(each -> each.register(node, routes));

@@ -38,7 +38,7 @@ final class MemberRoutes {
     routes.post("/v1/drain", List.of("on"), request -> json(drain(node, request.text("on"))));
     routes.post(
         "/v1/force-leave", List.of("member"), request -> json(forceLeave(request.text("member"))));
-    routes.post("/v1/leave", List.of(), _ -> leave());
+    routes.post("/v1/leave", List.of(), _ -> leave(routes)).answersWhileLeaving();
   }
 
   private JsonObject status() {
@@ -171,11 +171,12 @@ final class MemberRoutes {
         .with("before", before.state().label());
   }
 
-  private Answer leave() {
+  private Answer leave(Routes routes) {
     // Only after the answer: what ends the process waits for this.
     return begun(new JsonObject().with("leaving", node.name()))
         .then(
             () -> {
+              routes.finishRequests();
               var _ = node.leave();
             });
   }

@@ -64,10 +64,12 @@ public final class Routes implements RequestHandler, AutoCloseable {
   private final AuditLog audit;
   private final AgentFacts facts;
   private final AgentMetrics metrics;
+  private final InFlight inFlight;
   private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
-  Routes(Access access, AuditLog audit, AgentFacts facts, AgentMetrics metrics) {
+  Routes(Access access, AuditLog audit, AgentFacts facts, AgentMetrics metrics, InFlight inFlight) {
+    this.inFlight = inFlight;
     this.access = access;
     this.audit = audit;
     this.facts = facts;
@@ -101,6 +103,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
     private Role role;
     private boolean open;
     private boolean openHere;
+    private boolean whileLeaving;
 
     private Route(List<String> parameters, int bodyBytesMax, BodyHandler handler, Role role) {
       this.parameters = parameters;
@@ -118,6 +121,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
     /// Answers without a token: for files that say nothing of the cluster.
     void needsNoToken() {
       open = true;
+    }
+
+    /// Answers also after [Routes#finishRequests].
+    void answersWhileLeaving() {
+      whileLeaving = true;
     }
 
     /// Answers clients on this machine without a token.
@@ -233,8 +241,17 @@ public final class Routes implements RequestHandler, AutoCloseable {
               + holder.role());
     }
     try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"))) {
-      return route.handler.answer(request, request.body(route.bodyBytesMax));
+      byte[] body = request.body(route.bodyBytesMax);
+      return route.whileLeaving
+          ? route.handler.answer(request, body)
+          : inFlight.answer(request, body, route.handler);
     }
+  }
+
+  /// Waits a few seconds at most for the requests in flight, and from now on refuses with 503 those
+  /// that would change something. Called before the node leaves.
+  public void finishRequests() {
+    inFlight.finish();
   }
 
   /// Writes the rest of the log of requests.

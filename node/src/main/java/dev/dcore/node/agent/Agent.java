@@ -30,6 +30,9 @@ public final class Agent implements AutoCloseable {
   /// Exit code of a process that `kill -9` has ended.
   private static final int KILLED = 137;
 
+  /// Time for answers that are being sent, and for requests that are arriving, when the agent ends.
+  private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+
   private final Node node;
   private final HttpPort admin;
   private final Routes routes;
@@ -150,11 +153,12 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /// Leaves if it has not, and takes everything down.
+  /// Finishes the requests in flight, leaves if it has not, and takes everything down.
   @Override
   public void close() {
+    routes.finishRequests();
     node.close();
-    admin.close();
+    admin.close(LAST_ANSWERS);
     routes.close();
     try {
       Files.deleteIfExists(node.dataDirectory().resolve(AgentFacts.FILE));

@@ -2,6 +2,7 @@ package dev.dcore.node.client;
 
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Codec;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Requests, messages, keys and values for a program that is no member: it talks to the agents of a
-/// cluster, and goes to the next one when an agent is gone. Thread-safe; each method waits until it
-/// is done, and throws [ClientFailed] when it is not.
+/// cluster, and goes to the next one when an agent drains or is gone. Thread-safe; each method
+/// waits until it is done, and throws [ClientFailed] when it is not.
 ///
 /// ```java
 /// DcoreClient client = DcoreClient.connect(Path.of(".dcore"));
@@ -51,6 +53,10 @@ public final class DcoreClient {
 
   /// When another program goes on for a subscriber whose program has died.
   private static final Duration READER_TIME = Duration.ofSeconds(30);
+
+  /// How often a client that is in use asks whether its agent drains, and how long it waits for the
+  /// answer.
+  private static final Duration DRAIN_CHECK = Duration.ofSeconds(1);
 
   private static final long PAUSE_MILLIS = 500;
   private static final int UNAVAILABLE = 503;
@@ -82,6 +88,9 @@ public final class DcoreClient {
 
   /// The agent that answered last.
   private volatile int last;
+
+  private final AtomicLong drainCheckedNanos =
+      new AtomicLong(System.nanoTime() - DRAIN_CHECK.toNanos());
 
   private DcoreClient(
       Directory directory, List<AdminClient> agents, Codec codec, Duration storeTimeout) {
@@ -381,6 +390,7 @@ public final class DcoreClient {
 
   /// @param repeatable whether doing it twice is the same as once
   <T> T ask(boolean repeatable, Duration timeout, Call<T> call) throws ClientFailed {
+    avoidDraining();
     List<AdminClient> known = agents;
     try {
       return ask(known, repeatable, timeout, call);
@@ -392,6 +402,49 @@ public final class DcoreClient {
       agents = now;
       last = 0;
       return ask(now, repeatable, timeout, call);
+    }
+  }
+
+  /// Moves away from an agent that drains, so that no call is in flight when it stops. Stays where
+  /// keys or leases are the agent's own.
+  private void avoidDraining() {
+    List<AdminClient> known = agents;
+    long checked = drainCheckedNanos.get();
+    long now = System.nanoTime();
+    if (known.size() < 2
+        || now - checked < DRAIN_CHECK.toNanos()
+        || !drainCheckedNanos.compareAndSet(checked, now)) {
+      return;
+    }
+    AdminClient current = known.get(last % known.size());
+    if (!isIn("draining", current) || !isReplaceable(current)) {
+      return;
+    }
+    List<AdminClient> running = agentsNow(known);
+    for (int i = 0; i < running.size(); i++) {
+      if (isIn("up", running.get(i))) {
+        agents = running;
+        last = i;
+        return;
+      }
+    }
+  }
+
+  private static boolean isIn(String phase, AdminClient agent) {
+    try {
+      return agent.within(DRAIN_CHECK).get("/v1/status").text("phase").equals(phase);
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static boolean isReplaceable(AdminClient agent) {
+    try {
+      JsonObject coordinator = agent.within(DRAIN_CHECK).get("/v1/coordinator");
+      return coordinator.flag("shared")
+          && coordinator.text("leases").equals(Guarantees.Leases.SHARED.name());
+    } catch (IOException _) {
+      return false;
     }
   }
 
@@ -412,7 +465,9 @@ public final class DcoreClient {
       AdminClient agent = among.get(index).within(timeout);
       try {
         T answer = call.ask(agent);
-        last = index;
+        if (i > 0) { // Otherwise it would undo the move of another thread.
+          last = index;
+        }
         return answer;
       } catch (Refused e) {
         failure = new ClientFailed(String.valueOf(e.getMessage()), e.status() == NOT_KNOWN, e);

@@ -1,0 +1,162 @@
+package dev.dcore.node.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.admin.Routes;
+import dev.dcore.node.client.DcoreClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An agent that stops in order leaves no client in doubt.
+class OrderlyStopTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leave", "signal"})
+  void aRequestInFlightIsFinishedAndNewOnesAreRefused(String how) throws Exception {
+    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch resumed = new CountDownLatch(1);
+    Routes.Subject slow =
+        (node, routes) ->
+            routes.post(
+                "/slow",
+                List.of(),
+                _ -> {
+                  begun.countDown();
+                  resumed.await();
+                  long job = Routes.await(node.queue("jobs", String.class).put("late"));
+                  return Routes.json(new JsonObject().with("job", job));
+                });
+    try (Agent agent = start("n1", Node.builder(), slow)) {
+      AdminClient client = client(agent);
+      client.post("/v1/queue/put", "queue", "warm");
+      Future<JsonObject> inFlight = inBackground(() -> client.post("/slow"));
+      begun.await();
+      Future<?> stopped = inBackground(() -> stop(agent, how));
+
+      await(() -> isRefused(client));
+      assertFalse(stopped.isDone());
+      resumed.countDown();
+
+      assertTrue(inFlight.get().number("job") > 0);
+      stopped.get();
+    }
+  }
+
+  @Test
+  void workersThatWaitForJobsGetAnEmptyAnswer() throws Exception {
+    try (Agent agent = start("n1", Node.builder())) {
+      AdminClient client = client(agent);
+      client.post("/v1/queue/put", "queue", "warm");
+      long before = position(client);
+      Callable<JsonObject> take = () -> client.post("/v1/queue/take?queue=empty&wait=20000");
+      List<Future<JsonObject>> workers = List.of(inBackground(take), inBackground(take));
+      // Each asks once, and the one that watches the queue asks again.
+      await(() -> position(client) >= before + 3);
+
+      stop(agent, "leave");
+
+      for (Future<JsonObject> worker : workers) {
+        assertEquals(List.of(), worker.get().list("jobs"));
+      }
+    }
+  }
+
+  @Test
+  void aClientAvoidsAnAgentThatDrains() throws Exception {
+    try (Agent one = start("n1", Node.builder().expect(1));
+        Agent two = start("n2", Node.builder().expect(1).seeds(one.facts().address()))) {
+      client(one).post("/v1/drain", "on", true);
+      two.node().messages().on("sender", String.class, (_, from) -> from.name());
+
+      assertEquals("n2", agentOfNewClient());
+    }
+  }
+
+  @Test
+  void aClientStaysWithADrainingAgentThatHasItsOwnStore() throws Exception {
+    try (Agent one = start("n1", Node.builder());
+        Agent two = start("n2", Node.builder().seeds(one.facts().address()))) {
+      assertTrue(one.node().cluster().awaitMembers(2, PATIENCE));
+      client(one).post("/v1/drain", "on", true);
+      two.node().messages().on("sender", String.class, (_, from) -> from.name());
+
+      assertEquals("n1", agentOfNewClient());
+    }
+  }
+
+  private String agentOfNewClient() throws IOException {
+    return DcoreClient.connect(directory).request("n2", "sender", "", String.class, PATIENCE);
+  }
+
+  private Agent start(String name, NodeBuilder builder, Routes.Subject... routes) throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Agent agent = Agent.start(builder.name(name), directory.resolve(name), any, routes);
+    agent.node().awaitUp(PATIENCE);
+    return agent;
+  }
+
+  /// As `dcore agent` does it.
+  private static Agent stop(Agent agent, String how) throws Exception {
+    if (how.equals("leave")) {
+      client(agent).post("/v1/leave");
+      agent.awaitDown();
+    } else {
+      agent.close();
+    }
+    return agent;
+  }
+
+  private static boolean isRefused(AdminClient client) throws IOException {
+    try {
+      client.delete("/v1/kv", "key", "any");
+      return false;
+    } catch (AdminClient.Refused e) {
+      assertEquals(503, e.status());
+      assertEquals("n1 is leaving: ask another agent", e.getMessage());
+      return true;
+    }
+  }
+
+  private static long position(AdminClient client) throws IOException {
+    return client.get("/v1/kv/list").number("position");
+  }
+
+  private static AdminClient client(Agent agent) throws IOException {
+    return AdminClient.of(agent.facts(), agent.node().dataDirectory()).within(PATIENCE);
+  }
+
+  private static <T> Future<T> inBackground(Callable<T> work) {
+    FutureTask<T> task = new FutureTask<>(work);
+    Thread.ofVirtual().start(task);
+    return task;
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.call()) {
+      assertTrue(System.nanoTime() - deadline < 0, "not in time");
+      Thread.sleep(10);
+    }
+  }
+}
