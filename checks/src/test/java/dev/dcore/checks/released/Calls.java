@@ -1,0 +1,120 @@
+package dev.dcore.checks.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.client.DcoreClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/// The calls that both the recorder and the tests make, to the agents of any release.
+///
+/// @param data the data directory, with a subdirectory for each agent
+record Calls(Path data) {
+  /// Longer than the leases of killed agents last, on a busy machine.
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /// For leases, delays and visibility timeouts. They count the time of the log, which stands still
+  /// while no agent runs, so they do not expire in an archive.
+  static final long MONTH_MILLIS = Duration.ofDays(30).toMillis();
+
+  AdminClient agent(String name) throws IOException {
+    Path home = data.resolve(name);
+    return AdminClient.of(AgentFacts.read(home).orElseThrow(), home).within(PATIENCE);
+  }
+
+  JsonObject get(String path, Object... parameters) throws IOException {
+    return agent("n1").get(path, parameters);
+  }
+
+  JsonObject post(String path, Object... parameters) throws IOException {
+    return agent("n1").post(path, parameters);
+  }
+
+  JsonObject send(String method, String path, String body, Object... parameters)
+      throws IOException {
+    return agent("n1").send(method, path, body.getBytes(UTF_8), parameters);
+  }
+
+  /// Asks the [Shop] of an agent.
+  String shop(String agent, String request) throws IOException {
+    Object[] parameters = {"to", agent, "name", "shop", "timeout", PATIENCE.toMillis()};
+    return agent(agent)
+        .send("POST", "/v1/message/request", request.getBytes(UTF_8), parameters)
+        .exact("answer");
+  }
+
+  /// Waits until the [Shop] of an agent has started, and gives this answer.
+  void awaitShop(String agent, String request, String answer) throws Exception {
+    await(request + " at " + agent + " is " + answer, () -> shop(agent, request).equals(answer));
+  }
+
+  /// Takes up to `max` jobs that are due.
+  List<JsonObject> take(String queue, int max) throws IOException {
+    return post("/v1/queue/take", "queue", queue, "max", max, "time", MONTH_MILLIS).list("jobs");
+  }
+
+  /// The next messages of a subscriber, as a new reader.
+  JsonObject read(String topic, String subscriber) throws IOException {
+    return post("/v1/topic/read", "topic", topic, "subscriber", subscriber, "time", MONTH_MILLIS);
+  }
+
+  /// Takes and releases a lock.
+  ///
+  /// @return the fencing token
+  long lock(String name) throws Exception {
+    try (LinearizableStore store = DcoreClient.connect(data).coordination("client");
+        Grant grant = store.lock(name).acquire(PATIENCE)) {
+      return grant.fencingToken();
+    }
+  }
+
+  /// Every change of the keys with a prefix, up to a position at which one of them changed.
+  List<JsonObject> history(String prefix, long last) throws IOException {
+    List<JsonObject> changes = new ArrayList<>();
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    try (AdminClient.Events events =
+        agent("n1").stream("/v1/kv/watch", "prefix", prefix, "from", 1)) {
+      while (changes.isEmpty() || changes.getLast().number("position") < last) {
+        String line = events.next(deadline);
+        JsonObject notice = line == null ? null : JsonObject.parse(line);
+        if (notice == null || notice.text("type").equals("resync")) {
+          throw new AssertionError("the history of " + prefix + " is incomplete: " + changes);
+        }
+        if (notice.text("type").equals("change")) {
+          changes.addAll(notice.list("events"));
+        }
+      }
+    }
+    return changes;
+  }
+
+  /// Waits for a condition; a refusal of an agent that is still starting counts as "not yet".
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    List<IOException> refusals = new ArrayList<>();
+    try {
+      Dcore.await(
+          what,
+          PATIENCE,
+          () -> {
+            try {
+              return condition.call();
+            } catch (AdminClient.Refused e) {
+              refusals.add(e);
+              return false;
+            }
+          });
+    } catch (AssertionError e) {
+      throw refusals.isEmpty() ? e : new AssertionError(e.getMessage(), refusals.getLast());
+    }
+  }
+}

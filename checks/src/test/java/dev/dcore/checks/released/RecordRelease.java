@@ -1,0 +1,285 @@
+package dev.dcore.checks.released;
+
+import static dev.dcore.checks.released.Calls.MONTH_MILLIS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Records the data that [ReleasedDataIT] opens, with the agents of a release. It runs only when it
+/// is named:
+///
+/// ```sh
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.2 -Ddcore.commit=140ee2b6
+/// ```
+///
+/// Each recording is `NAME.zip`, the data directory, and `NAME.json`, what the agents answered
+/// about it. Those that end in order also have `NAME.dcb`, a backup. Everything is stored twice:
+/// under `early` before a checkpoint, and under `late` in the log after it.
+@Needs("git")
+class RecordRelease {
+  /// Logs for people, which name paths of the recording machine.
+  private static final Pattern LEFT_OUT = Pattern.compile("agent\\.(log|out)|LOG(\\.old.*)?");
+
+  @TempDir private Path directory;
+
+  private final List<String> questions = new ArrayList<>();
+  private final JsonObject facts = new JsonObject();
+  private Release release;
+  private Calls calls;
+  private Path into;
+
+  @BeforeEach
+  void build() throws Exception {
+    release = Release.built(property("dcore.commit"));
+    calls = new Calls(directory.resolve(".dcore"));
+    into =
+        Files.createDirectories(Path.of("src/test/resources/released", property("dcore.release")));
+  }
+
+  @AfterEach
+  void down() throws Exception {
+    new Dcore(directory).run("down");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"memory, stopped", "memory, killed", "rocksdb, stopped", "rocksdb, killed"})
+  void cluster(String state, String end) throws Exception {
+    String name = state + "-" + end;
+    String shop = Path.of("src/test/java", Shop.class.getName().replace('.', '/')) + ".java";
+    release.run(directory, "up", "--detach", "--cluster", name, "--state", state, "--app", shop);
+    LongLivedCertificates.replaceAll(calls.data());
+    calls.awaitShop("n1", "holding", "false");
+    calls.awaitShop("n2", "open", "true");
+    calls.awaitShop("n3", "holding", "false");
+    secrets();
+    everything("early");
+    calls.shop("n1", "fill n2");
+    for (String agent : List.of("n1", "n2", "n3")) {
+      calls.agent(agent).post("/v1/store/checkpoint");
+    }
+    everything("late");
+    questions.addAll(
+        List.of("/v1/config/list", "/v1/resources?type=room", "/v1/message/dead?limit=100"));
+    writeAnswers(name);
+    if (end.equals("stopped")) {
+      release.run(directory, "backup", into.resolve(name + ".dcb").toString());
+    }
+
+    // n2 handles a message whose sender never hears of it, and so sends it again.
+    calls.shop("n1", "sell n2 held");
+    calls.awaitShop("n2", "holding", "true");
+    stop("n1", end);
+    calls.shop("n2", "resume");
+    calls.awaitShop("n2", "sold held", "1");
+    stop("n3", end);
+    stop("n2", end);
+    archive(name);
+  }
+
+  /// The store that an agent has for itself.
+  @Test
+  void own() throws Exception {
+    release.run(
+        directory, "up", "--detach", "--cluster", "own", "--nodes", "1", "--coordinator", "gossip");
+    LongLivedCertificates.replaceAll(calls.data());
+    store("early");
+    calls.post("/v1/store/checkpoint");
+    store("late");
+    writeAnswers("own");
+    release.run(directory, "backup", into.resolve("own.dcb").toString(), "--agent", "n1");
+    stop("n1", "stopped");
+    archive("own");
+  }
+
+  private void everything(String age) throws Exception {
+    store(age);
+    configuration(age);
+    resource(age);
+    messages(age);
+    calls.shop("n2", "journal " + age);
+    calls.post("/v1/services/" + age, "port", 8080, "tag", List.of("v1", age));
+    calls.agent("n2").post("/v1/services/" + age, "port", 8081);
+    questions.add("/v1/services/" + age);
+    facts.put("lockToken", calls.lock("lock"));
+  }
+
+  private void store(String age) throws Exception {
+    keys(age);
+    jobs(age);
+    topic(age);
+  }
+
+  private void keys(String age) throws Exception {
+    String prefix = age + "/";
+    for (String value : List.of("one", "two", "drei: äöü 三")) {
+      calls.send("PUT", "/v1/kv", value, "key", prefix + "text");
+    }
+    calls.send("PUT", "/v1/kv", "", "key", prefix + "empty");
+    byte[] bytes = {0, (byte) 0xff, (byte) 0xc0, '\n'};
+    calls.agent("n1").send("PUT", "/v1/kv", bytes, "key", (prefix + "ÿ").getBytes(ISO_8859_1));
+    calls.send("PUT", "/v1/kv", "timed", "key", prefix + "timed", "ttl", MONTH_MILLIS);
+    long lease = calls.post("/v1/lease", "ttl", MONTH_MILLIS).number("lease");
+    calls.send("PUT", "/v1/kv", "leased", "key", prefix + "leased", "lease", lease);
+    calls.send("PUT", "/v1/kv", "deleted", "key", prefix + "deleted");
+    long last = calls.agent("n1").delete("/v1/kv", "key", prefix + "deleted").number("position");
+    facts.put(age + "History", calls.history(prefix, last));
+    questions.add("/v1/kv/list?prefix=" + prefix);
+    for (String key : List.of("timed", "leased")) {
+      long its = calls.get("/v1/kv", "key", prefix + key).number("lease");
+      questions.add("/v1/lease?limit=1&after=" + (its - 1));
+    }
+  }
+
+  /// Each job has its state as its body and its id.
+  private void jobs(String queue) throws Exception {
+    calls.post("/v1/queue/ack", "queue", queue, "receipt", putAndTake(queue, "done", 5));
+    calls.post("/v1/queue/release", "queue", queue, "receipt", putAndTake(queue, "dead", 1));
+    facts.put(queue + "Receipt", putAndTake(queue, "in-flight", 5));
+    calls.post("/v1/queue/release", "queue", queue, "receipt", putAndTake(queue, "retried", 5));
+    calls.send("POST", "/v1/queue/put", "ready", "queue", queue, "id", "ready");
+    calls.send(
+        "POST", "/v1/queue/put", "delayed", "queue", queue, "id", "delayed", "delay", MONTH_MILLIS);
+    questions.add("/v1/queue/jobs?queue=" + queue);
+    questions.add("/v1/queue/jobs?dead=true&queue=" + queue);
+  }
+
+  /// @return the receipt
+  private String putAndTake(String queue, String job, int attempts) throws IOException {
+    calls.send("POST", "/v1/queue/put", job, "queue", queue, "id", job, "attempts", attempts);
+    return calls.take(queue, 1).getFirst().text("receipt");
+  }
+
+  /// Three messages; the subscriber `afterN` has handled N of them.
+  private void topic(String topic) throws Exception {
+    for (String message : List.of("first", "second", "third")) {
+      calls.send("POST", "/v1/topic/publish", message, "topic", topic);
+    }
+    calls.post("/v1/topic/keep", "topic", topic, "time", MONTH_MILLIS, "bytes", 1 << 20);
+    for (int handled : List.of(0, 1, 3)) {
+      String subscriber = "after" + handled;
+      long reader = calls.read(topic, subscriber).number("reader");
+      calls.post(
+          "/v1/topic/release?topic=%s&subscriber=%s&reader=%d&handled=%d"
+              .formatted(topic, subscriber, reader, handled));
+    }
+    questions.add("/v1/topic/messages?number=1&topic=" + topic);
+  }
+
+  private void configuration(String key) throws Exception {
+    for (String value : List.of("{\"rps\": 100}", "{\"rps\": 200}")) {
+      calls.send("PUT", "/v1/config", value, "key", key, "by", "ann");
+    }
+    calls.post("/v1/config/rollback", "key", key, "by", "bob");
+    calls.send("PUT", "/v1/config", "gone", "key", key + "-deleted", "by", "ann");
+    calls.agent("n1").delete("/v1/config", "key", key + "-deleted", "by", "bob");
+    questions.add("/v1/config/history?key=" + key);
+    questions.add("/v1/config/history?key=" + key + "-deleted");
+  }
+
+  private void resource(String name) throws Exception {
+    calls.post("/v1/resources/create?type=room&weight=3&tags=floor%3D2&from=a&to=n&name=" + name);
+    calls.shop("n1", "say " + name + " recorded");
+  }
+
+  /// The shop of n2 is open and that of n3 is closed.
+  private void messages(String age) throws Exception {
+    calls.shop("n1", "sell n2 " + age + "-delivered");
+    calls.awaitShop("n2", "sold " + age + "-delivered", "1");
+    long dead = Long.parseLong(calls.shop("n1", "sell-briefly n3 " + age + "-dead"));
+    Calls.await(
+        "a dead letter",
+        () ->
+            !calls
+                .get("/v1/message/dead", "limit", 1, "after", dead - 1)
+                .list("letters")
+                .isEmpty());
+    calls.shop("n1", "sell n3 " + age + "-waiting");
+  }
+
+  private void secrets() throws Exception {
+    calls.post("/v1/keys");
+    calls.post("/v1/keys/use", "number", 2);
+    facts.put("accessToken", calls.post("/v1/access", "name", "ann", "role", "read").text("token"));
+    facts.put(
+        "expiredToken", calls.post("/v1/access?name=bob&role=operate&expires=1").text("token"));
+    facts.put("revokedToken", calls.post("/v1/access?name=eve&role=read").text("token"));
+    calls.agent("n1").delete("/v1/access", "name", "eve");
+    facts.put("joinToken", calls.shop("n1", "token " + LongLivedCertificates.VALID));
+    questions.addAll(List.of("/v1/keys", "/v1/access", "/v1/certificates"));
+  }
+
+  private void writeAnswers(String name) throws IOException {
+    questions.addAll(List.of("/v1/queue", "/v1/topic"));
+    JsonObject answers = new JsonObject();
+    for (String question : questions) {
+      answers.put(question, calls.get(question));
+    }
+    Files.writeString(
+        into.resolve(name + ".json"), Output.prettyJson(facts.with("answers", answers)) + "\n");
+  }
+
+  private void stop(String agent, String end) throws Exception {
+    long pid = new Dcore(directory).pid(agent);
+    if (end.equals("killed")) {
+      Dcore.signal("KILL", pid);
+    } else {
+      release.run(directory, "leave", "--agent", agent);
+      Calls.await(
+          "the end of " + agent,
+          () ->
+              new Dcore(directory)
+                  .cluster()
+                  .node(agent)
+                  .orElseThrow()
+                  .running(calls.data())
+                  .isEmpty());
+    }
+  }
+
+  private void archive(String name) throws IOException {
+    List<Path> files;
+    try (Stream<Path> all = Files.walk(calls.data())) {
+      files = all.filter(Files::isRegularFile).sorted().toList();
+    }
+    assertTrue(files.stream().anyMatch(file -> file.endsWith("cluster.json")));
+    try (var zip = new ZipOutputStream(Files.newOutputStream(into.resolve(name + ".zip")))) {
+      zip.setLevel(Deflater.BEST_COMPRESSION);
+      for (Path file : files) {
+        if (!LEFT_OUT.matcher(file.getFileName().toString()).matches()) {
+          byte[] bytes = Files.readAllBytes(file);
+          assertFalse(
+              new String(bytes, ISO_8859_1).contains(directory.toString()),
+              file + " names a path of this machine");
+          zip.putNextEntry(new ZipEntry(calls.data().relativize(file).toString()));
+          zip.write(bytes);
+        }
+      }
+    }
+  }
+
+  private static String property(String name) {
+    return Objects.requireNonNull(System.getProperty(name), "set -D" + name);
+  }
+}

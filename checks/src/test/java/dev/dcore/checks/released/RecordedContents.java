@@ -1,0 +1,212 @@
+package dev.dcore.checks.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.function.Executable;
+
+/// Checks that running agents have everything that [RecordRelease] stored, and that it works.
+///
+/// @param facts what the release answered
+record RecordedContents(Calls calls, JsonObject facts) {
+  private static final List<String> AGES = List.of("early", "late");
+
+  /// What is not in the store, and so in no backup.
+  private static final List<String> OF_NODES =
+      List.of("/v1/message/", "/v1/keys", "/v1/access", "/v1/certificates");
+
+  /// Fields that change with time or with a restart, by the beginning of the question.
+  private static final Map<String, Set<String>> CHANGING =
+      Map.of(
+          "/v1/queue/jobs", Set.of("ageMillis", "dueMillis", "next"),
+          "/v1/lease", Set.of("more"),
+          "/v1/resources", Set.of("owner", "movesTo", "reason", "fencingToken"),
+          "/v1/services", Set.of("healthy", "detail"),
+          "/v1/keys", Set.of("members", "missing"),
+          // The recorder extends the certificates after the agents have announced them.
+          "/v1/certificates", Set.of("ends"));
+
+  /// The agents give the answers that the release gave; they may have more fields.
+  void sameAnswers(boolean fromBackup) throws IOException {
+    JsonObject answers = facts.object("answers");
+    assertFalse(answers.isEmpty());
+    for (String question : answers.keySet()) {
+      if (!fromBackup || OF_NODES.stream().noneMatch(question::startsWith)) {
+        JsonObject recorded = new JsonObject(answers.object(question));
+        recorded.remove("position"); // That of the whole store.
+        Set<String> changing =
+            CHANGING.entrySet().stream()
+                .filter(each -> question.startsWith(each.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(Set.of());
+        assertContains(question, recorded, calls.get(question), changing);
+      }
+    }
+  }
+
+  void sameHistory() throws IOException {
+    for (String age : AGES) {
+      List<JsonObject> recorded = facts.list(age + "History");
+      long last = recorded.getLast().number("position");
+      assertContains("history of " + age, recorded, calls.history(age + "/", last), Set.of());
+    }
+  }
+
+  /// Compares JSON; an object may have fields that were not recorded.
+  static void assertContains(String where, Object recorded, Object found, Set<String> ignored) {
+    switch (recorded) {
+      case Map<?, ?> fields -> {
+        Map<?, ?> foundFields = assertInstanceOf(Map.class, found, where);
+        fields.forEach(
+            (name, value) -> {
+              if (!ignored.contains(name.toString())) {
+                assertContains(where + " ." + name, value, foundFields.get(name), ignored);
+              }
+            });
+      }
+      case List<?> items -> {
+        List<?> foundItems = assertInstanceOf(List.class, found, where);
+        assertEquals(items.size(), foundItems.size(), () -> where + ": " + found);
+        for (int i = 0; i < items.size(); i++) {
+          assertContains(where + " [" + i + "]", items.get(i), foundItems.get(i), ignored);
+        }
+      }
+      case null, default -> assertEquals(recorded, found, where);
+    }
+  }
+
+  /// Keys, leases, queues and topics, which an agent's own store has too.
+  void storeWorks() throws Exception {
+    for (String age : AGES) {
+      keysWork(age + "/");
+      jobsWork(age);
+      topicWorks(age);
+    }
+  }
+
+  private void keysWork(String prefix) throws IOException {
+    JsonObject written = calls.send("PUT", "/v1/kv", "four", "key", prefix + "text");
+    assertEquals(4, written.number("version"));
+    long recorded = answer("/v1/kv/list?prefix=" + prefix).number("position");
+    assertTrue(written.number("position") > recorded, "the position rises");
+
+    long lease = calls.get("/v1/kv", "key", prefix + "leased").number("lease");
+    assertEquals(
+        Calls.MONTH_MILLIS, calls.post("/v1/lease/keep-alive", "lease", lease).number("ttlMillis"));
+    assertEquals(1, calls.post("/v1/lease/revoke", "lease", lease).number("keys"));
+    assertRefused(404, () -> calls.get("/v1/kv", "key", prefix + "leased"));
+    assertTrue(calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease") > lease);
+  }
+
+  private void jobsWork(String queue) throws IOException {
+    for (String id : List.of("done", "dead", "in-flight", "retried", "ready", "delayed")) {
+      JsonObject put = calls.send("POST", "/v1/queue/put", id, "queue", queue, "id", id);
+      assertFalse(put.flag("added"), "the id " + id + " is known");
+    }
+    List<JsonObject> due = calls.take(queue, 10);
+    assertEquals(List.of("retried", "ready"), values(due, "body"));
+    assertEquals(List.of("2", "1"), values(due, "attempt"));
+
+    String receipt = facts.text(queue + "Receipt");
+    assertTrue(calls.post("/v1/queue/ack", "queue", queue, "receipt", receipt).flag("acked"));
+    assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
+    assertEquals(List.of("dead"), values(calls.take(queue, 10), "body"));
+    long newest = due.getLast().number("job");
+    assertTrue(calls.send("POST", "/v1/queue/put", "new", "queue", queue).number("job") > newest);
+  }
+
+  private void topicWorks(String topic) throws IOException {
+    assertEquals(
+        4, calls.send("POST", "/v1/topic/publish", "fourth", "topic", topic).number("number"));
+    List<String> all = List.of("first", "second", "third", "fourth");
+    for (int handled : List.of(0, 1, 3)) {
+      List<JsonObject> unread = calls.read(topic, "after" + handled).list("messages");
+      assertEquals(all.subList(handled, all.size()), values(unread, "body"));
+    }
+  }
+
+  /// The state machine, locks, configuration and resources, which only a shared store has.
+  void coordinationWorks() throws Exception {
+    calls.awaitShop("n1", "holding", "false");
+    assertEquals("early;late;new;", calls.shop("n1", "journal new"));
+    assertTrue(calls.lock("lock") > facts.number("lockToken"), "the fencing token rises");
+    for (String key : AGES) {
+      assertEquals("{\"rps\": 100}", calls.get("/v1/config", "key", key).text("value"));
+      JsonObject back = calls.post("/v1/config/rollback", "key", key, "to", 2, "by", "ann");
+      assertEquals(4, back.number("number"));
+      assertEquals("{\"rps\": 200}", calls.get("/v1/config", "key", key).text("value"));
+    }
+    for (JsonObject recorded : answer("/v1/resources?type=room").list("resources")) {
+      String room = recorded.text("name");
+      assertEquals("recorded;new;", calls.shop("n1", "say " + room + " new"));
+      long token = calls.get("/v1/resources/explain", "name", room).number("fencingToken");
+      assertTrue(token > recorded.number("fencingToken"), "the fencing token of a resource rises");
+    }
+  }
+
+  void servicesBecomeHealthy() throws Exception {
+    for (String service : AGES) {
+      Calls.await(
+          "both instances of " + service + " are healthy",
+          () ->
+              calls.get("/v1/services/" + service, "healthy", true).list("instances").size() == 2);
+    }
+  }
+
+  /// Each reliable message is handled exactly once: those handled before, the one whose sender does
+  /// not know that it was, those that waited, and dead letters after a retry.
+  void messagesArriveOnce() throws Exception {
+    calls.awaitShop("n2", "open", "true");
+    calls.awaitShop("n3", "open", "true");
+    // A channel keeps the order: when these are handled, all earlier ones are.
+    for (String receiver : List.of("n2", "n3")) {
+      calls.shop("n1", "sell " + receiver + " new");
+      calls.awaitShop(receiver, "sold new", "1");
+    }
+    assertEquals("1", calls.shop("n2", "sold held"));
+    for (String age : AGES) {
+      assertEquals("1", calls.shop("n2", "sold " + age + "-delivered"));
+      assertEquals("1", calls.shop("n3", "sold " + age + "-waiting"));
+      assertEquals("0", calls.shop("n3", "sold " + age + "-dead"));
+    }
+    for (JsonObject letter : calls.get("/v1/message/dead?limit=100").list("letters")) {
+      calls.post("/v1/message/retry", "number", letter.number("number"));
+    }
+    for (String age : AGES) {
+      calls.awaitShop("n3", "sold " + age + "-dead", "1");
+    }
+  }
+
+  void tokensKeepTheirRoles() throws IOException {
+    AdminClient owner = calls.agent("n3");
+    AdminClient reader = new AdminClient("n3", owner.address(), facts.text("accessToken"));
+    assertEquals("n3", reader.get("/v1/status").text("name"));
+    assertRefused(403, () -> reader.delete("/v1/kv", "key", "early/text"));
+    for (String token : List.of("revokedToken", "expiredToken")) {
+      AdminClient refused = new AdminClient("n3", owner.address(), facts.text(token));
+      assertRefused(401, () -> refused.get("/v1/status"));
+    }
+  }
+
+  private JsonObject answer(String question) throws IOException {
+    return facts.object("answers").object(question);
+  }
+
+  private static void assertRefused(int status, Executable call) {
+    assertEquals(status, assertThrows(AdminClient.Refused.class, call).status());
+  }
+
+  private static List<String> values(List<JsonObject> objects, String field) {
+    return objects.stream().map(each -> String.valueOf(each.get(field))).toList();
+  }
+}

@@ -1,0 +1,130 @@
+package dev.dcore.checks.released;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.cluster.FreePorts;
+import dev.dcore.kernel.contracts.StoredFiles;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.agent.Agent;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// A recorded data directory or backup in a work directory, and this build's agents on it.
+final class Recording implements AutoCloseable {
+  private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
+
+  private final Path directory;
+  private final Path data;
+  private final List<Agent> agents = new ArrayList<>();
+
+  Recording(Path directory) {
+    this.directory = directory;
+    this.data = directory.resolve(".dcore");
+  }
+
+  /// @param name like `0.2/memory-killed.json`
+  static Path file(String name) {
+    return RELEASED.resolve(name);
+  }
+
+  static JsonObject facts(String name) throws IOException {
+    return JsonObject.parse(Files.readString(file(name + ".json")));
+  }
+
+  Calls calls() {
+    return new Calls(data);
+  }
+
+  /// Unpacks a data directory. Its agents keep their ports unless one of them is taken.
+  Recording unpack(String name) throws Exception {
+    Files.move(StoredFiles.unpack(getClass(), name, directory), data);
+    List<RecordedNode> nodes = cluster().nodes();
+    if (!nodes.stream().allMatch(node -> isFree(node.address()) && isFree(node.admin()))) {
+      moveToFreePorts();
+    }
+    return this;
+  }
+
+  /// The agents also forget the members, whose addresses may belong to another program.
+  Recording moveToFreePorts() throws Exception {
+    ClusterFile cluster = cluster();
+    var ports = FreePorts.find(2 * cluster.nodes().size(), Set.of()).iterator();
+    for (RecordedNode node : cluster.nodes()) {
+      Files.deleteIfExists(node.directory(data).resolve("members.0"));
+      Files.deleteIfExists(node.directory(data).resolve("members.1"));
+      String address = "127.0.0.1:" + ports.next();
+      cluster =
+          cluster.with(new RecordedNode(node.name(), address, "127.0.0.1:" + ports.next(), null));
+    }
+    cluster.write(data);
+    return this;
+  }
+
+  /// Starts the agents of `cluster.json` in this JVM.
+  Recording start() throws Exception {
+    ClusterFile cluster = cluster();
+    String[] seeds = cluster.nodes().stream().map(RecordedNode::address).toArray(String[]::new);
+    for (RecordedNode node : cluster.nodes()) {
+      NodeBuilder builder = Node.builder().cluster(cluster.cluster()).state(cluster.state());
+      builder.bind(node.address()).seeds(seeds).insecure(!cluster.guarded());
+      if (!cluster.voters().isEmpty()) {
+        builder.voters(cluster.voters().toArray(String[]::new));
+      }
+      if (!cluster.applications().isEmpty()) {
+        builder.application(new Shop());
+      }
+      start(node.name(), builder);
+    }
+    return awaitStore();
+  }
+
+  /// Restores a backup for one new agent, and starts it in this JVM.
+  Recording restore(String backup, String state) throws Exception {
+    new Dcore(directory)
+        .run("restore", file(backup).toString(), ".dcore/n1", "--state", state)
+        .succeeded();
+    start("n1", Node.builder().application(new Shop()));
+    return awaitStore();
+  }
+
+  /// Starts an agent in this JVM.
+  Node start(String name, NodeBuilder builder) throws Exception {
+    InetSocketAddress admin = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    agents.add(Agent.start(builder.name(name), data.resolve(name), admin));
+    return agents.getLast().node();
+  }
+
+  private Recording awaitStore() throws Exception {
+    for (Agent agent : agents) {
+      agent.node().awaitUp(Calls.PATIENCE);
+    }
+    Calls.await("the store answers", () -> calls().get("/v1/kv/list").containsKey("keys"));
+    return this;
+  }
+
+  ClusterFile cluster() throws Exception {
+    return ClusterFile.read(data).orElseThrow();
+  }
+
+  private static boolean isFree(String address) {
+    return FreePorts.isFree(Address.parse(address).port());
+  }
+
+  /// Stops the agents in this JVM, without the handover of an orderly stop.
+  @Override
+  public void close() {
+    agents.forEach(agent -> agent.node().halt());
+    agents.forEach(Agent::close);
+    agents.clear();
+  }
+}

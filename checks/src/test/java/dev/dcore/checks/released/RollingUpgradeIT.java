@@ -1,0 +1,119 @@
+package dev.dcore.checks.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.Node;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Agents are replaced one by one with this build, by the steps in `docs/operating.md`, while
+/// clients use them. No call fails, and nothing is lost.
+@Tag("slow")
+@Tag("soak")
+class RollingUpgradeIT {
+  /// The manual's wait between `drain` and `leave`.
+  private static final Duration DRAINING = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE = Duration.ofMillis(Soak.size("dcore.pauseMillis", 40, 2));
+
+  @FunctionalInterface
+  private interface Stop {
+    void stop(String agent) throws Exception;
+  }
+
+  @TempDir private Path directory;
+  private Dcore dcore;
+
+  @BeforeEach
+  void prepare() {
+    dcore = new Dcore(directory);
+  }
+
+  @AfterEach
+  void down() throws Exception {
+    dcore.run("down");
+  }
+
+  /// These finish their requests when they leave, so they need no `drain`.
+  @Test
+  void agentsOfThisBuildAreReplaced() throws Exception {
+    dcore.run("up", "--detach").succeeded();
+    replaceAll(agent -> dcore.run("leave", "--agent", agent).succeeded());
+  }
+
+  @Test
+  @Tag("soak-only")
+  @Needs("git")
+  void agentsOfTheLatestReleaseAreReplaced() throws Exception {
+    Release release = Release.built(Release.LATEST);
+    release.run(directory, "up", "--detach");
+    assertEquals(List.of("n1", "n2", "n3"), agentsOf(release));
+    replaceAll(
+        agent -> {
+          dcore.run("drain", agent, "--wait").succeeded();
+          Thread.sleep(DRAINING);
+          dcore.run("leave", "--agent", agent).succeeded();
+        });
+    assertEquals(List.of(), agentsOf(release));
+  }
+
+  /// Each agent has clients when its turn comes, and at least one of them is the leader.
+  private void replaceAll(Stop stop) throws Exception {
+    ClusterFile cluster = dcore.cluster();
+    Path data = directory.resolve(".dcore");
+    try (Node member =
+            Node.builder()
+                .name("program")
+                .dataDirectory(directory.resolve("program"))
+                .seeds(cluster.nodes().stream().map(RecordedNode::address).toArray(String[]::new))
+                .clientOf(cluster.voters().toArray(String[]::new))
+                .start()
+                .awaitUp(Calls.PATIENCE);
+        UpgradeLoad load = new UpgradeLoad(data, member.queue("jobs", Integer.class), PAUSE)) {
+      load.start();
+      load.awaitProgress();
+      for (RecordedNode agent : cluster.nodes()) {
+        stop.stop(agent.name());
+        dcore.run("up", "--detach").succeeded();
+        awaitCaughtUp(agent.name());
+        load.awaitProgress();
+      }
+      load.assertNothingFailedOrLost();
+    }
+  }
+
+  /// Until the agent has applied all that was committed when this was called.
+  private void awaitCaughtUp(String agent) throws Exception {
+    long committed = dcore.client(dcore.leader()).get("/v1/group").number("commit");
+    Calls.await(
+        agent + " has caught up",
+        () -> dcore.client(agent).get("/v1/group").number("applied") >= committed);
+  }
+
+  /// The agents whose processes run the release's jars.
+  private List<String> agentsOf(Release release) throws Exception {
+    List<String> found = new ArrayList<>();
+    for (String agent : dcore.cluster().names()) {
+      if (commandLine(dcore.pid(agent)).contains(release.root().toString())) {
+        found.add(agent);
+      }
+    }
+    return found;
+  }
+
+  private static String commandLine(long pid) {
+    return ProcessHandle.of(pid).flatMap(process -> process.info().commandLine()).orElseThrow();
+  }
+}
