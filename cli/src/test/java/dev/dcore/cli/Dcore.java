@@ -52,6 +52,9 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   /// The agents of a test end before the optimizing compiler pays off.
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
+  /// Restores about the JVM's own thresholds, which an agent lowers for the sake of a long life.
+  private static final String LATE_COMPILER = "-XX:CompileThresholdScaling=8";
+
   /// Other tests run beside this one, on few cores.
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -205,14 +208,14 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return builder;
   }
 
-  /// A `java` with [#QUICK_COMPILER], for the agents that `up` starts. Its path is relative, since
-  /// the launcher splits its flags at spaces.
+  /// A `java` that compiles less, for the agents that `up` starts. Its path is relative, since the
+  /// launcher splits its flags at spaces.
   private String quickJava() throws IOException {
     Path script = workDirectory.resolve(".quick-java");
     synchronized (Dcore.class) {
       if (!Files.exists(script)) {
-        Files.writeString(
-            script, "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" " + QUICK_COMPILER + " \"$@\"\n");
+        String flags = QUICK_COMPILER + " " + LATE_COMPILER;
+        Files.writeString(script, "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" " + flags + " \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
       }
     }
