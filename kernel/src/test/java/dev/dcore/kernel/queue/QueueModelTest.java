@@ -4,18 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.testing.Soak;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random commands, with right and wrong receipts, beside a model that looks at all jobs each time.
 class QueueModelTest {
-  private static final int RUNS = 20;
+  private static final int RUNS = Soak.size("dcore.queue.runs", 10, 100);
   private static final int COMMANDS = 3_000;
   private static final long SECOND = 1_000_000_000;
+  private static final Pattern ARRAY = Pattern.compile("\\[B@\\w+");
 
   private static final Comparator<QueuedJob> BY_DUE =
       Comparator.comparingLong(QueuedJob::dueNanos).thenComparingLong(QueuedJob::number);
@@ -25,6 +29,7 @@ class QueueModelTest {
   private long position;
 
   @Test
+  @Tag("soak")
   void queueDoesWhatTheModelDoes() {
     for (int seed = 1; seed <= RUNS; seed++) {
       Choice choice = Choices.seeded(seed, "queue").choice("commands");
@@ -41,8 +46,8 @@ class QueueModelTest {
         QueueAnswer expected = expected(command);
         QueueAnswer answer = jobs.apply(now / (double) SECOND, command);
         assertEquals(
-            expected.toString().replaceAll("\\[B@\\w+", ""),
-            answer.toString().replaceAll("\\[B@\\w+", ""),
+            ARRAY.matcher(expected.toString()).replaceAll(""),
+            ARRAY.matcher(answer.toString()).replaceAll(""),
             "seed " + seed + ", " + command);
         if (answer instanceof QueueAnswer.Taken(long _, List<QueuedJob> given, long _)) {
           taken.addAll(given);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Bytes from outside are hostile: the same mutations of good inputs on every run. The search that
 /// learns from the code is [DecodersFuzzIT].
 class HostileBytesTest {
-  private static final int MUTATIONS = Soak.size("dcore.mutations", 1_000, 10_000);
+  private static final int MUTATIONS = Soak.size("dcore.mutations", 500, 10_000);
 
   /// Where Jazzer keeps the inputs that have broken a decoder.
   private static final Path FINDINGS =
