@@ -25,8 +25,6 @@ import java.util.List;
 /// A machine is cloned, and both nodes have one identity: the one that is up stays, and the other
 /// stops and says why.
 final class CopiedDirectoryPropertyTest {
-  private static final String REPLAY =
-      "./dcore test -pl kernel,sim -Dtest=CopiedDirectoryPropertyTest";
 
   /// What the nodes of one run said.
   private static final class Heard implements Observer {
@@ -44,7 +42,7 @@ final class CopiedDirectoryPropertyTest {
     }
   }
 
-  @Seeds(value = 60, replay = REPLAY)
+  @Seeds(60)
   void theNodeThatIsUpStaysAndItsCopyStops(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
     Heard heard = new Heard();

@@ -40,7 +40,6 @@ import java.util.stream.IntStream;
 final class LifecyclePropertyTest {
   private static final int NODES = 8;
   private static final int OLD_IDENTITY_END = SlotPair.HEADER_BYTES + NodeIdentity.BYTES;
-  private static final String REPLAY = "./dcore test -pl kernel,sim -Dtest=LifecyclePropertyTest";
 
   private static NodeConfig config(String label, String name, Address at, List<String> seeds) {
     return config(label, name, at, seeds, ProtocolRange.OURS);
@@ -75,7 +74,7 @@ final class LifecyclePropertyTest {
         config("test", process.name(), Simulation.address(process.name()), List.of()));
   }
 
-  @Seeds(value = 20, replay = REPLAY)
+  @Seeds(20)
   void afterTheDeathOfAllOneClusterComesTogetherWithoutSeeds(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", NODES);
@@ -103,7 +102,7 @@ final class LifecyclePropertyTest {
   }
 
   /// The others remember it.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void aDamagedSnapshotIsIgnoredAndSaid(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 4);
@@ -132,7 +131,7 @@ final class LifecyclePropertyTest {
   }
 
   /// It remembers others and waits a moment for them, but not for ever.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void theLastOneComesUpAlone(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 3);
@@ -149,7 +148,7 @@ final class LifecyclePropertyTest {
   }
 
   /// It lets others in while it waits for seeds that are gone for good, and then they do so for it.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void aNodeThatWaitsForLostSeedsIsUpWithThoseThatComeThroughIt(long seed) {
     World world = new World(seed);
     SimProcess waiting =
@@ -169,7 +168,7 @@ final class LifecyclePropertyTest {
   }
 
   /// Seeds that name the other cluster, and an address that it used before.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void twoClustersNeverMergeByAccident(long seed) {
     World world = new World(seed);
     List<SimProcess> blue = cluster(world, "blue", "b", 3);
@@ -196,7 +195,7 @@ final class LifecyclePropertyTest {
   /// Both have the shipped label and the same names. A node of each comes back where one of the
   /// other cluster was, is looked for there by the others of that one, and was told a seed that is
   /// not of its cluster any more.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void twoClustersThatGetEachOthersAddressesStayTwo(long seed) {
     World world = new World(seed);
     List<SimProcess> blue = cluster(world, "b");
@@ -231,7 +230,7 @@ final class LifecyclePropertyTest {
   }
 
   /// Also when some cannot reach the others at first.
-  @Seeds(value = 20, replay = REPLAY)
+  @Seeds(20)
   void thoseThatStartTogetherWithEachOtherAsSeedsAreOneCluster(long seed) {
     World world = new World(seed);
     List<String> names = IntStream.rangeClosed(1, NODES).mapToObj(i -> "n" + i).toList();
@@ -263,7 +262,7 @@ final class LifecyclePropertyTest {
   }
 
   /// A seed has let others in, and loses its power before it was let in itself.
-  @Seeds(value = 20, replay = REPLAY)
+  @Seeds(20)
   void thoseThatAreStartedAgainWhileAllStartAreOfTheirCluster(long seed) {
     World world = new World(seed);
     List<String> names = IntStream.rangeClosed(1, NODES).mapToObj(i -> "n" + i).toList();
@@ -292,7 +291,7 @@ final class LifecyclePropertyTest {
   }
 
   /// Their directories say to which members they belong, and not to which cluster.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void membersOfAnOlderReleaseAreOneClusterAgain(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", NODES);
@@ -337,7 +336,7 @@ final class LifecyclePropertyTest {
     return world.members(node).stream().filter(Member::alive).map(Member::id).sorted().toList();
   }
 
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void aNodeThatAsksAnotherClusterHearsWhichItIs(long seed) {
     World world = new World(seed);
     cluster(world, "blue", "b", 3);
@@ -354,7 +353,7 @@ final class LifecyclePropertyTest {
         world.detail);
   }
 
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void aMixedClusterSpeaksWhatAllSpeakAndTurnsOthersAway(long seed) {
     World world = new World(seed);
     List<ProtocolRange> ranges =
@@ -389,7 +388,7 @@ final class LifecyclePropertyTest {
   }
 
   /// It slept through the death and the restart of all others, and still believes the dead alive.
-  @Seeds(value = 12, replay = REPLAY)
+  @Seeds(12)
   void aLateClaimDoesNotBringTheDeadBackAfterARestartOfAll(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 6);
@@ -422,7 +421,7 @@ final class LifecyclePropertyTest {
   }
 
   /// All lose their power soon after somebody has come, somebody has left and somebody has died.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void afterARestartOfAllTheDeadAndTheLeftAreStillListedAndExplained(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 6);
@@ -455,7 +454,7 @@ final class LifecyclePropertyTest {
   }
 
   /// Also at those who probe a suspect themselves when they hear of it, while others confirm.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void evidenceIsInTheOrderOfTime(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 5);
@@ -475,7 +474,7 @@ final class LifecyclePropertyTest {
   }
 
   /// One of them heard of the death late, and forgets it with the others.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void theDeadAndTheLeftAreForgottenByAllAndComeBackAsNew(long seed) {
     World world = new World(seed);
     LifecycleConfig shortMemory =
@@ -523,7 +522,7 @@ final class LifecyclePropertyTest {
   }
 
   /// It has seen all others die, and nobody else lists those that it then holds for late claims.
-  @Seeds(value = 8, replay = REPLAY)
+  @Seeds(8)
   void aNodeThatRestartsWhileCutOffBelievesAgainInThoseThatItSawDie(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", NODES);
@@ -553,7 +552,7 @@ final class LifecyclePropertyTest {
   }
 
   /// A name was given anew while its bearer was cut off; after the heal all agree on whose it is.
-  @Seeds(value = 12, replay = REPLAY)
+  @Seeds(12)
   void ofTwoLivingNodesOfOneNameTheOneWithTheLowerIdStays(long seed) {
     World world = new World(seed);
     List<SimProcess> nodes = cluster(world, "test", "n", 4);
