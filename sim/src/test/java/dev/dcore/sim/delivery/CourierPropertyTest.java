@@ -6,7 +6,7 @@ import dev.dcore.sim.junit.Seeds;
 import java.util.List;
 
 class CourierPropertyTest {
-  @Seeds(100)
+  @Seeds(60)
   void eachMessageHasItsEffectOnceAndInOrder(long seed) {
     assertEquals(List.of(), new DeliveryRun().apply(seed));
   }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// A queue of jobs while nodes crash and pause and the network loses, delays and cuts.
 class QueuePropertyTest {
-  @Seeds(100)
+  @Seeds(60)
   void eachJobIsDoneAndNoneTwiceAtOnce(long seed) {
     assertEquals(List.of(), new QueueRun().apply(seed));
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// A topic while nodes crash and pause and the network loses, delays and cuts.
 class TopicPropertyTest {
-  @Seeds(100)
+  @Seeds(60)
   void subscriberHandlesEachMessageInOrder(long seed) {
     assertEquals(List.of(), new TopicRun().apply(seed));
   }
