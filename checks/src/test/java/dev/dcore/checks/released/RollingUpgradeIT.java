@@ -28,6 +28,9 @@ class RollingUpgradeIT {
 
   private static final Duration PAUSE = Duration.ofMillis(Soak.size("dcore.pauseMillis", 40, 2));
 
+  /// The short form spends its calls on the moments in which an agent leaves.
+  private static final Duration STARTING_PAUSE = Soak.ON ? PAUSE : Duration.ofMillis(500);
+
   @FunctionalInterface
   private interface Stop {
     void stop(String agent) throws Exception;
@@ -86,7 +89,9 @@ class RollingUpgradeIT {
       load.awaitProgress();
       for (RecordedNode agent : cluster.nodes()) {
         stop.stop(agent.name());
+        load.pause(STARTING_PAUSE);
         dcore.run("up", "--detach").succeeded();
+        load.pause(PAUSE);
         awaitCaughtUp(agent.name());
         load.awaitProgress();
       }

@@ -47,7 +47,6 @@ final class UpgradeLoad implements AutoCloseable {
 
   private final Path data;
   private final JobQueue<Integer> queue;
-  private final Duration pause;
   private final Map<String, AtomicInteger> acknowledged = new LinkedHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
   private final List<LinearizableStore> sessions = new ArrayList<>();
@@ -57,6 +56,7 @@ final class UpgradeLoad implements AutoCloseable {
   private final AtomicInteger holders = new AtomicInteger();
   private final AtomicLong fencingToken = new AtomicLong();
   private Subscription subscription = () -> {};
+  private volatile Duration pause;
   private volatile boolean stopped;
 
   /// @param pause of each client between two calls
@@ -141,6 +141,10 @@ final class UpgradeLoad implements AutoCloseable {
       jobsDone.add(job.body());
       assertTrue(job.ack().join(), "the job is acknowledged");
     }
+  }
+
+  void pause(Duration betweenCalls) {
+    pause = betweenCalls;
   }
 
   /// Waits until each client has completed some more calls.
