@@ -59,21 +59,32 @@ final class ForgedMessagesPropertyTest {
     run.assertWorks();
   }
 
-  /// One that was let in. The seeds are fixed, since membership trusts its members and not every
-  /// forgery heals: with seed 187721861, one node goes on listing a member under another's name.
+  /// One that was let in.
+  @Seeds(4)
+  void membersStopNoOther(long seed) {
+    forgedByAMember(seed).assertWorks();
+  }
+
+  /// Members are trusted not to lie, so this is no guarantee, and the seeds are fixed: a forged
+  /// profile stays if its incarnation is the very one that the owner has.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void membersStopNoOther(long seed) {
-    Run run = new Run(seed);
-    SimProcess member = run.nodes.removeFirst();
-    run.forge(run.members(member).getFirst().id(), run.real.cluster());
-    run.nodes.addFirst(member);
-    run.pass(180);
+  void whatAMemberForgedIsRefuted(long seed) {
+    Run run = forgedByAMember(seed);
     for (SimProcess node : run.nodes) {
       assertTrue(
           run.names(node, true).containsAll(run.names()), () -> node.name() + run.members(node));
     }
     run.assertWorks();
+  }
+
+  private static Run forgedByAMember(long seed) {
+    Run run = new Run(seed);
+    SimProcess member = run.nodes.removeFirst();
+    run.forge(run.members(member).getFirst().id(), run.real.cluster());
+    run.nodes.addFirst(member);
+    run.pass(180);
+    return run;
   }
 
   /// Its incarnation is of no boot, which the stable view cannot hold.
