@@ -3,15 +3,16 @@ package dev.dcore.checks.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
+import dev.dcore.cli.Dcore;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,14 +58,14 @@ class ReleasedProgramsTest {
   }
 
   private static List<String> run(String main, String... arguments) throws Exception {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    PrintStream before = System.out;
     try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
-      System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
-      loader.loadClass(main).getMethod("main", String[].class).invoke(null, (Object) arguments);
-    } finally {
-      System.setOut(before);
+      Method method = loader.loadClass(main).getMethod("main", String[].class);
+      Callable<Integer> program =
+          () -> {
+            method.invoke(null, (Object) arguments);
+            return 0;
+          };
+      return Dcore.execute(InputStream.nullInputStream(), program).out().lines().toList();
     }
-    return out.toString(StandardCharsets.UTF_8).lines().toList();
   }
 }

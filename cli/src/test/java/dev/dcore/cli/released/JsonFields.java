@@ -19,7 +19,16 @@ public final class JsonFields {
 
   /// Objects whose keys are data, such as names of members. All their keys have the path `*`.
   private static final List<String> MAPS =
-      List.of(".tags", ".needs", ".labels", ".silent", ".refused", ".failures");
+      List.of(
+          ".tags",
+          ".needs",
+          ".labels",
+          ".silent",
+          ".refused",
+          ".failures",
+          ".lag",
+          ".faults",
+          ".buggify");
 
   private JsonFields() {}
 
@@ -57,6 +66,11 @@ public final class JsonFields {
     return released.missingFrom(offered);
   }
 
+  /// Its keys are absolute paths, as in the output of `dcore identity`.
+  private static boolean isByFile(Map<?, ?> object) {
+    return object.keySet().stream().allMatch(key -> key.toString().startsWith("/"));
+  }
+
   private static String untyped(String fact) {
     return fact.replaceFirst(" \\S+$", ANY);
   }
@@ -66,7 +80,7 @@ public final class JsonFields {
         switch (value) {
           case null -> ANY;
           case Map<?, ?> object -> {
-            boolean isMap = MAPS.stream().anyMatch(path::endsWith);
+            boolean isMap = MAPS.stream().anyMatch(path::endsWith) || isByFile(object);
             object.forEach((key, each) -> add(path + "." + (isMap ? "*" : key), each, fields));
             yield " object";
           }
