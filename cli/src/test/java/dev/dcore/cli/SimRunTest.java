@@ -1,6 +1,5 @@
 package dev.dcore.cli;
 
-
 import static dev.dcore.cli.SimCommandTest.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.adapters.coordinators.Connection;
 import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.testing.Needs;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.dcore.bench.resources;
 
 import dev.dcore.bench.kv.DcoreClient;
-import dev.dcore.testbed.process.TestbedFailed;
-import dev.dcore.testbed.process.Child;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.ResourceHandler;
 import dev.dcore.node.ResourceRequest;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,8 @@ final class Member {
 
   /// @param known of the servers, by [dev.dcore.bench.kv.KvSystem#known]
   /// @param cache a flag of the JVM
-  static Child start(Dcore dcore, List<String> known, int number, String cache) throws TestbedFailed {
+  static Child start(Dcore dcore, List<String> known, int number, String cache)
+      throws TestbedFailed {
     List<String> flags = new ArrayList<>(JVM);
     flags.add(cache);
     List<String> arguments = new ArrayList<>(known);
