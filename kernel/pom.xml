@@ -48,6 +48,7 @@
           <argLine>${dcore.test.jvmFlags}</argLine>
           <properties>
             <configurationParameters>
+              junit.jupiter.execution.timeout.default=${dcore.test.limit}
               junit.jupiter.execution.parallel.enabled=false
               jazzer.instrument=dev.dcore.kernel.**,com.google.protobuf.**
             </configurationParameters>

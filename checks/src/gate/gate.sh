@@ -10,6 +10,7 @@ source "$root/checks/src/gate/summary.sh"
 # ----------------------------------------------------------------------------------------- commands
 
 gate_check() {
+  [[ ${1:--} == -* ]] || usage_error "check takes only --install and options for Maven, not '$1'"
   read_arguments "$@"
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
   if [[ -n $chosen ]]; then
@@ -31,18 +32,20 @@ gate_test() {
 
 # The long forms of the tests with the tag `soak`. Each test knows its own size.
 gate_soak() {
-  local parts=() all
+  local parts=() others=() all argument word before=--install
   all=$(parts_of soak | xargs)
-  while (($# > 0)) && [[ $1 != -* || $1 == --install ]]; do
-    if [[ $1 == --install ]]; then
-      install=yes
+  for argument in "$@"; do
+    word=$(printf %s "$argument" | tr '[:upper:]' '[:lower:]')
+    if [[ " $all " == *" $word "* ]]; then
+      parts+=("$word")
+    elif [[ $argument != -* && ($before == --install || $before != -* || $before == *=*) ]]; then
+      usage_error "soak has no part '$argument'; its parts are ${all// /, }"
     else
-      parts+=("$(printf %s "$1" | tr '[:upper:]' '[:lower:]')")
-      [[ " $all " == *" ${parts[*]: -1} "* ]] || usage_error "soak has no part '$1'; its parts are ${all// /, }"
+      others+=("$argument")
     fi
-    shift
+    before=$argument
   done
-  read_arguments "$@"
+  read_arguments ${others[@]+"${others[@]}"}
   [[ -z $chosen || ${#parts[@]} == 0 ]] || usage_error 'name either a part or modules and tests for Maven, not both'
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed "$(date -u +%F)")"
     -Dgroups=soak -Ddcore.test.excludedTags= -Ddcore.soak=true -Ddcore.seeds.times=10 -Ddcore.it.parallel=1
@@ -131,9 +134,8 @@ stage() {
 step() {
   local log=$steps/$1.log
   shift
-  run_maven "$@" | tee "$log" | show_classes || true
-  # With --fail-never, the exit code says nothing.
-  grep -q '^\[INFO\] BUILD SUCCESS' "$log" && return
+  # With --fail-never, only the output tells of a failure.
+  run_maven "$@" | tee "$log" | show_classes && ! grep -q '\[ERROR\] Failed to execute goal' "$log" && return
   show_errors "$log"
   return 1
 }
@@ -146,7 +148,7 @@ show_classes() {
 }
 
 check_format() {
-  step format --fail-at-end spotless:check && return
+  step format --fail-never spotless:check && return
   echo 'dcore: to format: ./dcore fmt' >&2
   return 1
 }
@@ -166,7 +168,11 @@ make_caches() {
 test_part() {
   step "$2" --fail-never -P built test-compile failsafe:integration-test surefire:test failsafe:verify \
     "-Ddcore.test.part=$2" "-Dtest=$(classes_of "$1" "$2" Test)" "-Dit.test=$(classes_of "$1" "$2" IT)" \
-    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "${@:3}" "${options[@]}"
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "${@:3}" "${options[@]}" || return
+  # Any part has at least one report, whatever the machine lacks.
+  grep -qs "name=\"dcore.test.part\" value=\"$2\"" "$root"/*/target/*-reports/TEST-*.xml && return
+  echo "dcore: the part $2 has no test" >&2
+  return 1
 }
 
 # test_chosen PHASE: one ordinary run of Maven.
@@ -188,12 +194,14 @@ gate() {
   mkdir -p "$steps"
   # A test that starts ./dcore gets what this build has packaged.
   export DCORE_NO_BUILD=1
+  # Maven handles Ctrl-C itself, so the shell would go on with the next step.
+  trap 'exit 130' INT
   "$@" 3>&1 || status=1
   cat "$steps"/*.log >"$log"
   summary=$(summarize)
   printf '%s\n' "${summary%$'\n'*}"
   case ${summary##*$'\n'} in
-    '0 passed, 0 failed, 0 skipped')
+    '0 passed, 0 failed,'*)
       ((status == 1)) || echo "dcore: $name ran no test" >&2
       status=1
       ;;

@@ -21,5 +21,5 @@ classes_of() {
       }
     }
     # Without a pattern Surefire would run all.
-    $2 == part { print own == "" ? "none" : substr(own, 2) earlier; exit }' "$parts_table"
+    $2 == part { print (own == "" ? "none" : substr(own, 2) earlier); exit }' "$parts_table"
 }

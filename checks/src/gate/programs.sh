@@ -2,6 +2,9 @@
 
 programs_table=$root/kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt
 
+# Debian puts nft there, and only on root's PATH.
+export PATH=$PATH:/usr/sbin:/sbin
+
 # Sets missing_programs and missing_packages, each to words with a space before them.
 find_missing_programs() {
   local name program package
@@ -37,8 +40,16 @@ install_packages() {
   fi
   printf 'installing %s\n' "$*"
   mkdir -p "$logs"
-  ${sudo[@]+"${sudo[@]}"} env DEBIAN_FRONTEND=noninteractive sh -c \
-    'apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@"' - "$@" \
+  # Tests start servers of their own, and some need the usual ports. So a policy keeps the packages from
+  # starting their services, unless the machine has a policy already.
+  # shellcheck disable=SC2016 # for the other shell
+  ${sudo[@]+"${sudo[@]}"} env DEBIAN_FRONTEND=noninteractive sh -c '
+    if [ -d /run/systemd/system ] && [ "$(command -v apt-get)" = /usr/bin/apt-get ] && [ ! -e "$0" ]; then
+      trap "rm -f $0" EXIT
+      trap "exit 130" INT TERM
+      printf "#!/bin/sh\nexit 101\n" >"$0" && chmod +x "$0"
+    fi
+    apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@"' /usr/sbin/policy-rc.d "$@" \
     >>"$logs/apt.log" 2>&1 </dev/null \
     || fail "could not install $*: $(tail -n 1 "$logs/apt.log"); see ${logs#"$PWD"/}/apt.log"
 }

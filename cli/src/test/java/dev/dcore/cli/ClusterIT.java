@@ -466,7 +466,14 @@ class ClusterIT {
   @Test
   @Order(10)
   void aFaultEndsByItself() throws Exception {
-    dcore.run("chaos", "partition", "n2", "--for", "1s").succeeded();
+    // After a stall, it may be over before it is seen.
+    Dcore.await(
+        "a fault that is seen in force",
+        DETECTION,
+        () -> {
+          dcore.run("chaos", "partition", "n2", "--for", "2s").succeeded();
+          return !faults("n2").isEmpty();
+        });
     for (String name : NAMES) {
       Dcore.await("the fault ends at " + name, DETECTION, () -> faults(name).isEmpty());
     }

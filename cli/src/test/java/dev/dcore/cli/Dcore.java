@@ -33,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /// Runs `dcore` commands in a directory of the test's own; its `.dcore` is the data directory.
 ///
@@ -195,8 +196,12 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
 
   /// Any program in the work directory, with the variables that `./dcore` has in tests.
   public ProcessBuilder process(List<String> command) throws IOException {
-    // A shell's background job ignores SIGINT, and so would all that it starts.
-    ProcessBuilder builder = new ProcessBuilder("/usr/bin/env", "--default-signal=INT");
+    ProcessBuilder builder = new ProcessBuilder("/usr/bin/env");
+    // A shell's background job ignores SIGINT, and so would all that it starts. Only GNU's env
+    // helps.
+    if (OS.LINUX.isCurrentOs()) {
+      builder.command().add("--default-signal=INT");
+    }
     builder.directory(workDirectory.toFile()).command().addAll(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("DCORE_"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

@@ -6,6 +6,7 @@ import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.members.MemberRow;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.Agent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class LocalAgents implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Map<String, Agent> agents = new LinkedHashMap<>();
+  private final Map<String, Routes> routes = new LinkedHashMap<>();
 
   private LocalAgents() {}
 
@@ -36,7 +38,7 @@ final class LocalAgents implements AutoCloseable {
     LocalAgents started = new LocalAgents();
     try {
       for (RecordedNode node : cluster.nodes()) {
-        started.agents.put(node.name(), start(cluster, node, dcore.dataDirectory()));
+        started.agents.put(node.name(), started.start(cluster, node, dcore.dataDirectory()));
       }
       for (String name : cluster.names()) {
         Dcore.await(
@@ -53,8 +55,7 @@ final class LocalAgents implements AutoCloseable {
     }
   }
 
-  private static Agent start(ClusterFile cluster, RecordedNode node, Path dataDirectory)
-      throws Exception {
+  private Agent start(ClusterFile cluster, RecordedNode node, Path dataDirectory) throws Exception {
     Path home = node.directory(dataDirectory);
     String[] seeds =
         cluster.nodes().stream()
@@ -72,7 +73,16 @@ final class LocalAgents implements AutoCloseable {
     if (options.contains("--voters")) {
       builder.voters(options.get(options.indexOf("--voters") + 1).split(",", -1));
     }
-    return Agent.start(builder, home, NodeBuilder.listenAddress(node.admin()));
+    return Agent.start(
+        builder,
+        home,
+        NodeBuilder.listenAddress(node.admin()),
+        (_, own) -> routes.put(node.name(), own));
+  }
+
+  /// Takes the first step of an orderly stop, and no further one.
+  void beginToLeave(String name) {
+    routes.get(name).finishRequests();
   }
 
   /// Stops an agent without a word to the others.

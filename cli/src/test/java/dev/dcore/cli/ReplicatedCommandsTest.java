@@ -45,6 +45,18 @@ class ReplicatedCommandsTest {
   }
 
   @Test
+  void aCommandAvoidsAnAgentThatIsLeaving(@TempDir Path elsewhere) throws Exception {
+    Dcore own = new Dcore(elsewhere);
+    try (LocalAgents two = LocalAgents.up(own, 2, "raft")) {
+      var _ = own.leader();
+      two.beginToLeave("n1");
+
+      own.run("kv", "put", "a", "1", "--agent", "n1").says(1, "n1 is leaving");
+      own.run("kv", "put", "a", "2").succeeded();
+    }
+  }
+
+  @Test
   void anyAgentAnswersForAll() throws Exception {
     dcore.run("kv", "put", "greeting", "hello", "--agent", "n1").succeeded();
     for (String name : NAMES) {
@@ -153,19 +165,34 @@ class ReplicatedCommandsTest {
           TIMEOUT,
           () -> elsewhere(here, name).succeeded().out().contains("leads"));
     }
-    // To add a voter again changes nothing, and any election changes who takes it.
+    // To add a voter again changes nothing. Only an election, which changes who takes it, is a
+    // reason
+    // to try again.
     Dcore.await(
-        "the leader takes a change, and a follower names the leader",
+        "an attempt without an election",
         TIMEOUT,
         () -> {
+          List<Long> terms = terms();
           String leader = dcore.leader();
-          return elsewhere(here, leader, "--add", leader).exitCode() == 0
-              && elsewhere(here, other(leader), "--add", leader)
-                  .err()
-                  .contains(leader + " leads the store");
+          Dcore.Ended atLeader = elsewhere(here, leader, "--add", leader);
+          Dcore.Ended atFollower = elsewhere(here, other(leader), "--add", leader);
+          if (terms.stream().distinct().count() > 1 || !terms.equals(terms())) {
+            return false;
+          }
+          atLeader.succeeded();
+          atFollower.says(1, leader + " leads the store");
+          return true;
         });
 
     assertEquals(before, Files.readString(here.resolve(ClusterFile.NAME)));
+  }
+
+  private List<Long> terms() throws Exception {
+    List<Long> terms = new ArrayList<>();
+    for (String name : NAMES) {
+      terms.add(dcore.client(name).get("/v1/group").number("term"));
+    }
+    return terms;
   }
 
   /// Asks an agent that the data directory does not know who votes.

@@ -35,7 +35,7 @@ class GroundTest {
     assertEquals(2, failure.exitCode());
     assertEquals(
         "there is no benchmark \"sky\"; there are: ground, membership, wal, kv, messaging,"
-            + " coordination, resources, redis",
+            + " coordination, resources, redis, dashboard",
         failure.getMessage());
   }
 

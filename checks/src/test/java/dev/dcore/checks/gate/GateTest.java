@@ -27,11 +27,12 @@ class GateTest {
       """
       #!/bin/sh
       echo "$*" >>calls
-      case "$*" in *surefire:test*) cp -R prepared/. . 2>/dev/null ;; esac
-      case "$*" in
-        *"${FAILS:-no step}"*) echo '[ERROR] it broke'; echo '[INFO] BUILD FAILURE' ;;
-        *) echo '[INFO] BUILD SUCCESS' ;;
-      esac
+      part=$(echo "$*" | sed -n 's/.*-Ddcore.test.part=\\([a-z]*\\).*/\\1/p')
+      if [ -n "$part" ] && [ "$part" != "${EMPTY:-}" ]; then
+        cp -R prepared/. . 2>/dev/null
+        echo '<property name="dcore.test.part" value="'$part'"/>' >kernel/target/surefire-reports/TEST-$part.xml
+      fi
+      case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke' ;; esac
       """;
 
   private static final String PASSES = "<testcase name=\"holds\" classname=\"dev.dcore.%s\"/>";
@@ -186,8 +187,14 @@ class GateTest {
   }
 
   @Test
-  void aPartOfSoakThatRunsNoTestFails() throws Exception {
-    Files.move(project.resolve("prepared"), project.resolve("withheld"));
+  void aPartWithoutTestsFailsAlsoBesideOneThatHasSome() throws Exception {
+    dcore(Map.of("EMPTY", "history"), "soak", "mutants", "-o", "history")
+        .is(1, "the part history has no test", "1 passed, 0 failed");
+  }
+
+  @Test
+  void aRunInWhichAllTestsAreSkippedFails() throws Exception {
+    report("kernel.ATest", 0, "<testcase name=\"a\" classname=\"%s\"><skipped/></testcase>");
 
     dcore(Map.of(), "soak", "mutants").is(1, "soak ran no test");
   }

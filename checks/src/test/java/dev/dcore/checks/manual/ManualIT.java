@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import java.util.concurrent.TimeUnit;
 import dev.dcore.checks.manual.ManualPage.Block;
 import dev.dcore.checks.manual.ManualPage.Kind;
 import dev.dcore.kernel.testing.Soak;
@@ -129,7 +130,6 @@ class ManualIT {
     assertAll(comparisons);
   }
 
-  /// The example has deadlines of its own.
   private static void start(ExecutorService threads, String page, String what, Example example)
       throws IOException {
     Path directory = Files.createTempDirectory(scratch, page.replace('/', '-'));
@@ -144,7 +144,8 @@ class ManualIT {
 
   private static void await(Future<?> outcome, String page, String what) throws Throwable {
     try {
-      outcome.get();
+      // JUnit's time limit does not apply to dynamic tests.
+      outcome.get(Soak.ON ? 20 : 10, TimeUnit.MINUTES);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof TestAbortedException missingProgram) {
         throw missingProgram;

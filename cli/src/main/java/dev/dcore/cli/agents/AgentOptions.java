@@ -246,19 +246,27 @@ public final class AgentOptions {
                         + ", or name one with --agent"));
   }
 
-  /// The first of the recorded agents that answers, whatever `--agent` says.
+  /// The first of the recorded agents that answers, whatever `--agent` says. An agent that is
+  /// leaving refuses writes, so it is chosen only when no other answers.
   ///
   /// @param lastChoice a name: this one only when no other answers
   public Optional<AdminClient> answering(String lastChoice) throws CommandFailed {
     List<AdminClient> inOrder = new ArrayList<>(recorded());
     inOrder.sort(
         (a, b) -> Boolean.compare(a.name().equals(lastChoice), b.name().equals(lastChoice)));
+    AdminClient leaving = null;
     for (AdminClient client : inOrder) {
-      if (answers(client, GREETING_TIMEOUT)) {
+      String phase = phase(client, GREETING_TIMEOUT);
+      if ("leaving".equals(phase) || "down".equals(phase)) {
+        leaving = client;
+      } else if (phase != null) {
         return Optional.of(client);
       }
     }
-    return !inOrder.isEmpty() && answers(inOrder.getFirst(), LAST_GREETING_TIMEOUT)
+    if (leaving != null) {
+      return Optional.of(leaving);
+    }
+    return !inOrder.isEmpty() && phase(inOrder.getFirst(), LAST_GREETING_TIMEOUT) != null
         ? Optional.of(inOrder.getFirst())
         : Optional.empty();
   }
@@ -524,17 +532,17 @@ public final class AgentOptions {
             + " of the agent's directory");
   }
 
-  private static boolean answers(AdminClient client, Duration timeout) throws CommandFailed {
+  /// @return null if the agent does not answer
+  private static @Nullable String phase(AdminClient client, Duration timeout) throws CommandFailed {
     try {
-      client.within(timeout).get("/v1/status");
-      return true;
+      return String.valueOf(client.within(timeout).get("/v1/status").get("phase"));
     } catch (AdminClient.Refused e) {
       if (e.status() == UNAUTHORIZED) {
         throw new CommandFailed("the agent " + client.name() + " refuses: " + e.getMessage(), e);
       }
-      return false;
+      return null;
     } catch (IOException _) {
-      return false;
+      return null;
     }
   }
 

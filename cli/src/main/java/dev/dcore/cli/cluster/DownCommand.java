@@ -25,9 +25,9 @@ import picocli.CommandLine.Mixin;
 /// `dcore down`: ends agents, first by asking them, then by force.
 @Command(name = "down", description = "Stops all agents of the cluster; their data stays.")
 public final class DownCommand implements Callable<Integer> {
-  /// An agent ends within 3 seconds by its own limit. One that owns something waits as long for
-  /// another to take it, and ten seconds for what it runs.
-  private static final Duration GRACE = Duration.ofSeconds(16);
+  /// An agent takes up to 5 seconds for its requests in flight, and 3 to leave. One that owns
+  /// something waits another 3 for a successor, and 10 for what it runs.
+  private static final Duration GRACE = Duration.ofSeconds(21);
 
   private static final Duration KILL_WAIT = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(20);

@@ -72,18 +72,13 @@ final class LogProcessesTest {
   @Test
   void fullDiskMakesItReadOnlyUntilThereIsSpaceAgain() throws Exception {
     assumeTrue(
-        System.getProperty("user.name").equals("root"),
+        new ProcessBuilder("sh", "-c", "unshare -m true 2>/dev/null").start().waitFor() == 0,
         "only root can mount a small file system in a namespace of its own");
-    List<String> command = new ArrayList<>(List.of("unshare", "-m", "sh", "-c"));
-    command.add(
-        "mount -t tmpfs -o size=16m small "
-            + directory
-            + " && exec "
-            + String.join(" ", java())
-            + " "
-            + FullDiskChild.class.getName()
-            + " "
-            + directory);
+    String script = "mount -t tmpfs -o size=16m small \"$0\" && exec \"$@\" \"$0\"";
+    List<String> command =
+        new ArrayList<>(List.of("unshare", "-m", "sh", "-c", script, directory.toString()));
+    command.addAll(java());
+    command.add(FullDiskChild.class.getName());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     // Where its texts are installed, the system speaks German.
     builder.environment().putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));

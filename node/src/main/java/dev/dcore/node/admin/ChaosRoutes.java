@@ -22,7 +22,10 @@ final class ChaosRoutes {
     routes
         .post("/v1/chaos", List.of("fault", "for", "force", "id"), request -> json(begin(request)))
         .needs(Role.ADMINISTER);
-    routes.delete("/v1/chaos", List.of("alone"), this::heal).needs(Role.ADMINISTER);
+    // A node that is paused cannot leave until it is healed.
+    Routes.Route heal = routes.delete("/v1/chaos", List.of("alone"), this::heal);
+    heal.needs(Role.ADMINISTER);
+    heal.answersWhileLeaving();
   }
 
   private JsonObject list() {

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The requests in flight that may change something. An agent finishes them before it leaves, and
-/// refuses new ones with 503: so a client always learns whether its request was done, and can send
-/// a refused one to another agent. Thread-safe.
+/// The requests in flight that may change something. An agent gives them [#FINISH_MAX] to finish
+/// before it leaves. It refuses new ones with 503, so that clients can send them to another agent.
+/// Thread-safe.
 final class InFlight {
   /// Longer than an election; `dcore leave` waits for 10 s in all.
   private static final Duration FINISH_MAX = Duration.ofSeconds(4);
@@ -23,6 +23,7 @@ final class InFlight {
   private final Node node;
   private final AtomicInteger count = new AtomicInteger();
   private volatile boolean leaving;
+  private long deadlineNanos;
 
   InFlight(Node node) {
     this.node = node;
@@ -56,11 +57,18 @@ final class InFlight {
     return new RequestRefused(UNAVAILABLE, node.name() + " is leaving: ask another agent");
   }
 
-  void finish() {
-    leaving = true;
-    long deadline = System.nanoTime() + FINISH_MAX.toNanos();
+  boolean isLeaving() {
+    return leaving;
+  }
+
+  /// All calls share one deadline: an agent that was asked to leave is closed afterwards.
+  synchronized void finish() {
+    if (!leaving) {
+      deadlineNanos = System.nanoTime() + FINISH_MAX.toNanos();
+      leaving = true;
+    }
     try {
-      while (count.get() > 0 && System.nanoTime() - deadline < 0) {
+      while (count.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
         node.endWaits();
         Thread.sleep(POLL);
       }

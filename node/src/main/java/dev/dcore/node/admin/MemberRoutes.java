@@ -28,7 +28,7 @@ final class MemberRoutes {
   MemberRoutes(Node node, Routes routes) {
     this.node = node;
     this.facts = routes.facts();
-    routes.get("/v1/status", List.of(), _ -> json(status()));
+    routes.get("/v1/status", List.of(), _ -> json(status(routes.isLeaving())));
     routes.get("/v1/members", List.of(), _ -> json(MemberJson.list(node.members())));
     routes.get("/v1/stable-view", List.of(), _ -> json(stableView()));
     routes.get("/v1/explain", List.of("member"), request -> json(explain(request.text("member"))));
@@ -41,14 +41,15 @@ final class MemberRoutes {
     routes.post("/v1/leave", List.of(), _ -> leave(routes)).answersWhileLeaving();
   }
 
-  private JsonObject status() {
+  private JsonObject status(boolean leaving) {
+    Phase phase = leaving && node.phase() != Phase.DOWN ? Phase.LEAVING : node.phase();
     List<Member> members = node.members();
     Member self = members.getFirst();
     JsonObject json =
         facts
             .json()
             .with("id", self.id().toString())
-            .with("phase", MemberJson.lower(node.phase()))
+            .with("phase", MemberJson.lower(phase))
             .withText("phaseDetail", node.phaseDetail())
             .with("incarnation", self.incarnation())
             .with("alive", members.stream().filter(Member::alive).count())

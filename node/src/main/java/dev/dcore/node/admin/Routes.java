@@ -254,6 +254,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
     inFlight.finish();
   }
 
+  /// Whether [#finishRequests] has been called. The node itself begins to leave only afterwards.
+  boolean isLeaving() {
+    return inFlight.isLeaving();
+  }
+
   /// Writes the rest of the log of requests.
   @Override
   public void close() {

@@ -58,6 +58,9 @@ public final class DcoreClient {
   /// answer.
   private static final Duration DRAIN_CHECK = Duration.ofSeconds(1);
 
+  /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
+  private static final Duration HURRIED = Duration.ofSeconds(3);
+
   private static final long PAUSE_MILLIS = 500;
   private static final int UNAVAILABLE = 503;
   private static final int NOT_KNOWN = 500;
@@ -390,7 +393,9 @@ public final class DcoreClient {
 
   /// @param repeatable whether doing it twice is the same as once
   <T> T ask(boolean repeatable, Duration timeout, Call<T> call) throws ClientFailed {
-    avoidDraining();
+    if (timeout.compareTo(HURRIED) > 0) {
+      avoidDraining();
+    }
     List<AdminClient> known = agents;
     try {
       return ask(known, repeatable, timeout, call);

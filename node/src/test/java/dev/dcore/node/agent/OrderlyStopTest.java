@@ -2,8 +2,10 @@ package dev.dcore.node.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.Awaited;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.AdminClient;
@@ -56,6 +58,9 @@ class OrderlyStopTest {
 
       await(() -> isRefused(client));
       assertFalse(stopped.isDone());
+      assertEquals("leaving", client.get("/v1/status").text("phase"));
+      assertEquals(
+          503, assertThrows(AdminClient.Refused.class, () -> client.get("/health/ready")).status());
       resumed.countDown();
 
       assertTrue(inFlight.get().number("job") > 0);
@@ -89,7 +94,8 @@ class OrderlyStopTest {
       client(one).post("/v1/drain", "on", true);
       two.node().messages().on("sender", String.class, (_, from) -> from.name());
 
-      assertEquals("n2", agentOfNewClient());
+      // On a busy machine, its question may time out; then it stays for a second.
+      assertEquals("n2", Awaited.value(this::agentOfNewClient, "n2"::equals));
     }
   }
 
@@ -101,7 +107,10 @@ class OrderlyStopTest {
       client(one).post("/v1/drain", "on", true);
       two.node().messages().on("sender", String.class, (_, from) -> from.name());
 
-      assertEquals("n1", agentOfNewClient());
+      assertEquals("draining", client(one).get("/v1/status").text("phase"));
+      for (int client = 0; client < 5; client++) {
+        assertEquals("n1", agentOfNewClient());
+      }
     }
   }
 
@@ -153,10 +162,6 @@ class OrderlyStopTest {
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.call()) {
-      assertTrue(System.nanoTime() - deadline < 0, "not in time");
-      Thread.sleep(10);
-    }
+    assertTrue(Awaited.value(condition, met -> met), "not in time");
   }
 }

@@ -205,7 +205,7 @@ public final class Child implements AutoCloseable {
 
   /// @param signal without SIG
   public void signal(String signal) throws TestbedFailed {
-    run(END_MAX, List.of("kill", "-" + signal, String.valueOf(pid())));
+    run(END_MAX, List.of("sh", "-c", "kill -" + signal + " " + pid()));
   }
 
   public void whenEnded(Runnable work) {
