@@ -335,8 +335,11 @@ public final class DcoreClient {
         }
       }
     } catch (IOException _) {
-      leaveAgent();
-      pause();
+      // Closing the subscription closes its socket, which says nothing about the agent.
+      if (!isClosed.getAsBoolean()) {
+        leaveAgent();
+        pause();
+      }
     }
   }
 
@@ -487,6 +490,9 @@ public final class DcoreClient {
         boolean unknown = e instanceof Unanswered;
         String sentence = "the agent " + agent.name() + " does not answer: " + e.getMessage();
         failure = new ClientFailed(sentence, unknown, e);
+        if (Thread.currentThread().isInterrupted()) {
+          throw failure; // The interrupt closed the socket: the agent is not to blame.
+        }
         if (unknown && !repeatable) {
           last = (index + 1) % among.size(); // It may stand still.
           throw failure;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Awaited;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;
@@ -30,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +63,30 @@ class DcoreClientTest {
       }
       awaitRefusal(Address.parse(one.facts().admin()));
       assertEquals("hi", client.request("n2", "echo", "hi", String.class, SOON));
+    }
+  }
+
+  /// Each of these agents has a store of its own.
+  @Test
+  void closingASubscriptionDoesNotMoveTheClientToAnotherAgent() throws Exception {
+    try (Agent one = start("n1");
+        Agent _ = start("n2", one.node().address().toString())) {
+      DcoreClient client = DcoreClient.connect(directory);
+      client.put("where", "n1");
+      BlockingQueue<Thread> readers = new LinkedBlockingQueue<>();
+      Thread reader = null;
+      try (Subscription _ =
+          client.subscribe("news", String.class, _ -> readers.add(Thread.currentThread()))) {
+        while (reader == null) {
+          client.publish("news", "hello");
+          reader = readers.poll(100, TimeUnit.MILLISECONDS);
+        }
+        Predicate<Thread.State> waits = state -> state != Thread.State.RUNNABLE;
+        assertTrue(waits.test(Awaited.value(reader::getState, waits)));
+      }
+      reader.join();
+
+      assertEquals(Optional.of("n1"), client.get("where"));
     }
   }
 
