@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import dev.dcore.cli.Dcore.Ended;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
@@ -149,10 +150,13 @@ public final class CommandLineTest {
     NodeBuilder stranger =
         Node.builder().name("n2").cluster("other").dataDirectory(directory.resolve("n2"));
     try (Node other = stranger.start();
-        Agent _ = Agent.start(Node.builder().name("n1"), home, any)) {
-      String seed = other.address().toString();
-      run("join", seed, "--data-dir", home.toString())
-          .says(1, "n1 cannot join: " + seed + " refuses: its cluster has the label other");
+        Agent agent = Agent.start(Node.builder().name("n1"), home, any)) {
+      agent.node().awaitUp(Duration.ofSeconds(30));
+      String seed = other.awaitUp(Duration.ofSeconds(30)).address().toString();
+      for (int attempt = 0; attempt < 2; attempt++) {
+        run("join", seed, "--data-dir", home.toString())
+            .says(1, "n1 cannot join: " + seed + " refuses: its cluster has the label other");
+      }
     }
   }
 

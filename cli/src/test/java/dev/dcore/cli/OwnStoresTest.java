@@ -65,6 +65,7 @@ class OwnStoresTest {
     dcore.run("kv", "put", "merge/names", "a\r\nb", "--agent", "n1").succeeded();
     dcore.run("kv", "put", "merge/names", "c\na\n", "--agent", "n2").succeeded();
     dcore.run("kv", "put", "merge/last", "older", "--agent", "n2").succeeded();
+    Thread.sleep(250); // Agents keep the time of a write to a tenth of a second.
     dcore.run("kv", "put", "merge/last", "newer", "--agent", "n1").succeeded();
 
     String shown =

@@ -459,8 +459,9 @@ final class Reconciliation {
     Address seed = refused.seed().orElse(from);
     if (refused.foreign() && self.phase() != Phase.JOINING) {
       // Its members come back by themselves when they are there again.
-      merging = false;
-      if (foreign.size() >= SeedList.SEEDS_MAX || !foreign.add(seed)) {
+      boolean news = foreign.size() < SeedList.SEEDS_MAX && foreign.add(seed);
+      // An operator who asks is answered every time.
+      if (!takeMerging() && !news) {
         return;
       }
     }
