@@ -466,6 +466,21 @@
         </plugins>
       </build>
     </profile>
+    <!-- The long forms. A module can override these. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>dcore.soak</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <dcore.test.limit>20m</dcore.test.limit>
+        <dcore.test.jvmLimitSeconds>2400</dcore.test.jvmLimitSeconds>
+        <dcore.it.parallel>1</dcore.it.parallel>
+      </properties>
+    </profile>
     <!-- `./dcore install`: what other projects depend on, with sources and documentation. -->
     <profile>
       <id>install</id>

@@ -48,8 +48,7 @@ gate_soak() {
   read_arguments ${others[@]+"${others[@]}"}
   [[ -z $chosen || ${#parts[@]} == 0 ]] || usage_error 'name either a part or modules and tests for Maven, not both'
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed "$(date -u +%F)")"
-    -Dgroups=soak -Ddcore.test.excludedTags= -Ddcore.soak=true -Ddcore.seeds.times=10 -Ddcore.it.parallel=1
-    -Ddcore.test.limit=20m -Ddcore.test.jvmLimitSeconds=2400
+    -Dgroups=soak -Ddcore.test.excludedTags= -Ddcore.soak=true -Ddcore.seeds.times=10
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
     ${given_options[@]+"${given_options[@]}"})
   if [[ -n $chosen ]]; then
