@@ -211,6 +211,8 @@ class ClusterIT {
     for (String name : NAMES) {
       Dcore.await(name + " knows all zones", DETECTION, () -> knowsAllZones(name));
     }
+    // An agent's first write opens its session, which would wait in place of the write.
+    writes.add(dcore.client(asked), 1);
     String[] whatIf = {"quorum", "what-if", "--lose", "zone=b"};
     dcore.look(before -> before.exitCode() == 0, whatIf);
     for (int attempt = 1; ; attempt++) {
@@ -228,9 +230,9 @@ class ClusterIT {
             || !String.valueOf(e.getMessage()).contains("not known whether")) {
           throw e;
         }
-        dcore.run("quorum", "set", "none", "--agent", asked).succeeded();
       } finally {
         Dcore.signal("CONT", pid);
+        dcore.run("quorum", "set", "none").succeeded();
       }
     }
     assertNothingIsLost("after a write that waited");
