@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class RunChoices implements ChoiceLog {
   private static final String BUGGIFY = "buggify:";
 
+  /// The buggify point that stops a node.
+  private static final String CRASH = "crash-between-effects";
+
   /// Beginnings of the labels of surprises, beside those of buggify points: what can happen to a
   /// protocol, and need not. Its own draws are none, since it relies on them: without them no
   /// election would end.
@@ -48,6 +51,7 @@ public final class RunChoices implements ChoiceLog {
   private long draws;
   private final Map<String, Integer> buggified = new TreeMap<>();
   private boolean buggifyOver;
+  private boolean crashesAllowed = true;
 
   /// @param quieted labels whose draws are settled to their quiet value
   /// @param kept labels whose draws are kept for [#drawn]
@@ -124,6 +128,12 @@ public final class RunChoices implements ChoiceLog {
     return new Watched(label, point, some, surprise || quietToo, quietToo);
   }
 
+  /// Whether a buggify point may stop a node; at first it may. Only a schedule of faults starts
+  /// such a node again.
+  public void allowCrashes(boolean allowed) {
+    crashesAllowed = allowed;
+  }
+
   /// From now on no buggify point fires: the liveness phase begins.
   public void endBuggify() {
     buggifyOver = true;
@@ -187,9 +197,12 @@ public final class RunChoices implements ChoiceLog {
     public long settle(long ordinal, long drawnValue, long quiet) {
       draws++;
       boolean settled = left != null && !left.contains(ordinal);
-      long value = settled || (point != null && buggifyOver) ? quiet : drawnValue;
       // The first draw only arms the point.
-      if (point != null && value != quiet && ordinal > 0) {
+      boolean fires = point != null && ordinal > 0;
+      boolean muted =
+          (point != null && buggifyOver) || (fires && !crashesAllowed && CRASH.equals(point));
+      long value = settled || muted ? quiet : drawnValue;
+      if (point != null && fires && value != quiet) {
         buggified.merge(point, 1, Integer::sum);
       }
       if (remembered && (quietToo || value != quiet)) {

@@ -91,6 +91,7 @@ public final class SimulatedCluster {
 
   SimulatedCluster(Trial trial, @Nullable Supplier<? extends StateMachine> machine) {
     this.simulation = new Simulation(trial.seed(), trial.choices(), true);
+    simulation.log().allowCrashes(false);
     this.trial = trial;
     this.machine = machine;
     this.story = new Story(simulation);
@@ -197,7 +198,7 @@ public final class SimulatedCluster {
     judging = begins;
   }
 
-  /// Lets time pass.
+  /// Lets time pass, in which no node crashes.
   public void runFor(Duration time) {
     simulation.runFor(time.toNanos());
   }
@@ -214,6 +215,7 @@ public final class SimulatedCluster {
     FaultSchedule schedule =
         new FaultSchedule(simulation, trial.faults().plan(usual, excluded, draws));
     schedules.add(schedule);
+    simulation.log().allowCrashes(true);
     schedule.arm();
     runFor(time);
   }

@@ -154,7 +154,7 @@ final class LifecyclePropertyTest {
     SimProcess waiting =
         world.simulation.add(config("a", "n1", Simulation.address("n1"), List.of("lost", "gone")));
     waiting.start();
-    world.pass(world.choice("alone-seconds").below(60));
+    world.pass(1 + world.choice("alone-seconds").below(60));
     assertEquals(Phase.JOINING, waiting.phase());
     SimProcess newcomer =
         world.simulation.add(config("a", "n2", Simulation.address("n2"), List.of("n1")));

@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Keys of datagrams that change while a cluster works, and nodes that have none of them.
 class KeyRotationTest {
@@ -106,6 +108,13 @@ class KeyRotationTest {
     cluster.runFor(Duration.ofSeconds(90));
 
     assertTogether(cluster);
+  }
+
+  /// With these seeds, a buggify point is drawn that would crash a node.
+  @ParameterizedTest
+  @ValueSource(longs = {42, 58})
+  void noNodeCrashesBeforeTheFaultsBegin(long seed) {
+    assertEquals(NODES, secured(seed).nodes().stream().filter(SimProcess::running).count());
   }
 
   @Seeds(8)
