@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
@@ -36,6 +37,10 @@ final class DamagedReplicaTest {
   private static final LogConfig LOG =
       new LogConfig("wal", 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND);
 
+  /// The first node is the only seed. Without its members it has nobody to ask, and waits for the
+  /// others, which try a dead member once in this time.
+  private static final long RECONNECT_NANOS = SwimConfig.DEFAULT.reconciliation().reconnectNanos();
+
   @Seeds(SEEDS)
   void damagedReplicaIsWholeAgain(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
@@ -58,6 +63,9 @@ final class DamagedReplicaTest {
       write(group, other, written, random, random.nextInt(20));
       damaged.start();
       write(group, other, written, random, 3);
+      if (damaged == group.node(1) && what.startsWith("members.")) {
+        group.simulation.runFor(RECONNECT_NANOS);
+      }
       group.runFor(5);
 
       GroupAnswer.Status status = group.status(damaged);
@@ -66,6 +74,26 @@ final class DamagedReplicaTest {
       written.forEach(
           (key, value) -> assertEquals(value, group.get(damaged, key, ReadLevel.LOCAL), what));
     }
+  }
+
+  @Seeds(SEEDS)
+  void onlySeedThatHasLostItsMembersIsFoundAndCatchesUp(long seed) {
+    SimulatedGroup group = new SimulatedGroup(seed, 3, 3);
+    group.startAll();
+    group.runFor(5);
+    SimProcess forgetful = group.node(1);
+    forgetful.losePower();
+    Map<String, byte[]> files = forgetful.disk().image();
+    assertTrue(files.keySet().removeIf(name -> name.startsWith("members.")));
+    forgetful.disk().load(files);
+    // The others take it for dead, and probe it no more.
+    group.runFor(10);
+    group.put(group.node(2), "key", "value");
+
+    forgetful.start();
+    group.simulation.runFor(RECONNECT_NANOS);
+    group.runFor(5);
+    assertEquals("value", group.get(forgetful, "key", ReadLevel.LOCAL));
   }
 
   @Seeds(SEEDS)
