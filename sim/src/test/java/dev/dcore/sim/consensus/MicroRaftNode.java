@@ -101,6 +101,9 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     /// The disk failed, and the node cannot go on.
     void failed(SimProcess process);
 
+    /// The node holds entries that it should have discarded, and has to start again from its disk.
+    void keptStaleEntries(SimProcess process);
+
     void violate(String what);
   }
 
@@ -112,6 +115,7 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
   private final Choice entropy;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Deque<Runnable> outbox = new ArrayDeque<>();
+  private final Deque<RaftTrace.Committed> untold = new ArrayDeque<>();
   private final MicroRaftMachine machine;
   private @Nullable MicroRaftStore store;
   private @Nullable RaftNode node;
@@ -147,6 +151,11 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
 
   void end() {
     alive = false;
+  }
+
+  /// The commits that still wait for the disk before they are told.
+  List<RaftTrace.Committed> untold() {
+    return List.copyOf(untold);
   }
 
   void pause() {
@@ -397,7 +406,8 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
   private void onApplied(long index) {
     LogEntry entry = store.get(index);
     tell(new RaftTrace.Durable(index));
-    tell(new RaftTrace.Committed(index, term));
+    untold.add(new RaftTrace.Committed(index, term));
+    outbox.add(() -> surroundings.trace(process, untold.remove()));
     tell(new GroupTrace.Carried(MicroRaftStore.entry(entry)));
   }
 
@@ -405,6 +415,13 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     tell(new RaftTrace.Installed(index, store.snapshotTerm(index), term));
     // What of the log is behind it stays.
     List<LogEntry> kept = new ArrayList<>(store.after(index));
+    if (!kept.isEmpty() && store.contradicted(index)) {
+      // A bug of MicroRaft 0.7: RaftLog.setSnapshot keeps the entries after a snapshot even if the
+      // entry at its index has another term, which breaks log matching (Raft paper, figure 13,
+      // steps 6 and 7). MicroRaftRecords discards them, so the node restarts before it says more.
+      outbox.add(() -> surroundings.keptStaleEntries(process));
+      return;
+    }
     kept.forEach(entry -> tell(new RaftTrace.Appended(MicroRaftStore.entry(entry))));
   }
 

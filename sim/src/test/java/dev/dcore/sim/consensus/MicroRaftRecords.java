@@ -158,6 +158,11 @@ final class MicroRaftRecords {
                 .setOperation(operations)
                 .setGroupMembersView(members(size))
                 .build());
+    LogEntry replaced = log.get(index);
+    if (snapshots.get(index).size() == parts && replaced != null && replaced.getTerm() != of) {
+      // A whole snapshot ends a log that contradicts it (Raft paper, figure 13, step 7).
+      log.clear();
+    }
   }
 
   private static byte[] rest(ByteBuffer in, int bytes) {

@@ -2,7 +2,9 @@ package dev.dcore.sim.consensus;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientReply;
@@ -26,6 +28,11 @@ import java.util.function.BooleanSupplier;
 /// network, disks and processes, and the same checkers. A [SimProcess] lends each node its name,
 /// its place in the network and its disk, and is never started itself.
 final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Replicas {
+  /// Rare events, which [#happened] has only if there were any.
+  static final String LATE_COMMITS = "commits_told_late";
+
+  static final String STALE_ENTRIES = "stale_entries_kept";
+
   private static final long SETTLE_NANOS = Duration.ofSeconds(4).toNanos();
   private static final long SLOT_NANOS = Duration.ofMillis(1_500).toNanos();
   private static final long FAULT_MAX_NANOS = Duration.ofSeconds(5).toNanos();
@@ -55,6 +62,7 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
   private final RaftWorkload workload;
   private final Map<SimProcess, MicroRaftNode> nodes = new LinkedHashMap<>();
   private final Map<SimProcess, Integer> lives = new LinkedHashMap<>();
+  private final Map<SimProcess, List<RaftTrace.Committed>> untold = new LinkedHashMap<>();
   private final List<RaftMessage> messages = new ArrayList<>();
   private final TraceHash hash = new TraceHash();
   private final Map<String, Integer> happened = new LinkedHashMap<>();
@@ -234,6 +242,7 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
       return false;
     }
     node.end();
+    untold.computeIfAbsent(process, _ -> new ArrayList<>()).addAll(node.untold());
     if (power) {
       simulation.network().powerOff(process.index());
       process.disk().losePower();
@@ -280,8 +289,23 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
 
   @Override
   public void trace(SimProcess process, TraceEvent event) {
+    if (event instanceof GroupTrace.Opened opened) {
+      tellCommitsThrough(process, opened.state());
+    }
     hash.event(process.index(), simulation.queue().nowNanos(), event);
     checker.traced(process, event);
+  }
+
+  /// A leader commits and takes a snapshot in one task. If it dies while the disk works, the
+  /// snapshot may survive though nobody has heard of the commits; it proves that they happened.
+  private void tellCommitsThrough(SimProcess process, long snapshot) {
+    for (RaftTrace.Committed commit : untold.getOrDefault(process, List.of())) {
+      if (commit.through() > agreed.last() && commit.through() <= snapshot) {
+        happened.merge(LATE_COMMITS, 1, Integer::sum);
+        trace(process, commit);
+      }
+    }
+    untold.remove(process);
   }
 
   @Override
@@ -291,6 +315,12 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
 
   @Override
   public void failed(SimProcess process) {
+    absent(process, RESTART_NANOS, false);
+  }
+
+  @Override
+  public void keptStaleEntries(SimProcess process) {
+    happened.merge(STALE_ENTRIES, 1, Integer::sum);
     absent(process, RESTART_NANOS, false);
   }
 

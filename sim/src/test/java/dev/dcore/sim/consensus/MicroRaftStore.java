@@ -30,6 +30,7 @@ final class MicroRaftStore implements RaftStore {
   private final Set<Long> syncs = new LinkedHashSet<>();
   private final TreeMap<Long, LogEntry> log = new TreeMap<>();
   private final TreeMap<Long, Integer> snapshotTerms = new TreeMap<>();
+  private final Set<Long> contradicted = new LinkedHashSet<>();
   private long offset;
   private boolean fresh;
   private long lastTicket = 1_000;
@@ -85,6 +86,11 @@ final class MicroRaftStore implements RaftStore {
     return List.copyOf(log.tailMap(index, false).values());
   }
 
+  /// Whether the snapshot that was installed at this index replaced an entry of another term.
+  boolean contradicted(long index) {
+    return contradicted.contains(index);
+  }
+
   int snapshotTerm(long index) {
     return snapshotTerms.get(index);
   }
@@ -132,6 +138,11 @@ final class MicroRaftStore implements RaftStore {
 
   @Override
   public void truncateLogEntriesUntil(long index) {
+    LogEntry last = log.get(index);
+    Integer term = snapshotTerms.get(index);
+    if (last != null && term != null && last.getTerm() != term) {
+      contradicted.add(index);
+    }
     log.headMap(index, true).clear();
   }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.Campaign;
+import io.microraft.impl.log.RaftLog;
+import io.microraft.model.impl.DefaultRaftModelFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,39 @@ final class MicroRaftTest {
     new Campaign()
         .run(SEEDS, Campaign.replayOf(getClass()), MicroRaftTest::check)
         .assertEveryFaultHappened();
+  }
+
+  @Test
+  void aSnapshotMayOutliveALeaderThatToldNobodyOfItsCommits() {
+    assertTrue(check(187).containsKey(MicroRaftRun.LATE_COMMITS));
+  }
+
+  @Test
+  void aNodeThatKeepsStaleEntriesAfterASnapshotRestartsWithoutThem() {
+    assertTrue(check(229395395).containsKey(MicroRaftRun.STALE_ENTRIES));
+    assertTrue(check(229395506).containsKey(MicroRaftRun.STALE_ENTRIES));
+  }
+
+  /// The bug that [MicroRaftNode] works around, without any code of ours: terms fall along the log.
+  @Test
+  void microRaftKeepsEntriesThatASnapshotContradicts() {
+    DefaultRaftModelFactory models = new DefaultRaftModelFactory();
+    RaftLog log = RaftLog.create(10);
+    for (long index = 1; index <= 3; index++) {
+      log.appendEntry(
+          models.createLogEntryBuilder().setIndex(index).setTerm(1).setOperation("stale").build());
+    }
+    log.setSnapshot(
+        models
+            .createSnapshotEntryBuilder()
+            .setIndex(2)
+            .setTerm(2)
+            .setSnapshotChunks(List.of())
+            .setGroupMembersView(MicroRaftRecords.members(3))
+            .build());
+    assertEquals(2, log.snapshotEntry().getTerm());
+    assertEquals(3, log.lastLogOrSnapshotIndex());
+    assertEquals(1, log.lastLogOrSnapshotTerm());
   }
 
   @Test
