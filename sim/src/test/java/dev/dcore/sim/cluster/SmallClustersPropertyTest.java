@@ -45,6 +45,20 @@ final class SmallClustersPropertyTest {
     run(Settings.swarm(seed, 5));
   }
 
+  /// The survivor begins a lineage while the restarted node hears nothing. The first lineage that
+  /// it draws has the mark of the old one, which the restarted node holds.
+  @Test
+  void aNodeThatMissesTheBeginningOfALineageNoticesItByTheMark() {
+    run(Settings.swarm(229395233, 2));
+  }
+
+  /// n1 leaves a view of n1 and n2 for a lineage that wins and then loses its majority. The one
+  /// that n1 begins next loses to the view in which n2 waits for n1's vote.
+  @Test
+  void aNodeReturnsToTheViewThatNeedsItsVote() {
+    run(Settings.of(229395721, 3));
+  }
+
   private static void run(Settings settings) {
     assertEquals(List.of(), MembershipScenario.run(settings).violations());
   }

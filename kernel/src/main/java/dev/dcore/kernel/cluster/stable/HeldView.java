@@ -87,11 +87,25 @@ final class HeldView {
     }
   }
 
-  /// Takes a whole view, if this process may go over to it.
+  /// Whether a view of this lineage could have the mark of one that this process holds or left.
+  boolean isMarkTaken(StableView first) {
+    StableView held = view;
+    int mark = first.lineageMark();
+    return (held != null && held.lineageMark() == mark)
+        || left.values().stream().anyMatch(each -> each.lineageMark() == mark);
+  }
+
+  /// Takes a whole view, if this process may go over to it without any votes cast on it.
   ///
   /// @param stuck whether its own view can never change again
   /// @return whether it did
   boolean adopt(StableView next, boolean stuck) {
+    return !isOver(next) && resume(next, stuck);
+  }
+
+  /// As [#adopt], but also to the view at which it left a lineage: for a caller that has kept the
+  /// votes that this process cast there.
+  boolean resume(StableView next, boolean stuck) {
     if (!mayAdopt(next, stuck)) {
       return false;
     }
@@ -120,9 +134,6 @@ final class HeldView {
 
   private boolean mayAdopt(StableView next, boolean stuck) {
     StableView held = view;
-    if (isOver(next)) {
-      return false;
-    }
     if (held == null) {
       return true;
     }
@@ -134,8 +145,8 @@ final class HeldView {
     return stuck || (isMember() ? wins && listed : wins || listed);
   }
 
-  /// Whether this process left that lineage at this view, or later. Its votes there are forgotten,
-  /// so it must not come to vote on the same view once more; an observer had none.
+  /// Whether this process left that lineage at this view, or later. It must not vote afresh on a
+  /// view on which it may have voted; an observer had no vote.
   private boolean isOver(StableView next) {
     StableView last = left.get(next.lineage());
     return last != null

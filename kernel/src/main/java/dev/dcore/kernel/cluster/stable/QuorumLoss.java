@@ -62,6 +62,18 @@ final class QuorumLoss {
     return view.size() - gone.size() < view.quorum();
   }
 
+  /// Whether a majority of this view, held or not, is known here and not proven gone.
+  static boolean canChange(Step step, StableView view) {
+    int voters = 0;
+    for (StableMember member : view.members()) {
+      Member known = step.members().member(member.id());
+      if (known != null && !CutDetector.isProvenGone(known, member)) {
+        voters++;
+      }
+    }
+    return voters >= view.quorum();
+  }
+
   /// Whether this process only observes the view, and sees none of its members alive. They may live
   /// on the other side of a split; but this process never had a vote in their lineage, so it takes
   /// nothing away from them by beginning another, as one would that never heard of theirs.

@@ -11,7 +11,9 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The stable view of one node: routes each input to the part that it concerns, and takes the step
 /// from one view to the next.
@@ -42,6 +44,9 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
   private final ViewDissemination dissemination;
   private Phase phase = Phase.STARTING;
   private boolean looking;
+
+  /// The votes on the last view of each lineage that this process left, see [HeldView#left].
+  private final Map<Long, Acceptor> leftVotes = new LinkedHashMap<>();
 
   private Acceptor acceptor = new Acceptor();
   private long foundings;
@@ -241,7 +246,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     if (homeless) {
       again = true;
       if (bootstrap.isTime(step, heldView.self().id())) {
-        adopt(step, StableView.founding(heldView.self(), ++foundings), "founding");
+        adopt(step, founding(), "founding");
       }
     } else {
       again = heldView.isMember() && proposer.consider(step);
@@ -249,6 +254,17 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     if (again) {
       look(step);
     }
+  }
+
+  /// The first view of a lineage whose marks differ from those of the lineages that this process
+  /// was in: a node that still holds one of those, and misses the announcement, has only the mark
+  /// to go by.
+  private StableView founding() {
+    StableView first;
+    do {
+      first = StableView.founding(heldView.self(), ++foundings);
+    } while (heldView.isMarkTaken(first));
+    return first;
   }
 
   /// Carries out what the proposer decided.
@@ -268,21 +284,35 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
         .forEach(place -> probation.onRemoved(step.nowNanos(), before.members().get(place)));
     heldView.advance(cut);
     quorumLoss.onCut(step, cut);
-    held(step, by);
+    held(step, by, new Acceptor());
   }
 
+  /// A process returns to the view at which it left a lineage if that view can still change, with
+  /// the votes that it cast there: those who stayed may have no majority without it.
   private void adopt(Step step, StableView next, String by) {
-    if (heldView.adopt(next, quorumLoss.isStuck(step))) {
-      quorumLoss.onWholeView();
-      held(step, by);
-    } else {
+    StableView before = heldView.view();
+    boolean stuck = quorumLoss.isStuck(step);
+    StableView left = heldView.left(next.lineage());
+    boolean returns = left != null && left.equals(next) && QuorumLoss.canChange(step, next);
+    if (!(returns ? heldView.resume(next, stuck) : heldView.adopt(next, stuck))) {
       dissemination.onUnwanted(next);
+      return;
     }
+    Acceptor votes =
+        returns
+            ? Invariant.present(leftVotes.get(next.lineage()), "votes are kept with a left view")
+            : new Acceptor();
+    if (before != null && before.lineage() != next.lineage()) {
+      leftVotes.put(before.lineage(), acceptor);
+      leftVotes.keySet().removeIf(lineage -> heldView.left(lineage) == null);
+    }
+    quorumLoss.onWholeView();
+    held(step, by, votes);
   }
 
-  private void held(Step step, String by) {
+  private void held(Step step, String by, Acceptor votes) {
     StableView view = Invariant.present(heldView.view(), "a view is held");
-    acceptor = new Acceptor();
+    acceptor = votes;
     proposer.reset(step, acceptor);
     boolean member = heldView.isMember();
     step.trace(

@@ -111,8 +111,12 @@ public final class StableView {
   /// Two bytes by which two nodes notice that they do not hold the same view; never 0. Views of one
   /// lineage that are less than 128 apart always differ, others almost always.
   public int mark() {
-    int chain = 1 + (int) Long.remainderUnsigned(Mix.finish(lineage), LINEAGES);
-    return (int) (number & ((1 << MARK_BITS) - 1)) << MARK_BITS | chain;
+    return (int) (number & ((1 << MARK_BITS) - 1)) << MARK_BITS | lineageMark();
+  }
+
+  /// The part of the [#mark] that stands for the lineage.
+  int lineageMark() {
+    return 1 + (int) Long.remainderUnsigned(Mix.finish(lineage), LINEAGES);
   }
 
   /// Whether this cut can follow: its places exist, a member stays or comes, and none would be in

@@ -37,7 +37,6 @@ final class HeldViewTest {
     assertTrue(heldView.adopt(view(4, 1, 1), false));
   }
 
-  /// Its votes there are forgotten with the view.
   @Test
   void whoLeftALineageVotesOnNoViewOfItTwice() {
     heldView.adopt(view(4, 3, 1), false);

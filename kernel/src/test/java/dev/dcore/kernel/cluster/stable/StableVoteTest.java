@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// How a member of a view of five votes on its successor: node 1, asked by nodes 2 and 3.
 final class StableVoteTest {
-  private static final StableView VIEW = WeakView.stable(5);
+  private static final StableView VIEW = new StableView(2, 2, WeakView.stable(5).members());
   private static final long LINEAGE = VIEW.lineage();
   private static final long NUMBER = VIEW.number();
   private static final long LOWER = Ballot.of(1, 1);
@@ -65,6 +65,45 @@ final class StableVoteTest {
     assertEquals(
         List.of(new StableMessage.Accepted(LINEAGE, NUMBER, HIGHER)),
         receive(3, accept(HIGHER, false, 5)));
+  }
+
+  /// Node 1 goes over to a lineage that wins, and is stranded there when node 6 leaves.
+  private void strandInAnotherLineage() {
+    weak.set(6, MemberState.LEFT, Incarnation.ofBoot(1));
+    List<StableMember> two = List.of(new StableMember(id(1), 1, 1), new StableMember(id(6), 1, 1));
+    offer(new StableView(LINEAGE - 1, 2, two));
+  }
+
+  private void offer(StableView view) {
+    receive(2, new StableMessage.WholeView(ViewFactory.UNSHARED.write(view)));
+  }
+
+  @Test
+  void whoReturnsToAViewKeepsItsVotes() {
+    receive(3, accept(HIGHER, false, 4));
+    strandInAnotherLineage();
+    offer(VIEW);
+
+    assertEquals(
+        List.of(new StableMessage.Refused(LINEAGE, NUMBER, HIGHER)),
+        receive(2, accept(LOWER, false, 5)));
+    long next = Ballot.of(2, 1);
+    assertEquals(
+        List.of(new StableMessage.Promise(LINEAGE, NUMBER, next, HIGHER, removes(4))),
+        receive(2, new StableMessage.Prepare(LINEAGE, NUMBER, next)));
+  }
+
+  @Test
+  void nobodyReturnsToAViewThatCanNeverChange() {
+    strandInAnotherLineage();
+    for (int number = 3; number <= 5; number++) {
+      weak.set(number, MemberState.LEFT, Incarnation.ofBoot(1));
+    }
+    offer(VIEW);
+
+    assertEquals(
+        List.of(new StableMessage.Announce(LINEAGE - 1, 2, Ballot.NONE)),
+        receive(2, new StableMessage.Announce(0, 0, Ballot.NONE)));
   }
 
   @Test
