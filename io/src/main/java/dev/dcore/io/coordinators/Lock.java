@@ -16,7 +16,10 @@ public final class Lock {
   /// A store that answers has said by then whether it is free.
   private static final long LOOK_NANOS = 2_000_000_000L;
 
+  /// The first wait at the gate. Each later one is twice as long, up to [#GATE_WAIT_NANOS_MAX].
   private static final long GATE_NANOS = 500_000_000L;
+
+  private static final long GATE_WAIT_NANOS_MAX = 4_000_000_000L;
 
   /// Longer than the lease of a program that has died in the gate.
   private static final long GATE_NANOS_MAX = 20_000_000_000L;
@@ -87,13 +90,14 @@ public final class Lock {
     }
   }
 
-  /// Others pass the gate soon, unless no permit is free: so it waits on while one is.
+  /// Others pass the gate soon, unless no permit is free: so it waits on while one is. To count the
+  /// permits it gives up its place, so it backs off: otherwise a crowd would never get through.
   private Grant pass(Lock gate, SessionLoop.Open session, long end)
       throws KvStoreFailed, InterruptedException {
     long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
-    while (true) {
+    for (long wait = GATE_NANOS; ; wait = Math.min(2 * wait, GATE_WAIT_NANOS_MAX)) {
       try {
-        return gate.enter(session, Math.max(end, System.nanoTime() + GATE_NANOS));
+        return gate.enter(session, Math.max(end, System.nanoTime() + wait));
       } catch (NotGranted e) {
         if (!e.taken()
             || System.nanoTime() >= last
