@@ -99,7 +99,11 @@ public final class Dashboard {
       throws IOException, NodeFailed, TestbedFailed, InterruptedException {
     Path home = directory.resolve("n1");
     try (Agent first = Agent.start(Node.builder().name("n1"), home, ANY_PORT);
-        Node second = Node.builder().name("n2").seeds(first.facts().address()).start()) {
+        Agent second =
+            Agent.start(
+                Node.builder().name("n2").seeds(first.facts().address()),
+                directory.resolve("n2"),
+                ANY_PORT)) {
       AdminClient agent = AdminClient.of(first.facts(), home);
       Browser.Tab tab =
           browser.open(
@@ -113,7 +117,7 @@ public final class Dashboard {
             }
           }, 20)\
           """);
-      second.halt();
+      second.node().halt();
       tab.await("window.shownAt");
       requireNoFailures(tab);
       Instant detected =
