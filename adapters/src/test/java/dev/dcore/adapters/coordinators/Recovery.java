@@ -21,7 +21,7 @@ public final class Recovery {
   private Recovery() {}
 
   /// Looks until it sees what is wanted.
-  static <T> T await(String what, Callable<T> look, Predicate<T> wanted) throws Exception {
+  public static <T> T await(String what, Callable<T> look, Predicate<T> wanted) throws Exception {
     long began = System.nanoTime();
     for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE.toMillis())) {
       T seen = look.call();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.adapters.coordinators.Recovery;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
@@ -63,6 +64,17 @@ class ZooKeeperSecurityIT {
             ssl.trustStore.type=PEM
             """
                 .formatted(port, both, own.resolve("authority.pem")));
+    // The first handshake loads TLS at both ends. On a busy machine that outlasts a connect.
+    String _ = Recovery.await("a first handshake", ZooKeeperSecurityIT::trouble, String::isEmpty);
+  }
+
+  /// Why a client that should get in does not; empty if it does.
+  private static String trouble() throws InterruptedException {
+    try (KvStore _ = new ZooKeeperConnector().connect(access("secret", own, own))) {
+      return "";
+    } catch (KvStoreFailed e) {
+      return e.getMessage();
+    }
   }
 
   @AfterAll
