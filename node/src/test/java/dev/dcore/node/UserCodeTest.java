@@ -244,8 +244,9 @@ class UserCodeTest {
     try {
       Group group = nodes.getFirst().group().orElseThrow();
       nodes.removeLast().halt();
-      // The log waits for a follower that lags through eight checkpoints.
-      for (byte i = 0; i <= Growing.GROW; i++) {
+      // The log waits for a follower that lags through eight checkpoints. The value comes first, so
+      // that every state that the leader may send has it.
+      for (byte i = Growing.GROW; i >= 0; i--) {
         await(group.submit(new byte[] {i}));
         for (Node each : nodes) {
           var _ = each.group().orElseThrow().checkpoint().get(20, TimeUnit.SECONDS);
