@@ -6,7 +6,6 @@ import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.members.MemberRow;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.Agent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +20,6 @@ final class LocalAgents implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Map<String, Agent> agents = new LinkedHashMap<>();
-  private final Map<String, Routes> routes = new LinkedHashMap<>();
 
   private LocalAgents() {}
 
@@ -68,21 +66,20 @@ final class LocalAgents implements AutoCloseable {
             .cluster(cluster.cluster())
             .bind(node.address())
             .seeds(seeds)
+            .stopTimeout(TIMEOUT)
             .insecure(true);
     List<String> options = cluster.arguments(Node.findVoters(home));
     if (options.contains("--voters")) {
       builder.voters(options.get(options.indexOf("--voters") + 1).split(",", -1));
     }
-    return Agent.start(
-        builder,
-        home,
-        NodeBuilder.listenAddress(node.admin()),
-        (_, own) -> routes.put(node.name(), own));
+    return Agent.start(builder, home, NodeBuilder.listenAddress(node.admin()));
   }
 
   /// Takes the first step of an orderly stop, and no further one.
   void beginToLeave(String name) {
-    routes.get(name).finishRequests();
+    Node node = agents.get(name).node();
+    var _ = node.onStop(() -> node.whenDown().get());
+    var _ = node.leave();
   }
 
   /// Stops an agent without a word to the others.

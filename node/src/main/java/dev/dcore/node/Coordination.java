@@ -55,10 +55,6 @@ final class Coordination implements AutoCloseable {
     return known;
   }
 
-  synchronized boolean isUsed() {
-    return !opened.isEmpty() || configuration != null;
-  }
-
   /// Stops without telling any store.
   void abandon() {
     end(LinearizableStore::abandon);

@@ -63,8 +63,20 @@ final class Deliveries implements Outlet {
   /// Why the node has stopped, or empty while it runs.
   private volatile String stopped = "";
 
+  private final OrderlyStop orderlyStop;
+
+  Deliveries(OrderlyStop orderlyStop) {
+    this.orderlyStop = orderlyStop;
+  }
+
+  OrderlyStop orderlyStop() {
+    return orderlyStop;
+  }
+
+  /// The node is leaving from the start of its stop, though the others learn it only at the end.
   Phase phase() {
-    return phase;
+    Phase known = phase;
+    return orderlyStop.hasBegun() && known != Phase.DOWN ? Phase.LEAVING : known;
   }
 
   String phaseDetail() {

@@ -41,7 +41,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -75,9 +74,6 @@ public final class Group {
 
   private final KeyValues keyValues = new KeyValues(new GroupStore(this), this);
 
-  /// Rises with each [Node#endWaits]. A caller waits only while it is unchanged.
-  private final AtomicLong waitEpoch = new AtomicLong();
-
   private volatile @Nullable WriteTraces traces;
 
   Group(NodeLoop loop, Deliveries deliveries, String refusal, LongConsumer onWritten) {
@@ -87,12 +83,8 @@ public final class Group {
     this.deliveries = deliveries;
   }
 
-  long waitEpoch() {
-    return waitEpoch.get();
-  }
-
-  void endWaits() {
-    waitEpoch.incrementAndGet();
+  OrderlyStop orderlyStop() {
+    return deliveries.orderlyStop();
   }
 
   /// Executes a command of the state machine once, however often it has to be sent.

@@ -60,12 +60,11 @@ final class JobWaiters {
       Duration wait)
       throws InterruptedException {
     long begun = System.nanoTime();
-    long epoch = calls.group().waitEpoch();
     if (!turn.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)) {
       return NONE;
     }
     try {
-      if (calls.group().waitEpoch() != epoch) {
+      if (calls.group().orderlyStop().hasBegun()) {
         return NONE;
       }
       return StoreWaiter.await(

@@ -98,6 +98,15 @@ public final class Node implements AutoCloseable {
   private volatile Applications applications = new Applications(this);
   private final Object tagsLock = new Object();
   private volatile List<Member> lastMembers = List.of();
+  private final AtomicBoolean leaving = new AtomicBoolean();
+
+  /// Done when the stages of the orderly stop are over.
+  private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+
+  /// Done when the node holds no locks and leases any more.
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> left = released.thenCompose(_ -> leaveNow());
 
   Node(
       NodeLoop.Options options,
@@ -124,6 +133,7 @@ public final class Node implements AutoCloseable {
     home().trace(writeTraces);
     OwnCopies _ = new OwnCopies(this, store.times());
     this.cluster = new Cluster(this, options.cluster(), deliveries.stableViews());
+    Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, this::handOver);
   }
 
   public static NodeBuilder builder() {
@@ -505,6 +515,8 @@ public final class Node implements AutoCloseable {
 
   /// Calls the listener with every change, one at a time and in order, on a virtual thread of its
   /// own. What it throws is logged.
+  ///
+  /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(Consumer<MemberChange> listener) {
     return subscribe(events(), listener);
   }
@@ -512,11 +524,17 @@ public final class Node implements AutoCloseable {
   /// Calls the listener with every stable view that this node comes to hold, the one that it holds
   /// already first, one at a time and in order, on a virtual thread of its own. What it throws is
   /// logged.
+  ///
+  /// @throws IllegalStateException when the node is closed
   public Subscription subscribeStableView(Consumer<StableView> listener) {
     return subscribe(cluster.stableViewEvents(), listener);
   }
 
   private <T> Subscription subscribe(Watch<T> events, Consumer<T> listener) {
+    if (stopped.get()) {
+      events.close();
+      throw orderlyStop().refusal();
+    }
     AtomicBoolean wanted = new AtomicBoolean(true);
     Thread.ofVirtual().name("dcore-listener").start(() -> pump(events, listener, wanted));
     return () -> {
@@ -595,7 +613,7 @@ public final class Node implements AutoCloseable {
   private void describe(Metadata tags, boolean draining) {
     Resources own = resources;
     if (own != null) {
-      own.describe(tags, draining);
+      own.describe(tags, draining || orderlyStop().hasBegun());
     }
   }
 
@@ -690,33 +708,57 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /// Tells the others that this node goes, and stops it. Done when it has stopped; fails with
-  /// [NodeFailed] when it had stopped by itself.
+  /// Begins the orderly stop of [#close]. Done when the node has stopped; fails with [NodeFailed]
+  /// when it had stopped by itself.
   public CompletableFuture<Void> leave() {
-    // What it holds is given back while it can still say so.
-    return coordination.isUsed() || applications.any()
-        ? CompletableFuture.runAsync(this::giveBack, Deliveries.CALLBACKS)
-            .thenCompose(_ -> leaveNow())
-        : leaveNow();
-  }
-
-  /// Makes the calls that now wait for a job or for a message of a [KeptTopic] return within a
-  /// second, as if their time were over. A server calls this to finish its requests before it
-  /// leaves.
-  public void endWaits() {
-    home().endWaits();
-  }
-
-  private void giveBack() {
-    Resources own = resources;
-    if (!stopped.get()) {
-      applications.runs().leave();
-      if (own != null) {
-        own.close();
-      }
-      applications.runs().awaitEnded();
+    if (leaving.compareAndSet(false, true)) {
+      orderlyStop().begin();
+      Deliveries.CALLBACKS.execute(this::stopInOrder);
     }
-    coordination.close();
+    return left.copy();
+  }
+
+  /// Runs an action at the start of the orderly stop, such as closing a server that uses this node.
+  /// The node still works and holds its locks until the action returns. It runs concurrently with
+  /// other such actions, and is interrupted after [NodeBuilder#stopTimeout]. [#halt] runs none.
+  ///
+  /// @throws IllegalStateException when the node is stopping or stopped
+  public Subscription onStop(AutoCloseable action) {
+    return orderlyStop().add(OrderlyStop.Stage.WORK, action);
+  }
+
+  OrderlyStop orderlyStop() {
+    return deliveries.orderlyStop();
+  }
+
+  private void stopInOrder() {
+    boolean ended = false;
+    try {
+      ended = orderlyStop().run();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    handedOver.complete(null);
+    try {
+      if (ended) {
+        coordination.close();
+      } else {
+        // No other node may get a lock at once while its holder here still runs.
+        LOG.warn("{} stops while work still runs: its locks are left to expire", name);
+        coordination.abandon();
+      }
+    } finally {
+      released.complete(null);
+    }
+  }
+
+  private void handOver() {
+    Resources own = resources;
+    applications.runs().leave();
+    if (own != null) {
+      own.close();
+    }
+    applications.runs().awaitEnded();
   }
 
   private CompletableFuture<Void> leaveNow() {
@@ -732,16 +774,24 @@ public final class Node implements AutoCloseable {
     return deliveries.down().copy();
   }
 
-  /// Leaves, waiting a few seconds at most, and stops.
+  /// Stops in order. The node takes no new work, lets running handlers end, and hands its resources
+  /// and applications over. Only then does it release its locks and leases, and leave the cluster.
+  /// Handlers that outlast [NodeBuilder#stopTimeout] are interrupted.
+  ///
+  /// A handler that calls this only begins the stop, which waits for that handler.
   @Override
   public void close() {
     if (chaos.enabled()) {
       chaos.healAlone(); // A paused node cannot leave.
     }
+    CompletableFuture<Void> down = leave();
+    if (orderlyStop().awaitsCaller()) {
+      Deliveries.CALLBACKS.execute(this::close);
+      return;
+    }
     try {
-      Duration handover =
-          resources == null && !applications.any() ? Duration.ZERO : Resources.HANDOVER;
-      leave().get(LEAVE_TIMEOUT.plus(handover).toNanos(), TimeUnit.NANOSECONDS);
+      handedOver.get();
+      down.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("stopped without telling all members", e);
     } catch (InterruptedException _) {
@@ -751,10 +801,18 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  void closeOnShutdown() {
+    Thread hook = Thread.ofPlatform().name("dcore-shutdown").unstarted(this::close);
+    Runtime.getRuntime().addShutdownHook(hook);
+    // This fails only while the JVM shuts down, when there is nothing left to remove.
+    var _ = whenDown().whenComplete((_, _) -> Runtime.getRuntime().removeShutdownHook(hook));
+  }
+
   /// Stops at once without telling any member: the others will find it dead. For tests and for
   /// emergencies.
   public void halt() {
     if (stopped.compareAndSet(false, true)) {
+      orderlyStop().halt();
       coordination.abandon();
       loop.close();
       deliveries.stop();

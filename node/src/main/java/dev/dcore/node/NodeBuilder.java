@@ -94,6 +94,8 @@ public final class NodeBuilder {
   private @Nullable Coordinator<?> coordinator;
   private boolean insecure;
   private boolean chaos;
+  private Duration stopTimeout = OrderlyStop.TIMEOUT;
+  private boolean closeOnShutdown;
   private @Nullable Path credentials;
   private @Nullable JoinToken joinToken;
   private final List<String> hosts = new ArrayList<>();
@@ -395,6 +397,25 @@ public final class NodeBuilder {
     return this;
   }
 
+  /// Time that [Node#close] gives running handlers to end before it interrupts them; 15 s unless
+  /// set. The handover of resources and applications gets the same time again.
+  ///
+  /// @throws IllegalArgumentException when it is negative
+  public NodeBuilder stopTimeout(Duration value) {
+    if (value.isNegative()) {
+      throw new IllegalArgumentException("the stop timeout must not be negative: " + value);
+    }
+    stopTimeout = value;
+    return this;
+  }
+
+  /// Closes the node when the JVM shuts down: on SIGTERM, Ctrl-C, `System.exit`, and when `main`
+  /// returns.
+  public NodeBuilder closeOnShutdown() {
+    closeOnShutdown = true;
+    return this;
+  }
+
   /// Makes the node use no credentials, and listen off loopback all the same: then anyone on the
   /// network can read and forge its messages.
   public NodeBuilder insecure(boolean value) {
@@ -520,7 +541,7 @@ public final class NodeBuilder {
     if (joined != null && joined.awaitsVoters()) {
       requireNoStore(directory);
     }
-    Deliveries deliveries = new Deliveries();
+    Deliveries deliveries = new Deliveries(new OrderlyStop(stopTimeout));
     Tracers tracers = new Tracers(tracer());
     Messages messages = new Messages(codec);
     EntryTimes times = new EntryTimes();
@@ -556,6 +577,9 @@ public final class NodeBuilder {
       node.security().begin();
     }
     node.run(new Applications(node, socket.getHostString(), specs, applications, supervisor));
+    if (closeOnShutdown) {
+      node.closeOnShutdown();
+    }
     return node;
   }
 

@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.NamedMachines;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,14 +18,13 @@ import java.util.function.Supplier;
 /// when that may be, and only then it asks.
 final class StoreWaiter implements AutoCloseable {
   /// Time after which a node without a replica, which cannot watch, looks by itself; and after
-  /// which any caller notices [Node#endWaits].
+  /// which any caller notices that the node stops.
   private static final long LOOK_NANOS = 500_000_000;
 
   /// The clock of the log is not quite this node's.
   private static final long SLACK_NANOS = 1_000_000;
 
   private final Group group;
-  private final long epoch;
   private final BooleanSupplier isDue;
   private final CompletableFuture<Long> watch;
   private CompletableFuture<GroupAnswer.Noticed> notices;
@@ -36,7 +36,6 @@ final class StoreWaiter implements AutoCloseable {
 
   private StoreWaiter(Group group, String machine, String watched, BooleanSupplier isDue) {
     this.group = group;
-    this.epoch = group.waitEpoch();
     this.isDue = isDue;
     byte[] name = watched.getBytes(StandardCharsets.UTF_8);
     GroupRequest request = new GroupRequest.Watch(NamedMachines.request(machine, name));
@@ -48,7 +47,10 @@ final class StoreWaiter implements AutoCloseable {
   /// @param watched the name of a watch of this state machine
   /// @param isDue looks whether it is worth asking, and writes nothing; for a node that cannot
   ///   watch
-  /// @return the last answer, with which nothing is found when the time is over
+  /// @return the last answer, with which nothing is found when the time is over, or when the node
+  ///   begins to stop
+  /// @throws CompletionException when the wait would begin on a node that stops: a caller that got
+  ///   an empty answer would ask again at once
   static <A> A await(
       Group group,
       String machine,
@@ -58,10 +60,14 @@ final class StoreWaiter implements AutoCloseable {
       Duration wait)
       throws InterruptedException {
     long begun = System.nanoTime();
+    boolean late = group.orderlyStop().hasBegun();
     try (StoreWaiter waiter = new StoreWaiter(group, machine, watched, isDue)) {
       while (true) {
         Answer<A> answer = ask.get().join();
         long left = wait.toNanos() - (System.nanoTime() - begun);
+        if (late && !answer.found() && left > 0) {
+          throw new CompletionException(group.orderlyStop().refusal());
+        }
         if (answer.found() || !waiter.awaitDue(answer, left)) {
           return answer.answer();
         }
@@ -83,7 +89,7 @@ final class StoreWaiter implements AutoCloseable {
     long due = last.nextNanos() == 0 ? nanos : inNanos(last.nextNanos(), last);
     while (true) {
       long passed = System.nanoTime() - begun;
-      if (passed >= nanos || group.waitEpoch() != epoch) {
+      if (passed >= nanos || group.orderlyStop().hasBegun()) {
         return false;
       }
       if (passed >= due) {

@@ -25,9 +25,8 @@ import picocli.CommandLine.Mixin;
 /// `dcore down`: ends agents, first by asking them, then by force.
 @Command(name = "down", description = "Stops all agents of the cluster; their data stays.")
 public final class DownCommand implements Callable<Integer> {
-  /// An agent takes up to 5 seconds for its requests in flight, and 3 to leave. One that owns
-  /// something waits another 3 for a successor, and 10 for what it runs.
-  private static final Duration GRACE = Duration.ofSeconds(21);
+  /// An agent takes up to 18 seconds for running work, 18 for its handover, and 3 to leave.
+  private static final Duration GRACE = Duration.ofSeconds(45);
 
   private static final Duration KILL_WAIT = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(20);

@@ -13,9 +13,6 @@ import java.util.function.UnaryOperator;
 /// Starts agents again, one after another, so that the cluster goes on. What an agent owns goes to
 /// others first.
 final class RollingRestart {
-  /// An agent takes a quarter of a minute to hand its resources over, at most.
-  private static final Duration LEAVE_MAX = Duration.ofSeconds(30);
-
   /// Its replica fetches what it has missed.
   private static final Duration READY_MAX = Duration.ofMinutes(2);
 
@@ -44,7 +41,7 @@ final class RollingRestart {
     for (RecordedNode node : List.copyOf(nodes)) {
       begun.add(node);
       System.err.println("starting " + node.name() + " again " + why + "…");
-      var _ = DownCommand.stop(now, List.of(node), dataDirectory, LEAVE_MAX);
+      var _ = DownCommand.stop(now, List.of(node), dataDirectory);
       now = how.apply(new ClusterStart(now, dataDirectory, gate)).start(List.of(node));
       awaitReady(node);
     }

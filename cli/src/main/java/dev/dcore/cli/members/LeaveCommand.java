@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
       "The other members see that it left and do not take it for a failure."
     })
 public final class LeaveCommand extends AskingCommand {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /// Longer than the orderly stop of an agent takes at most.
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {

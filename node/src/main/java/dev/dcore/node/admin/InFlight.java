@@ -3,30 +3,29 @@ package dev.dcore.node.admin;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.Node;
+import dev.dcore.node.Subscription;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/// The requests in flight that may change something. An agent gives them [#FINISH_MAX] to finish
-/// before it leaves. It refuses new ones with 503, so that clients can send them to another agent.
-/// Thread-safe.
+/// The requests in flight that may change something. The node's orderly stop waits for them, and
+/// refuses new ones with 503, so that clients can send them to another agent. Thread-safe.
 final class InFlight {
-  /// Longer than an election; `dcore leave` waits for 10 s in all.
-  private static final Duration FINISH_MAX = Duration.ofSeconds(4);
-
-  private static final Duration POLL = Duration.ofMillis(10);
   private static final int CONFLICT = 409;
   private static final int FAILED = 500;
   private static final int UNAVAILABLE = 503;
 
   private final Node node;
-  private final AtomicInteger count = new AtomicInteger();
-  private volatile boolean leaving;
-  private long deadlineNanos;
+
+  /// Guarded by this.
+  private int count;
+
+  /// Unlike the node's phase, it still says so when the node has left.
+  private volatile boolean stopping;
 
   InFlight(Node node) {
     this.node = node;
+    Subscription _ = node.onStop(this::finish);
   }
 
   Answer answer(Request request, byte[] body, Routes.BodyHandler handler)
@@ -35,21 +34,30 @@ final class InFlight {
       try {
         return handler.answer(request, body);
       } catch (RequestRefused e) {
-        throw leaving && (e.status() == CONFLICT || e.status() == FAILED) ? refusal() : e;
+        throw isLeaving() && (e.status() == CONFLICT || e.status() == FAILED) ? refusal() : e;
       }
     }
-    // Counted first: either this sees the flag, or finish() sees the request.
-    count.incrementAndGet();
+    begin();
     try {
-      if (leaving) {
-        throw refusal();
-      }
       return handler.answer(request, body);
     } catch (RequestRefused e) {
       // Nothing was changed, so another agent may do it.
-      throw leaving && e.status() == CONFLICT ? refusal() : e;
+      throw isLeaving() && e.status() == CONFLICT ? refusal() : e;
     } finally {
-      count.decrementAndGet();
+      end();
+    }
+  }
+
+  private synchronized void begin() throws RequestRefused {
+    if (isLeaving()) {
+      throw refusal();
+    }
+    count++;
+  }
+
+  private synchronized void end() {
+    if (--count == 0) {
+      notifyAll();
     }
   }
 
@@ -57,23 +65,14 @@ final class InFlight {
     return new RequestRefused(UNAVAILABLE, node.name() + " is leaving: ask another agent");
   }
 
-  boolean isLeaving() {
-    return leaving;
+  private boolean isLeaving() {
+    return stopping || node.phase() == Phase.LEAVING;
   }
 
-  /// All calls share one deadline: an agent that was asked to leave is closed afterwards.
-  synchronized void finish() {
-    if (!leaving) {
-      deadlineNanos = System.nanoTime() + FINISH_MAX.toNanos();
-      leaving = true;
-    }
-    try {
-      while (count.get() > 0 && System.nanoTime() - deadlineNanos < 0) {
-        node.endWaits();
-        Thread.sleep(POLL);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+  private synchronized void finish() throws InterruptedException {
+    stopping = true;
+    while (count > 0) {
+      wait();
     }
   }
 }

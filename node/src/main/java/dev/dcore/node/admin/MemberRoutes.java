@@ -28,7 +28,7 @@ final class MemberRoutes {
   MemberRoutes(Node node, Routes routes) {
     this.node = node;
     this.facts = routes.facts();
-    routes.get("/v1/status", List.of(), _ -> json(status(routes.isLeaving())));
+    routes.get("/v1/status", List.of(), _ -> json(status()));
     routes.get("/v1/members", List.of(), _ -> json(MemberJson.list(node.members())));
     routes.get("/v1/stable-view", List.of(), _ -> json(stableView()));
     routes.get("/v1/explain", List.of("member"), request -> json(explain(request.text("member"))));
@@ -38,18 +38,17 @@ final class MemberRoutes {
     routes.post("/v1/drain", List.of("on"), request -> json(drain(node, request.text("on"))));
     routes.post(
         "/v1/force-leave", List.of("member"), request -> json(forceLeave(request.text("member"))));
-    routes.post("/v1/leave", List.of(), _ -> leave(routes)).answersWhileLeaving();
+    routes.post("/v1/leave", List.of(), _ -> leave()).answersWhileLeaving();
   }
 
-  private JsonObject status(boolean leaving) {
-    Phase phase = leaving && node.phase() != Phase.DOWN ? Phase.LEAVING : node.phase();
+  private JsonObject status() {
     List<Member> members = node.members();
     Member self = members.getFirst();
     JsonObject json =
         facts
             .json()
             .with("id", self.id().toString())
-            .with("phase", MemberJson.lower(phase))
+            .with("phase", MemberJson.lower(node.phase()))
             .withText("phaseDetail", node.phaseDetail())
             .with("incarnation", self.incarnation())
             .with("alive", members.stream().filter(Member::alive).count())
@@ -172,12 +171,11 @@ final class MemberRoutes {
         .with("before", before.state().label());
   }
 
-  private Answer leave(Routes routes) {
+  private Answer leave() {
     // Only after the answer: what ends the process waits for this.
     return begun(new JsonObject().with("leaving", node.name()))
         .then(
             () -> {
-              routes.finishRequests();
               var _ = node.leave();
             });
   }

@@ -13,7 +13,7 @@ final class MonitoringRoutes {
   MonitoringRoutes(Node node, Routes routes) {
     routes.get("/metrics", List.of(), request -> metrics(routes.metrics(), request)).isOpenHere();
     routes.get("/health/live", List.of(), _ -> answer(Health.live(node))).isOpenHere();
-    routes.get("/health/ready", List.of(), _ -> answer(ready(node, routes))).isOpenHere();
+    routes.get("/health/ready", List.of(), _ -> answer(Health.ready(node))).isOpenHere();
     routes.get("/health/startup", List.of(), _ -> answer(Health.started(node))).isOpenHere();
   }
 
@@ -24,12 +24,6 @@ final class MonitoringRoutes {
             ? AgentMetrics.OPEN_METRICS
             : AgentMetrics.TEXT;
     return Answer.of(200, type, metrics.scrape(type).getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static Health ready(Node node, Routes routes) {
-    return routes.isLeaving()
-        ? new Health(List.of(node.name() + " is leaving and takes no new work"))
-        : Health.ready(node);
   }
 
   private static Answer answer(Health health) {

@@ -123,7 +123,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
       open = true;
     }
 
-    /// Answers also after [Routes#finishRequests].
+    /// Answers also while the node stops.
     void answersWhileLeaving() {
       whileLeaving = true;
     }
@@ -246,17 +246,6 @@ public final class Routes implements RequestHandler, AutoCloseable {
           ? route.handler.answer(request, body)
           : inFlight.answer(request, body, route.handler);
     }
-  }
-
-  /// Waits a few seconds at most for the requests in flight, and from now on refuses with 503 those
-  /// that would change something. Called before the node leaves.
-  public void finishRequests() {
-    inFlight.finish();
-  }
-
-  /// Whether [#finishRequests] has been called. The node itself begins to leave only afterwards.
-  boolean isLeaving() {
-    return inFlight.isLeaving();
   }
 
   /// Writes the rest of the log of requests.

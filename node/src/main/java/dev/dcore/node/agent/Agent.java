@@ -153,10 +153,9 @@ public final class Agent implements AutoCloseable {
     }
   }
 
-  /// Finishes the requests in flight, leaves if it has not, and takes everything down.
+  /// Closes the node, which finishes the requests in flight, and takes everything down.
   @Override
   public void close() {
-    routes.finishRequests();
     node.close();
     admin.close(LAST_ANSWERS);
     routes.close();

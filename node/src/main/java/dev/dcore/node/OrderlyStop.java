@@ -1,0 +1,219 @@
+package dev.dcore.node;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a node does before it releases its locks and leases and leaves: it takes no new work, lets
+/// running work end, and hands over. The node works as usual meanwhile. Thread-safe.
+///
+/// The [stages][Stage] run one after the other. Each waits for its [work][Work] until the timeout,
+/// then interrupts what still runs, and waits [#CLEANUP] more.
+final class OrderlyStop {
+  /// Long enough for most jobs, and half of what Kubernetes gives a pod by default.
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /// Time for interrupted work to end and to record that in the store; longer than an election.
+  static final Duration CLEANUP = Duration.ofSeconds(3);
+
+  private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
+
+  enum Stage {
+    /// Workers, readers and servers take nothing new, and finish what they have begun.
+    WORK,
+    /// Other nodes take over what this one owns.
+    HAND_OVER
+  }
+
+  /// Something that runs on one thread, and that the stop waits for.
+  final class Work implements AutoCloseable {
+    private final Thread thread;
+    private volatile boolean cutShort;
+    private boolean ended;
+
+    private Work(Thread thread) {
+      this.thread = thread;
+    }
+
+    /// Whether the stop has interrupted it. Then a failure is not the fault of the work.
+    boolean isCutShort() {
+      return cutShort;
+    }
+
+    private synchronized void cutShort() {
+      if (!ended) {
+        cutShort = true;
+        thread.interrupt();
+      }
+    }
+
+    /// Called on its thread. It clears the stop's interrupt, which was meant for this work alone.
+    @Override
+    public void close() {
+      synchronized (this) {
+        ended = true;
+        if (cutShort) {
+          boolean _ = Thread.interrupted();
+        }
+      }
+      running.remove(this);
+      if (begun) {
+        wake();
+      }
+    }
+  }
+
+  private record Step(Stage stage, AutoCloseable action, long number) {}
+
+  private final Duration timeout;
+  private final Set<Work> running = ConcurrentHashMap.newKeySet();
+  private volatile boolean begun;
+  private volatile boolean halted;
+  private volatile long stageBegunNanos;
+
+  // Guarded by this.
+  private final Set<Step> steps = new LinkedHashSet<>();
+  private long stepsAdded;
+
+  /// @param timeout of each stage
+  OrderlyStop(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  /// Whether the node takes no new work, because it stops or has stopped.
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /// @throws IllegalStateException when the node takes no new work
+  void requireRunning() {
+    if (begun) {
+      throw refusal();
+    }
+  }
+
+  IllegalStateException refusal() {
+    return new IllegalStateException(halted ? "the node is stopped" : "the node is stopping");
+  }
+
+  /// Adds an action to a stage. It runs on a thread of its own, concurrently with the others, and
+  /// returns when what it stops has ended. An interrupt says that the time is over.
+  ///
+  /// @throws IllegalStateException when the node takes no new work
+  synchronized Subscription add(Stage stage, AutoCloseable action) {
+    requireRunning();
+    Step step = new Step(stage, action, stepsAdded++);
+    steps.add(step);
+    return () -> remove(step);
+  }
+
+  private synchronized void remove(Step step) {
+    steps.remove(step);
+  }
+
+  /// Begins work on the calling thread.
+  ///
+  /// @return null when the node takes no new work
+  @Nullable Work admit() {
+    // Tracked first: either this sees that the stop has begun, or the stop sees the work.
+    Work work = track();
+    if (begun) {
+      work.close();
+      return null;
+    }
+    return work;
+  }
+
+  /// As [#admit], for work that may also begin during the stop. A stage waits for the work that
+  /// runs when the stage begins.
+  Work track() {
+    Work work = new Work(Thread.currentThread());
+    running.add(work);
+    return work;
+  }
+
+  /// Whether the stop would wait for the calling thread.
+  boolean awaitsCaller() {
+    return running.stream().anyMatch(work -> work.thread.equals(Thread.currentThread()));
+  }
+
+  /// Time until the current stage interrupts its work.
+  long nanosLeft() {
+    return Math.max(0, JobQueue.nanos(timeout) - (System.nanoTime() - stageBegunNanos));
+  }
+
+  /// From now on the node takes no new work.
+  synchronized void begin() {
+    begun = true;
+  }
+
+  /// The node is gone: no further stage begins, and nothing is waited for.
+  synchronized void halt() {
+    begun = true;
+    halted = true;
+    notifyAll();
+  }
+
+  /// Runs the stages, after [#begin].
+  ///
+  /// @return whether all their work has ended
+  boolean run() throws InterruptedException {
+    List<Work> awaited = new ArrayList<>();
+    for (Stage stage : Stage.values()) {
+      List<Work> work = start(stage);
+      work.removeAll(awaited); // Their time is over.
+      awaited.addAll(work);
+      if (!awaitEnd(work, nanosLeft())) {
+        LOG.warn(
+            "Work still runs after the stop timeout of {} ms: it is interrupted",
+            timeout.toMillis());
+        work.forEach(Work::cutShort);
+        boolean _ = awaitEnd(work, CLEANUP.toNanos());
+      }
+    }
+    return awaited.stream().noneMatch(running::contains);
+  }
+
+  /// @return all work that runs now
+  private synchronized List<Work> start(Stage stage) {
+    stageBegunNanos = System.nanoTime();
+    List<Work> work = new ArrayList<>(running);
+    for (Step step : steps) {
+      if (step.stage() == stage && !halted) {
+        work.add(start(step.action()));
+      }
+    }
+    return work;
+  }
+
+  private Work start(AutoCloseable action) {
+    CompletableFuture<Work> own = new CompletableFuture<>();
+    Deliveries.CALLBACKS.execute(
+        () -> {
+          try (Work work = track()) {
+            own.complete(work);
+            action.close();
+          } catch (InterruptedException _) {
+            // The time is over, which is logged.
+          } catch (Throwable e) {
+            LOG.warn("A step of the node's stop failed", e);
+          }
+        });
+    return own.join();
+  }
+
+  private boolean awaitEnd(List<Work> work, long nanos) throws InterruptedException {
+    return Monitors.await(this, nanos, () -> halted || work.stream().noneMatch(running::contains));
+  }
+
+  private synchronized void wake() {
+    notifyAll();
+  }
+}

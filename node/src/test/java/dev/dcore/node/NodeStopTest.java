@@ -1,0 +1,101 @@
+package dev.dcore.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.node.OrderlyStop.Stage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The order in which a node stops.
+class NodeStopTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @TempDir private Path directory;
+
+  @Test
+  void workEndsBeforeTheHandoverAndLocksAreReleasedLast() throws Exception {
+    try (Node node = start(PATIENCE)) {
+      Grant grant = node.coordination(Coordinators.memory()).lock("stop").acquire(PATIENCE);
+      List<String> seen = new CopyOnWriteArrayList<>();
+      CountDownLatch begun = new CountDownLatch(1);
+      CountDownLatch resumed = new CountDownLatch(1);
+      var _ = node.orderlyStop().add(Stage.HAND_OVER, () -> seen.add("handover " + grant.held()));
+      var _ =
+          node.onStop(
+              () -> {
+                begun.countDown();
+                resumed.await();
+                seen.add("work " + grant.held());
+              });
+      node.onStop(() -> seen.add("withdrawn")).close();
+
+      CompletableFuture<Void> left = node.leave();
+      begun.await();
+      assertEquals(Phase.LEAVING, node.phase());
+      assertNull(node.orderlyStop().admit());
+      assertFalse(left.isDone());
+      resumed.countDown();
+      left.get();
+
+      assertEquals(List.of("work true", "handover true"), seen);
+      assertFalse(grant.held());
+    }
+  }
+
+  @Test
+  void workThatOutlastsTheTimeoutIsInterrupted() throws Exception {
+    Node node = start(Duration.ZERO);
+    CountDownLatch begun = new CountDownLatch(1);
+    CompletableFuture<Boolean> cutShort =
+        Deliveries.supply(
+            () -> {
+              try (OrderlyStop.Work work = node.orderlyStop().track()) {
+                begun.countDown();
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                return work.isCutShort();
+              }
+            });
+    begun.await();
+
+    node.close();
+
+    assertTrue(cutShort.get());
+  }
+
+  @Test
+  void aHandlerThatClosesItsNodeDoesNotWaitForItself() throws Exception {
+    Node node = start(Duration.ofDays(1));
+    try (OrderlyStop.Work _ = node.orderlyStop().track()) {
+      node.close();
+      assertEquals(Phase.LEAVING, node.phase());
+    }
+    node.whenDown().get();
+  }
+
+  @Test
+  void aClosedNodeRefusesSubscriptions() throws Exception {
+    Node node = start(PATIENCE);
+    node.close();
+
+    assertThrows(IllegalStateException.class, () -> node.subscribe(_ -> {}));
+    assertThrows(IllegalStateException.class, () -> node.subscribeStableView(_ -> {}));
+    assertThrows(IllegalStateException.class, () -> node.onStop(() -> {}));
+  }
+
+  private Node start(Duration stopTimeout) throws Exception {
+    NodeBuilder builder = Node.builder().name("n1").dataDirectory(directory);
+    return builder.stopTimeout(stopTimeout).start().awaitUp(PATIENCE);
+  }
+}
