@@ -86,23 +86,27 @@ record RecordedContents(Calls calls, JsonObject facts) {
   }
 
   /// Keys, leases, queues and topics, which an agent's own store has too.
-  void storeWorks() throws Exception {
+  void storeWorks(boolean fromBackup) throws Exception {
     for (String age : AGES) {
-      keysWork(age + "/");
+      keysWork(age + "/", fromBackup);
       jobsWork(age);
       topicWorks(age);
     }
   }
 
-  private void keysWork(String prefix) throws IOException {
+  private void keysWork(String prefix, boolean fromBackup) throws IOException {
     JsonObject written = calls.send("PUT", "/v1/kv", "four", "key", prefix + "text");
     assertEquals(4, written.number("version"));
     long recorded = answer("/v1/kv/list?prefix=" + prefix).number("position");
     assertTrue(written.number("position") > recorded, "the position rises");
 
     long lease = calls.get("/v1/kv", "key", prefix + "leased").number("lease");
-    assertEquals(
-        Calls.MONTH_MILLIS, calls.post("/v1/lease/keep-alive", "lease", lease).number("ttlMillis"));
+    if (fromBackup) {
+      assertRefused(404, () -> calls.post("/v1/lease/keep-alive", "lease", lease));
+    } else {
+      JsonObject kept = calls.post("/v1/lease/keep-alive", "lease", lease);
+      assertEquals(Calls.MONTH_MILLIS, kept.number("ttlMillis"));
+    }
     assertEquals(1, calls.post("/v1/lease/revoke", "lease", lease).number("keys"));
     assertRefused(404, () -> calls.get("/v1/kv", "key", prefix + "leased"));
     assertTrue(calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease") > lease);

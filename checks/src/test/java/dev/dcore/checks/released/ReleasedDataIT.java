@@ -53,7 +53,7 @@ class ReleasedDataIT {
     RecordedContents contents = new RecordedContents(recording.calls(), facts);
     contents.sameAnswers(/* fromBackup= */ false);
     contents.sameHistory();
-    contents.storeWorks();
+    contents.storeWorks(/* fromBackup= */ false);
     contents.messagesArriveOnce();
     contents.coordinationWorks();
     contents.servicesBecomeHealthy();
@@ -73,7 +73,7 @@ class ReleasedDataIT {
       recording.restore(name + ".dcb", state);
       RecordedContents contents = new RecordedContents(recording.calls(), Recording.facts(name));
       contents.sameAnswers(/* fromBackup= */ true);
-      contents.storeWorks();
+      contents.storeWorks(/* fromBackup= */ true);
       contents.coordinationWorks();
     }
   }
@@ -87,11 +87,11 @@ class ReleasedDataIT {
       recording.unpack(name).start();
       contents.sameAnswers(/* fromBackup= */ false);
       contents.sameHistory();
-      contents.storeWorks();
+      contents.storeWorks(/* fromBackup= */ false);
 
       restore(recording, name + ".dcb");
       contents.sameAnswers(/* fromBackup= */ true);
-      contents.storeWorks();
+      contents.storeWorks(/* fromBackup= */ true);
     }
   }
 

@@ -6,9 +6,9 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Terminal;
+import dev.dcore.io.runtime.OfflineGroup;
 import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.Group;
-import dev.dcore.node.NodeStore;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -58,7 +58,7 @@ public final class BackupCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    StoredState content;
+    StoredState.Reader content;
     try {
       BackupPlace place = BackupPlace.of(file);
       if (place.kind() == BackupPlace.Kind.STANDARD && Terminal.OUTPUT.isOne()) {
@@ -73,7 +73,7 @@ public final class BackupCommand extends AskingCommand {
           Group.backupAlone(home, fresh)
               .forEach(note -> System.err.println("dcore: noted by the replica: " + note));
         }
-        content = NodeStore.inspect(fresh);
+        content = OfflineGroup.read(fresh);
         place.take(fresh);
       } finally {
         place.discard(fresh);
@@ -89,22 +89,27 @@ public final class BackupCommand extends AskingCommand {
     return 0;
   }
 
-  private JsonObject json(StoredState content) {
+  private JsonObject json(StoredState.Reader backup) {
+    StoredState content = backup.whole();
     return new JsonObject()
         .with("file", file.toString())
         .with("keys", content.keys())
+        .with("term", backup.term())
         .with("position", content.position())
         .with("confirmed", content.confirmed());
   }
 
-  private String text(StoredState content) {
+  private String text(StoredState.Reader backup) {
+    StoredState content = backup.whole();
     boolean standard = file.toString().equals("-");
     String holds =
         (standard ? "the backup" : file) + " holds " + Output.count(content.keys(), "key");
     return content.confirmed()
         ? holds
         : holds
-            + " as one replica has them, up to position "
+            + " as one replica has them, up to term "
+            + backup.term()
+            + ", position "
             + content.position()
             + ": writes that others acknowledged after it are missing; to go on with this, stop all"
             + " agents and use `dcore restore "

@@ -10,6 +10,7 @@ import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import dev.dcore.kernel.replica.GroupRestore;
+import dev.dcore.kernel.replica.NewEra;
 import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.kernel.runtime.GroupConfig;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -30,13 +33,18 @@ public final class OfflineGroup {
   ///
   /// @throws IOException in one sentence, when it is not a whole backup
   public static StoredState inspect(Path backup) throws IOException {
+    return read(backup).whole();
+  }
+
+  /// As [#inspect], with the backup's term and quorum policy.
+  public static StoredState.Reader read(Path backup) throws IOException {
     StoredState.Reader reader = new StoredState.Reader();
     try {
       BackupFile.Summary _ = BackupFile.read(backup, reader);
     } catch (StateFailed e) {
       throw new IOException(e.getMessage(), e);
     }
-    return reader.whole();
+    return reader;
   }
 
   /// Restores a backup; each node keeps its state where it had it.
@@ -60,6 +68,16 @@ public final class OfflineGroup {
   public static void restore(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, String kind)
       throws IOException, InterruptedException {
+    restore(backup, dataDirectories, voters, kind, 0);
+  }
+
+  /// As [#restore(Path, List, List, String)], for a store that continues at least at a position.
+  ///
+  /// @throws IllegalArgumentException in one sentence, when that position is negative or too high
+  public static void restore(
+      Path backup, List<Path> dataDirectories, List<NodeId> voters, String kind, long positionMin)
+      throws IOException, InterruptedException {
+    NewEra era = new NewEra(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()), positionMin);
     StoredState content = inspect(backup);
     if (content.replicated() && voters.isEmpty()) {
       throw new IOException(
@@ -84,7 +102,7 @@ public final class OfflineGroup {
         long term = Math.max(furthest.term(), found.term());
         furthest = new Boundary(index, term, found.configuration());
       }
-      replace(backup, dataDirectories, kind, config, furthest);
+      replace(backup, dataDirectories, kind, config, furthest, era);
     } finally {
       locks.forEach(DirectoryLock::release);
     }
@@ -108,7 +126,12 @@ public final class OfflineGroup {
   }
 
   private static void replace(
-      Path backup, List<Path> dataDirectories, String kind, GroupConfig config, Boundary replaced)
+      Path backup,
+      List<Path> dataDirectories,
+      String kind,
+      GroupConfig config,
+      Boundary replaced,
+      NewEra era)
       throws IOException, InterruptedException {
     for (Path directory : dataDirectories) {
       try {
@@ -119,7 +142,8 @@ public final class OfflineGroup {
                 directory,
                 bytes,
                 (disk, id) ->
-                    new GroupRestore(disk, bytes, id, config, () -> fill(bytes, backup), replaced));
+                    new GroupRestore(
+                        disk, bytes, id, config, () -> fill(bytes, backup), replaced, era));
         if (wanted.inMemory()) {
           KeptState.delete(directory);
         }

@@ -40,6 +40,7 @@ public final class GroupRestore {
   private final OrderedBytes bytes;
   private final @Nullable Runnable fill;
   private final Boundary replaced;
+  private final NewEra era;
   private final Checkpoints checkpoints;
   private final Deque<CheckpointEffect> said = new ArrayDeque<>();
   private String failure = "";
@@ -47,10 +48,7 @@ public final class GroupRestore {
   private Boundary found = NOTHING;
   private SortedMap<String, byte[]> ballots = new TreeMap<>();
 
-  /// @param bytes empty
-  /// @param config without voters for the store that a node has for itself
-  /// @param fill clears the backend and writes the backup to it, all of it; null only to [#look]
-  /// @param replaced the furthest state that any node of the group holds
+  /// Without a clock: the new positions follow those of the backup and of `replaced`.
   public GroupRestore(
       Disk disk,
       OrderedBytes bytes,
@@ -58,7 +56,24 @@ public final class GroupRestore {
       GroupConfig config,
       @Nullable Runnable fill,
       Boundary replaced) {
+    this(disk, bytes, self, config, fill, replaced, new NewEra(0, 0));
+  }
+
+  /// @param bytes empty
+  /// @param config without voters for the store that a node has for itself
+  /// @param fill clears the backend and writes the backup to it, all of it; null only to [#look]
+  /// @param replaced the furthest state that any node of the group holds
+  /// @param era the same on all nodes
+  public GroupRestore(
+      Disk disk,
+      OrderedBytes bytes,
+      NodeId self,
+      GroupConfig config,
+      @Nullable Runnable fill,
+      Boundary replaced,
+      NewEra era) {
     this.replaced = replaced;
+    this.era = era;
     this.disk = disk;
     this.bytes = bytes;
     this.self = self;
@@ -131,7 +146,7 @@ public final class GroupRestore {
         if (config.voters().isEmpty() && !state.own()) {
           state.beginOwn(self);
         }
-        state.restored(voters, replaced);
+        state.restored(voters, replaced, era);
         ballots =
             BallotSlots.first(
                 config.voters().isEmpty()

@@ -40,11 +40,8 @@ final class GroupState {
 
   private static final byte[] NOTHING = {};
 
-  /// Lead of a restored state over its backup and all states that it replaces, in positions and in
-  /// terms: more than any log can have grown after its checkpoint, so that no revision comes twice,
-  /// and no entry of an old log is taken for one of the new.
-  private static final long RESTORED_POSITIONS = 1L << 32;
-
+  /// Lead in terms of a restored state over its backup and all states that it replaces: more than
+  /// any log can have after its checkpoint, so that no entry of an old log is taken for a new one.
   private static final long RESTORED_TERMS = 1L << 20;
 
   private static final long TERMS_MAX = 1L << 56;
@@ -149,10 +146,14 @@ final class GroupState {
   ///
   /// @param first the voters when no entry has named any
   Boundary boundary(List<NodeId> first) {
-    byte[] term = state.system(TERM);
-    byte[] configuration = state.system(CONFIGURATION);
+    return boundary(state.latest(), first);
+  }
+
+  static Boundary boundary(StateView state, List<NodeId> first) {
+    byte[] term = ReplicatedState.system(state, TERM);
+    byte[] configuration = ReplicatedState.system(state, CONFIGURATION);
     return new Boundary(
-        position(),
+        state.position(),
         term == null ? 0 : Bytes.getLong(term, 0),
         configuration == null ? Configuration.of(first) : Configuration.decode(configuration));
   }
@@ -188,18 +189,19 @@ final class GroupState {
     return own(state.latest());
   }
 
-  /// Makes the state of a backup the beginning of a group's log.
+  /// Makes the state of a backup the beginning of a group's log. It keeps its quorum policy.
   ///
   /// @param replaced the furthest state that this one takes the place of
-  void restored(List<NodeId> voters, Boundary replaced) {
-    long term = Math.max(boundary(voters).term(), replaced.term()) + RESTORED_TERMS;
-    long position = Math.max(position(), replaced.index()) + RESTORED_POSITIONS;
-    boolean marked = unconfirmed(state.latest()) > 0;
-    state.putSystem(position, TERM, Bytes.ofLong(term));
-    state.putSystem(position + 1, CONFIGURATION, Configuration.of(voters).encode());
-    if (marked) {
-      state.putSystem(position + 2, UNCONFIRMED, NOTHING);
+  void restored(List<NodeId> voters, Boundary replaced, NewEra era) {
+    Boundary backup = boundary(voters);
+    SortedMap<String, byte[]> records = new TreeMap<>();
+    records.put(TERM, Bytes.ofLong(Math.max(backup.term(), replaced.term()) + RESTORED_TERMS));
+    records.put(
+        CONFIGURATION, Configuration.of(voters).with(backup.configuration().policy()).encode());
+    if (unconfirmed(state.latest()) > 0) {
+      records.put(UNCONFIRMED, NOTHING);
     }
+    state.beginEra(era.position(Math.max(backup.index(), replaced.index())), records);
   }
 
   /// @return null when this version cannot apply it; [#failure] says why

@@ -1,10 +1,13 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.consensus.Boundary;
+import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.KvMachine;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Summary of a whole state, told from its contents: of a group, or of an agent's own store.
@@ -29,6 +32,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
   /// part has how far the state is and the replica's own records, which are small.
   public static final class Reader implements Consumer<ByteWrites> {
     private StoredState read = new StoredState(0, true, false, 0);
+    private Boundary last = GroupRestore.NOTHING;
     private boolean begun;
     private boolean ofGroup;
 
@@ -41,6 +45,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
         begun = true;
         ofGroup = GroupState.madeByAGroup(state);
         read = of(state, ofGroup);
+        last = ofGroup ? GroupState.boundary(state, List.of()) : last;
       } else if (ofGroup) {
         // All keys are counted in the first part; this takes off those that are no user's.
         long keys = read.keys + KvMachine.keys(state);
@@ -51,6 +56,18 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
     /// The summary of all parts.
     public StoredState whole() {
       return read;
+    }
+
+    /// The term of the last entry. Of two replicas' states the newer one has the higher term, and
+    /// only within one term the higher position: a deposed leader may hold many entries that were
+    /// never committed.
+    public long term() {
+      return last.term();
+    }
+
+    /// The quorum policy, which a restore keeps.
+    public QuorumPolicy policy() {
+      return last.configuration().policy();
     }
   }
 }

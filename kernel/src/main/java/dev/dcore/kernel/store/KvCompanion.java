@@ -20,6 +20,10 @@ import java.util.TreeSet;
 /// A lease whose end was proposed is not kept alive any more: its keys may go at any moment. A node
 /// that keeps a lease alive must confirm that it still leads, as for a read, before it tells the
 /// owner, which would else rely on more time than the next leader gives.
+///
+/// A lease from before a restore is not kept alive either: its holder may have released what the
+/// backup says that it holds. The lease lasts its full time once more, so that the holder has
+/// stopped before the next one begins.
 final class KvCompanion implements Companion {
   /// Time after which an end is proposed again: the first proposal may have been refused.
   static final long AGAIN_NANOS = 1_000_000_000L;
@@ -36,6 +40,7 @@ final class KvCompanion implements Companion {
   private final Watches watches;
   private final WatchLimits limits;
   private boolean leads;
+  private long era;
 
   private record Timed(Lease lease, long deadlineNanos, boolean ending) {}
 
@@ -48,6 +53,7 @@ final class KvCompanion implements Companion {
   public void lead(long nowNanos, StateHistory state) {
     follow();
     leads = true;
+    era = state.era();
     for (Lease lease : KvMachine.leases(state, 0, Integer.MAX_VALUE)) {
       set(new Timed(lease, after(nowNanos, lease.ttlNanos()), false));
     }
@@ -131,11 +137,14 @@ final class KvCompanion implements Companion {
 
   /// Gives a lease its full time again.
   ///
-  /// @return that time, or 0 when there is no such lease, or it is about to end, or this node does
-  ///   not lead
+  /// @return that time, or 0 when there is no such lease, or it is about to end, or it is from
+  ///   before a restore, or this node does not lead
   long keepAlive(long nowNanos, long lease) {
     Timed timed = leases.get(lease);
-    if (timed == null || timed.ending() || timed.deadlineNanos() <= nowNanos) {
+    if (timed == null
+        || timed.ending()
+        || timed.deadlineNanos() <= nowNanos
+        || timed.lease().granted() < era) {
       return 0;
     }
     long ttl = timed.lease().ttlNanos();

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// s session:16 sequence:8         a result of the session
 /// ```
 ///
-/// Each position is one call of [#apply], [#pass] or [#putSystem]. Confined to one thread;
-/// snapshots may be read by another.
+/// Each position is one call of [#apply], [#pass], [#putSystem] or [#beginEra]. Confined to one
+/// thread; snapshots may be read by another.
 public final class ReplicatedState {
   /// Positions for which replaced versions are kept: a watch or a reader that lost its connection
   /// finds its place after half a minute of some hundred writes a second, and the memory is
@@ -52,6 +52,7 @@ public final class ReplicatedState {
   public static final int BRIEF_FROM = 's';
 
   private static final String VERSION = "version";
+  private static final String ERA = "era";
 
   private final StateStore store;
   private final StateMachine machine;
@@ -184,9 +185,29 @@ public final class ReplicatedState {
 
   /// The same with several records, by their names.
   public void putSystem(long position, SortedMap<String, byte[]> records) {
+    write(position, store.nowNanos(), 0, systemChanges(records));
+  }
+
+  /// Makes a restored state the start of a new era ([StateReader#era]). No earlier position can be
+  /// read or watched from then on, so every watcher that resumes has to read again.
+  ///
+  /// @param position higher than all that the store has ever given
+  /// @param records as for [#putSystem(long, SortedMap)]
+  public void beginEra(long position, SortedMap<String, byte[]> records) {
+    List<Change> changes = systemChanges(records);
+    changes.add(new Change.Overwrite(systemKey(ERA), Bytes.ofLong(position)));
+    write(position, store.nowNanos(), position, changes);
+  }
+
+  static long era(StateView state) {
+    byte[] era = system(state, ERA);
+    return era == null ? 0 : Bytes.getLong(era, 0);
+  }
+
+  private static List<Change> systemChanges(SortedMap<String, byte[]> records) {
     List<Change> changes = new ArrayList<>();
     records.forEach((name, record) -> changes.add(new Change.Overwrite(systemKey(name), record)));
-    write(position, store.nowNanos(), 0, changes);
+    return changes;
   }
 
   /// @return null when none was put

@@ -65,6 +65,11 @@ public final class StateHistory implements StateReader {
   }
 
   @Override
+  public long era() {
+    return ReplicatedState.era(view);
+  }
+
+  @Override
   public long heldBytes() {
     return view.keyAndValueBytes() + view.keys() * StoreLimits.KEY_OVERHEAD_BYTES + bytesBeside;
   }

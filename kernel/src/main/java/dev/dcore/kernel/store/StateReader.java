@@ -14,6 +14,14 @@ public interface StateReader {
   /// The logical time: what the latest entry brought. Of no relation to any clock of this node.
   long nowNanos();
 
+  /// The position at which the last restore began the store, or 0 if it was never restored.
+  ///
+  /// It is higher than every position from before that restore. A counter that others remember
+  /// continues at least here, so that no number is given twice.
+  default long era() {
+    return 0;
+  }
+
   /// Bytes of all keys and values together, without those of clients' sessions, and each key
   /// counted with [StoreLimits#KEY_OVERHEAD_BYTES]. For [StateMachine#refusal] commands that are
   /// not applied yet count as if they only added to that.

@@ -57,6 +57,11 @@ public final class StateWriter implements StateReader {
     return nowNanos;
   }
 
+  @Override
+  public long era() {
+    return base.era();
+  }
+
   /// Before this command.
   @Override
   public long heldBytes() {

@@ -2,14 +2,21 @@ package dev.dcore.kernel.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
+import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StoreLimits;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GroupStateTest {
@@ -36,6 +43,51 @@ class GroupStateTest {
     assertFalse(further.failure().isEmpty());
     assertEquals(1, state.position());
     assertEquals("", state.failure());
+  }
+
+  @Test
+  void aRestoreKeepsTheQuorumPolicyForOtherVoters() {
+    QuorumPolicy policy = QuorumPolicy.parse("zones=2");
+    GroupState state = state(new MemoryBytes());
+    byte[] before = Configuration.of(List.of(new NodeId(1, 1))).with(policy).encode();
+    state.apply(new Entry(1, 1, Entry.Kind.CONFIGURATION, before));
+    List<NodeId> voters = List.of(new NodeId(2, 2));
+
+    state.restored(voters, GroupRestore.NOTHING, new NewEra(1_000, 0));
+
+    assertEquals(Configuration.of(voters).with(policy), state.boundary(voters).configuration());
+    assertEquals(1_000, state.replicated().reader().era());
+  }
+
+  @Test
+  void anEraBeginsAtTheClockUnlessTheStoreOrTheOperatorIsAhead() {
+    assertEquals(5_000, new NewEra(5_000, 0).position(4_999));
+    assertEquals(5_000 + (1L << 32), new NewEra(5_000, 6_000).position(5_000));
+    assertEquals(6_000, new NewEra(5_000, 6_000).position(7));
+    assertEquals(7 + (1L << 32), new NewEra(1L << 53, 0).position(7));
+    assertThrows(IllegalArgumentException.class, () -> new NewEra(5_000, 1L << 53));
+  }
+
+  /// A deposed leader has the higher position, and lacks what was acknowledged.
+  @Test
+  void aBackupHasTheTermOfItsLastEntry() {
+    MemoryBytes bytes = new MemoryBytes();
+    GroupState state = state(bytes);
+    state.apply(new Entry(1, 7, Entry.Kind.NOOP, new byte[0]));
+    state.markUnconfirmed();
+    state.settle();
+    ByteWrites all = new ByteWrites();
+    try (var cursor = bytes.cursor(new byte[0], null, OrderedView.Order.ASCENDING)) {
+      while (cursor.next()) {
+        all.put(cursor.key(), cursor.value());
+      }
+    }
+    StoredState.Reader backup = new StoredState.Reader();
+
+    backup.accept(all);
+
+    assertEquals(7, backup.term());
+    assertEquals(1, backup.whole().position());
   }
 
   private static GroupState state(MemoryBytes bytes) {

@@ -13,6 +13,7 @@ import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.persistence.state.StateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class KvCompanionTest {
@@ -129,6 +130,35 @@ class KvCompanionTest {
     now += 6 * SECOND;
     apply(new KvOp.Put(bytes("k"), bytes("v"), 7));
     assertEquals(4 * SECOND, leases.deadlineNanos() - now);
+  }
+
+  /// Its holder may have released the lock after the backup, and would keep it for ever.
+  @Test
+  void aLeaseFromBeforeARestoreIsNotKeptAliveAndLastsItsTimeOnce() throws Exception {
+    apply(new KvMutation.GrantLease(7, 10 * SECOND));
+    state.beginEra(++position, new TreeMap<>());
+    leases.restored(state.reader());
+    leases.lead(now, state.reader());
+    apply(new KvMutation.GrantLease(8, 20 * SECOND));
+
+    assertEquals(0, leases.keepAlive(now, 7));
+    assertEquals(20 * SECOND, leases.keepAlive(now, 8));
+    assertEquals(List.of(), due(now + 10 * SECOND - 1));
+    assertEquals(List.of(new KvMutation.ExpireLease(7, 1)), due(now + 10 * SECOND));
+  }
+
+  /// What it heard after the backup is void, however little the positions have jumped.
+  @Test
+  void aWatcherFromBeforeARestoreReadsAgain() throws Exception {
+    apply(new KvOp.Put(bytes("k"), bytes("v")));
+    state.beginEra(10, new TreeMap<>());
+    leases.restored(state.reader());
+
+    byte[] resumed = WatchMessages.WATCHES.encode(new KvWatch(KeyRange.ALL, 5));
+    assertEquals("", leases.watch(1, resumed, state.reader()));
+
+    assertEquals(
+        new WatchNotice.Resync(10), WatchMessages.NOTICES.decode(leases.take(1).getFirst()));
   }
 
   private List<KvMutation> due(long nanos) throws Exception {
