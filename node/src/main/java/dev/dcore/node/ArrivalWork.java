@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Hands messages that have arrived to their handlers, one after another, and saves how far that
-/// is. Confined to its virtual thread.
+/// is. Confined to its virtual thread, except for [Values], which a handler may pass to others.
 final class ArrivalWork implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(ArrivalWork.class);
 
@@ -52,6 +52,7 @@ final class ArrivalWork implements Runnable {
   private final TreeMap<String, byte @Nullable []> written = new TreeMap<>();
 
   private int writtenBytes;
+  private boolean holdsValues;
   private long handled;
   private long savedNanos = System.nanoTime();
 
@@ -71,9 +72,7 @@ final class ArrivalWork implements Runnable {
       LOG.debug("Messages on \"{}\" are not handled", arrival.channel(), e);
       failure = "the node failed meanwhile: " + e;
     } finally {
-      if (channel.values.isHeldByCurrentThread()) {
-        channel.values.unlock();
-      }
+      releaseValues();
     }
     if (!failure.isEmpty()) {
       giveBack(failure);
@@ -121,7 +120,11 @@ final class ArrivalWork implements Runnable {
   private <M> void handle(ReliableChannel.Handling<M> handling, Item item) throws Exception {
     Values values = new Values(item);
     M message = messages.decode(item.body(), handling.type());
-    handling.handler().handle(message, values);
+    try {
+      handling.handler().handle(message, values);
+    } finally {
+      values.end();
+    }
     values.keep();
   }
 
@@ -136,8 +139,13 @@ final class ArrivalWork implements Runnable {
     written.clear();
     writtenBytes = 0;
     savedNanos = System.nanoTime();
-    if (channel.values.isHeldByCurrentThread()) {
-      channel.values.unlock();
+    releaseValues();
+  }
+
+  private void releaseValues() {
+    if (holdsValues) {
+      holdsValues = false;
+      channel.values.release();
     }
   }
 
@@ -162,9 +170,14 @@ final class ArrivalWork implements Runnable {
   private final class Values implements Received {
     private final Item item;
     private final TreeMap<String, byte @Nullable []> own = new TreeMap<>();
+    private boolean ended;
 
     Values(Item item) {
       this.item = item;
+    }
+
+    synchronized void end() {
+      ended = true;
     }
 
     /// The handler has returned.
@@ -203,7 +216,8 @@ final class ArrivalWork implements Runnable {
     }
 
     @Override
-    public <V> @Nullable V get(String key, Class<V> type) {
+    public synchronized <V> @Nullable V get(String key, Class<V> type) {
+      lock();
       byte[] value =
           own.containsKey(key)
               ? own.get(key)
@@ -216,13 +230,12 @@ final class ArrivalWork implements Runnable {
     }
 
     private byte @Nullable [] saved(String key) {
-      lock();
       List<Entry> found = ask(Courier.Read.ofKey(arrival.channel(), Bytes.utf8(key)));
       return found.isEmpty() ? null : found.getFirst().value();
     }
 
     @Override
-    public List<String> keys(String prefix) {
+    public synchronized List<String> keys(String prefix) {
       lock();
       TreeMap<String, Boolean> keys = new TreeMap<>();
       KeyRange range = KeyRange.ofPrefix(Bytes.utf8(prefix));
@@ -239,7 +252,7 @@ final class ArrivalWork implements Runnable {
     }
 
     @Override
-    public void put(String key, Object value) {
+    public synchronized void put(String key, Object value) {
       lock();
       try {
         own.put(key, messages.encode(value, Courier.BODY_BYTES_MAX));
@@ -249,14 +262,19 @@ final class ArrivalWork implements Runnable {
     }
 
     @Override
-    public void delete(String key) {
+    public synchronized void delete(String key) {
       lock();
       own.put(key, null);
     }
 
     private void lock() {
-      if (!channel.values.isHeldByCurrentThread()) {
-        channel.values.lock();
+      if (ended) {
+        throw new IllegalStateException(
+            "the handler of this message has returned: use its values only while it runs");
+      }
+      if (!holdsValues) {
+        channel.values.acquireUninterruptibly();
+        holdsValues = true;
       }
     }
   }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What is written here is saved together with the fact that the message was handled. So it happens
 /// exactly once, also when the node crashes meanwhile, while all else that a handler does may
-/// happen again. Handlers that read or write values run one at a time on their channel. Usable only
-/// while the handler runs.
+/// happen again. Handlers that read or write values run one at a time on their channel. Any thread
+/// may use the values while the handler runs; afterwards they throw `IllegalStateException`.
 public interface Received {
   /// The sender.
   Member from();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
 
 /// Messages that arrive although both ends crash, in the order in which each member has sent them
 /// to another. Thread-safe.
@@ -36,8 +36,9 @@ public final class ReliableChannel {
     final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
     final ReliableSends sends;
 
-    /// Held from the first look at a value until what the handler has written is saved.
-    final ReentrantLock values = new ReentrantLock(true);
+    /// Held from the first look at a value until what the handler has written is saved. It belongs
+    /// to no thread, since a handler may use several.
+    final Semaphore values = new Semaphore(1, true);
 
     Shared(Messages messages, String name) {
       this.sends = new ReliableSends(messages, name);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -168,6 +169,26 @@ class ReliableChannelTest {
                 () -> sales(one).send(member, new Sale("tea", 3)).join());
         assertTrue(failure.getCause().getMessage().contains("must have 1 to 64"), member);
       }
+    }
+  }
+
+  @Test
+  void anotherThreadMayUseTheValuesWhileTheHandlerRuns() throws Exception {
+    try (Node one = start("n1")) {
+      AtomicReference<Received> last = new AtomicReference<>();
+      sales(one)
+          .on(
+              Sale.class,
+              (sale, received) -> {
+                last.set(received);
+                Thread.startVirtualThread(() -> received.put(sale.item(), sale.count())).join();
+              });
+      for (int count = 1; count <= 2; count++) {
+        long number = sales(one).send("n1", new Sale("tea", count)).join();
+        sales(one).handled(number).get(30, TimeUnit.SECONDS);
+      }
+      assertEquals(Optional.of(2), sales(one).get("tea", Integer.class).get());
+      assertThrows(IllegalStateException.class, () -> last.get().put("tea", 3));
     }
   }
 }

@@ -39,7 +39,8 @@ public final class Courier implements Service {
   /// @param failures how often handlers have failed with the first of them
   public record Arrival(long ticket, Member from, String channel, List<Item> items, int failures) {}
 
-  /// Answered by an empty text when it is saved, or by the reason why not.
+  /// Answered by an empty text when it is saved, or by the reason why not: then the arrival has
+  /// ended. Values are refused when they would exceed their limit.
   ///
   /// @param through the number of the last message that was handled; 0 for none
   /// @param edits what their handlers have written
@@ -90,12 +91,13 @@ public final class Courier implements Service {
   private final Inbox inbox;
   private boolean loaded;
 
-  /// @param bytesMax of all messages that wait to be handled by others
+  /// @param bytesMax of all messages that wait to be handled by others, and again of the values
+  ///   that handlers have written
   public Courier(Host host, Application application, long bytesMax) {
     this.host = host;
     this.keys = host.keys("messages");
     this.outbox = new Outbox(host, keys, bytesMax);
-    this.inbox = new Inbox(host, keys, application);
+    this.inbox = new Inbox(host, keys, application, bytesMax);
     host.serve(SUBJECT, this::onShipment);
     host.answer(
         Send.class,
@@ -168,6 +170,7 @@ public final class Courier implements Service {
           }
           if (!loaded) {
             loaded = true;
+            inbox.load();
             outbox.load();
           }
           then.run();

@@ -12,6 +12,7 @@ import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.store.StoreLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +37,9 @@ final class Inbox {
   /// A sender hears at least so often how far its messages are.
   private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /// Values that are read at once to measure them; each may have half a megabyte.
+  private static final int PAGE_VALUES = 32;
+
   /// Messages of one sender on one of its routes.
   private static final class Intake {
     final byte[] key;
@@ -45,6 +49,13 @@ final class Inbox {
 
     /// Names the arrival that the application is busy with, or 0.
     long ticket;
+
+    /// Whether that arrival has a single message.
+    boolean single;
+
+    /// Whether the last values had no room. Messages then come singly, so that only those that add
+    /// values are refused.
+    boolean full;
 
     @Nullable Consumer<Outcome> sender;
 
@@ -62,12 +73,16 @@ final class Inbox {
   private final Timers<Long> timers;
   private final Map<Name, Intake> intakes = new LinkedHashMap<>();
   private final Map<Long, Intake> busy = new LinkedHashMap<>();
+  private final long valueBytesMax;
+  private long valueBytes;
   private long lastTicket;
 
   /// Why nothing more can be saved, or empty: handlers would see the same messages again and again.
   private String stopped = "";
 
-  Inbox(Host host, DurableKeys keys, Courier.Application application) {
+  /// @param valueBytesMax of what handlers of all channels have written, which is in memory
+  Inbox(Host host, DurableKeys keys, Courier.Application application, long valueBytesMax) {
+    this.valueBytesMax = valueBytesMax;
     this.keys = keys;
     this.application = application;
     this.timers =
@@ -80,6 +95,23 @@ final class Inbox {
             });
   }
 
+  /// The keys are open.
+  void load() {
+    KeyRange rest = KeyRange.ofPrefix(new byte[] {WRITTEN});
+    while (true) {
+      List<Entry> page = keys.read().list(rest, PAGE_VALUES, OrderedView.Order.ASCENDING);
+      if (page.isEmpty()) {
+        return;
+      }
+      page.forEach(each -> valueBytes += size(each.key(), each.value()));
+      rest = rest.after(page.getLast().key());
+    }
+  }
+
+  private static long size(byte[] key, byte @Nullable [] value) {
+    return value == null ? 0 : (long) key.length + value.length + StoreLimits.KEY_OVERHEAD_BYTES;
+  }
+
   /// @param items of the shipment
   void receive(Member from, Shipment shipment, List<Item> items, Consumer<Outcome> answer) {
     if (!stopped.isEmpty()) {
@@ -87,7 +119,7 @@ final class Inbox {
       return;
     }
     Name name = new Name(from.id(), shipment.channel(), shipment.to());
-    Intake intake = intakes.computeIfAbsent(name, this::load);
+    Intake intake = intakes.computeIfAbsent(name, this::intake);
     if (shipment.turn() <= intake.turn) {
       answer.accept(new Outcome.Rejected("the sender has sent something later"));
       return;
@@ -110,12 +142,13 @@ final class Inbox {
     intake.ticket = ++lastTicket;
     busy.put(intake.ticket, intake);
     timers.set(intake.ticket, ANSWER_NANOS);
-    List<Item> fresh = items.subList(first, items.size());
+    List<Item> fresh = items.subList(first, intake.full ? first + 1 : items.size());
+    intake.single = fresh.size() == 1;
     application.receive(
         new Courier.Arrival(intake.ticket, from, shipment.channel(), fresh, shipment.failures()));
   }
 
-  private Intake load(Name name) {
+  private Intake intake(Name name) {
     byte[] sender =
         Bytes.joined(Bytes.ofLong(name.sender().high()), Bytes.ofLong(name.sender().low()));
     byte[] route = Bytes.utf8(name.channel().length() + " " + name.channel() + name.to());
@@ -139,9 +172,18 @@ final class Inbox {
       return;
     }
     List<Edit> edits = new ArrayList<>();
+    long growth = 0;
     for (Edit edit : handled.edits()) {
-      edits.add(new Edit(written(intake.channel, edit.key()), edit.value()));
+      byte[] key = written(intake.channel, edit.key());
+      edits.add(new Edit(key, edit.value()));
+      growth += size(key, edit.value()) - size(key, keys.read().get(key));
     }
+    intake.full = growth > 0 && valueBytes + growth > valueBytesMax;
+    if (intake.full) {
+      saved.accept(refuse(intake, handled.through()));
+      return;
+    }
+    valueBytes += growth;
     long through = Math.max(intake.handled, handled.through());
     byte[] number = Bytes.ofLong(through);
     edits.add(new Edit(intake.key, number));
@@ -157,20 +199,42 @@ final class Inbox {
         });
   }
 
+  /// Ends an arrival whose values have no room, and saves nothing more of it.
+  ///
+  /// @return the reason
+  private String refuse(Intake intake, long number) {
+    String reason =
+        "the values of the receiver's channels would exceed "
+            + valueBytesMax
+            + " bytes: let handlers delete some, or give it a larger heap";
+    release(intake);
+    answer(
+        intake,
+        new Receipt(intake.handled, false, intake.single ? number : 0, reason, intake.single));
+    return reason;
+  }
+
   private void end(Intake intake, Courier.Handled handled) {
     if (handled.ended()) {
-      busy.remove(intake.ticket);
-      timers.cancel(intake.ticket);
-      intake.ticket = 0;
+      release(intake);
       answer(intake, handled.failed(), handled.reason());
     }
   }
 
+  private void release(Intake intake) {
+    busy.remove(intake.ticket);
+    timers.cancel(intake.ticket);
+    intake.ticket = 0;
+  }
+
   private static void answer(Intake intake, long failed, String reason) {
+    answer(intake, new Receipt(intake.handled, intake.ticket != 0, failed, reason, false));
+  }
+
+  private static void answer(Intake intake, Receipt receipt) {
     Consumer<Outcome> sender = intake.sender;
     intake.sender = null;
     if (sender != null) {
-      Receipt receipt = new Receipt(intake.handled, intake.ticket != 0, failed, reason);
       sender.accept(new Outcome.Ok(Receipt.CODEC.encode(receipt)));
     }
   }

@@ -74,6 +74,7 @@ final class Outbox {
   private final TreeSet<Kept> dues = new TreeSet<>(Kept.BY_DUE);
   private final Map<Long, List<Consumer<String>>> awaited = new LinkedHashMap<>();
   private long bytes;
+  private long boot;
   private long turn;
 
   /// @param bytesMax of all messages that it keeps
@@ -94,12 +95,13 @@ final class Outbox {
   }
 
   void start(NodeIdentity self) {
-    turn = self.boot() << 32;
+    boot = self.boot();
+    turn = boot << 32;
   }
 
   /// The keys are open: goes on with what an earlier life has left.
   void load() {
-    keys.load();
+    keys.load(boot);
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
       Kept kept = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
       kept.route.sent = kept.last;
@@ -174,7 +176,7 @@ final class Outbox {
   void await(long number, Consumer<String> answer) {
     if (waiting(number) != null) {
       awaited.computeIfAbsent(number, _ -> new ArrayList<>()).add(answer);
-    } else if (number < 1 || number > keys.last()) {
+    } else if (!keys.gave(number)) {
       answer.accept("there is no message " + number);
     } else {
       answer.accept(dead.reason(number));
@@ -199,7 +201,7 @@ final class Outbox {
     Kept kept = waiting(number);
     if (kept == null) {
       String reason = dead.reason(number);
-      return number < 1 || number > keys.last()
+      return !keys.gave(number)
           ? ""
           : reason.isEmpty() ? "it was handled or deleted" : "it was given up: " + reason;
     }
@@ -307,7 +309,7 @@ final class Outbox {
     route.unsettled = receipt.busy();
     if (receipt.failed() > 0 && receipt.failed() == route.next()) {
       route.failures++;
-      if (route.failures >= FAILURES_MAX) {
+      if (route.failures >= FAILURES_MAX || receipt.refused()) {
         Kept first = route.waiting.firstEntry().getValue();
         giveUp(first, first.next, receipt.reason(), false);
       } else {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// key       value
+/// e         epoch: all messages of these files have higher numbers; 0 when it is missing
 /// n         number of the last message
 /// o number  messages to one receiver on one channel that wait, from this one on
 /// d number  message that was given up
@@ -27,12 +28,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Messages that come while others are being saved are saved together, and those to one receiver on
 /// one channel under one key.
+///
+/// Receivers remember numbers, also when these files are lost. So the numbers of new files begin
+/// above those of all earlier ones: their epoch follows from the node's boot number.
 final class OutboxKeys {
   static final byte WAITING = 'o';
   static final byte DEAD = 'd';
   static final byte UNSURE = 'u';
 
+  private static final byte[] EPOCH = {'e'};
   private static final byte[] LAST = {'n'};
+
+  /// More messages than a node sends between two starts: 100,000 a second for almost four months.
+  private static final long NUMBERS_PER_BOOT = 1_000_000_000_000L;
+
+  /// Leaves room for the numbers of the last epoch.
+  private static final long BOOTS_MAX = 9_000_000;
 
   /// Messages under one key, which stays until all of them were handled. They are few enough to fit
   /// one write as dead letters, each with its reason.
@@ -81,6 +92,7 @@ final class OutboxKeys {
   private final Consumer<List<KeptMessages>> added;
   private final Deque<Unsaved> unsaved = new ArrayDeque<>();
   private boolean saving;
+  private long epoch;
   private long last;
 
   /// @param added gets messages that are saved, in the order of their numbers, before their senders
@@ -91,14 +103,23 @@ final class OutboxKeys {
   }
 
   /// The keys are open.
-  void load() {
+  void load(long boot) {
     byte[] number = keys.read().get(LAST);
-    last = number == null ? 0 : Bytes.getLong(number, 0);
+    if (number == null) {
+      epoch = Math.min(boot - 1, BOOTS_MAX) * NUMBERS_PER_BOOT;
+      last = epoch;
+      byte[] begun = Bytes.ofLong(epoch);
+      keys.write(List.of(new Edit(EPOCH, begun), new Edit(LAST, begun)), _ -> {});
+    } else {
+      byte[] begun = keys.read().get(EPOCH);
+      epoch = begun == null ? 0 : Bytes.getLong(begun, 0);
+      last = Bytes.getLong(number, 0);
+    }
   }
 
-  /// The last number that was given to a message.
-  long last() {
-    return last;
+  /// Whether a message of these files has or had this number.
+  boolean gave(long number) {
+    return epoch < number && number <= last;
   }
 
   // ------------------------------------------------------------------------------------- to write

@@ -37,14 +37,17 @@ record Shipment(String channel, String to, long turn, long next, int failures, b
   /// @param busy whether it goes on with earlier items, so that more may be handled
   /// @param failed the number at which it stopped, or 0
   /// @param reason why it stopped, or empty
-  record Receipt(long handled, boolean busy, long failed, String reason) {
+  /// @param refused whether a retry of the failed message is pointless
+  record Receipt(long handled, boolean busy, long failed, String reason, boolean refused) {
     static final RecordCodec<Receipt> CODEC =
         RecordCodec.<Receipt>of("receipt")
             .number(1, Receipt::handled)
             .flag(2, Receipt::busy)
             .number(3, Receipt::failed)
             .text(4, Receipt::reason)
-            .build(in -> new Receipt(in.number(1), in.flag(2), in.number(3), in.text(4)));
+            .flag(5, Receipt::refused)
+            .build(
+                in -> new Receipt(in.number(1), in.flag(2), in.number(3), in.text(4), in.flag(5)));
 
     /// It is kept with a message that is given up.
     private static final int REASON_CHARS_MAX = 256;

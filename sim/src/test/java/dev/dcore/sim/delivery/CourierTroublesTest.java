@@ -2,11 +2,14 @@ package dev.dcore.sim.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.runtime.SimProcess;
@@ -14,12 +17,17 @@ import dev.dcore.sim.service.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Reliable messages when the room is small and disks fail.
+/// Reliable messages when the room is small, disks fail and files are lost.
 class CourierTroublesTest {
   private static final long HOUR = Duration.ofHours(1).toNanos();
   private static final int ROOM_BYTES = 64 << 10;
+
+  /// Begins the name of a message that is kept as a value.
+  private static final String KEY = "key ";
 
   private final List<Long> received = new ArrayList<>();
   private final SimulatedCluster cluster = SimulatedCluster.start(1, 2, Taker::new);
@@ -37,8 +45,13 @@ class CourierTroublesTest {
     private void receive(Courier.Arrival arrival) {
       arrival.items().forEach(item -> received.add(item.number()));
       long last = arrival.items().getLast().number();
+      List<Edit> edits =
+          arrival.items().stream()
+              .filter(item -> item.name().startsWith(KEY))
+              .map(item -> new Edit(Bytes.utf8(item.name()), item.body()))
+              .toList();
       courier.handled(
-          new Courier.Handled(arrival.ticket(), last, List.of(), true, 0, ""),
+          new Courier.Handled(arrival.ticket(), last, edits, true, 0, ""),
           failure -> {
             if (!failure.isEmpty()) {
               courier.handled(
@@ -101,5 +114,68 @@ class CourierTroublesTest {
       cluster.runFor(Duration.ofMillis(100));
     }
     assertEquals("", send(receiver.name(), HOUR));
+  }
+
+  private long sendAndRun(Item... items) {
+    Courier.Send send = new Courier.Send("numbers", receiver.name(), HOUR, () -> List.of(items));
+    long number = cluster.ask(sender, send).orElseThrow().number();
+    cluster.runFor(Duration.ofSeconds(20));
+    return number;
+  }
+
+  private static Item value(String key, int bytes) {
+    return new Item(0, KEY + key, new byte[bytes]);
+  }
+
+  private String fateOf(long number) {
+    return cluster.ask(sender, new Courier.Await(number)).orElseThrow();
+  }
+
+  private static void loseMessages(SimProcess node) {
+    node.kill();
+    SortedMap<String, byte[]> files = new TreeMap<>(node.disk().image());
+    assertTrue(files.keySet().removeIf(name -> name.startsWith("messages-")));
+    node.disk().wipe();
+    node.disk().load(files);
+    node.start();
+  }
+
+  @Test
+  void aSenderThatLostItsFilesGivesNoNumberTwice() {
+    List<Long> sent = new ArrayList<>();
+    for (int life = 0; life < 3; life++) {
+      sent.add(sendAndRun(value("a", 1)));
+      sent.add(sendAndRun(value("a", 1)));
+      loseMessages(sender);
+    }
+    assertEquals(sent, received);
+    assertEquals(sent.stream().distinct().sorted().toList(), sent);
+    assertEquals("there is no message 1", fateOf(1));
+  }
+
+  @Test
+  void aReceiverThatLostItsFilesGetsOnlyWhatWaits() {
+    long first = sendAndRun(value("a", 1));
+    receiver.kill();
+    long second = sendAndRun(value("a", 1));
+    receiver.start();
+    loseMessages(receiver);
+    assertEquals(List.of(first, second, sendAndRun(value("a", 1))), received);
+  }
+
+  @Test
+  void onlyMessagesThatAddValuesAreRefusedWhenValuesHaveNoRoom() {
+    int third = ROOM_BYTES / 3;
+    assertEquals("", fateOf(sendAndRun(value("a", third), value("b", third))));
+    receiver.kill();
+    receiver.start();
+
+    long first = sendAndRun(value("small", 1), value("c", third), value("small", 2));
+
+    assertEquals("", fateOf(first));
+    assertTrue(fateOf(first + 1).contains("let handlers delete some"), fateOf(first + 1));
+    assertEquals("", fateOf(first + 2));
+    assertEquals("", fateOf(sendAndRun(value("a", 0))));
+    assertEquals("", fateOf(sendAndRun(value("c", third))));
   }
 }
