@@ -3,10 +3,16 @@ package dev.dcore.io.dns;
 import dev.dcore.io.transport.LoopThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.epoll.EpollDatagramChannelConfig;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.dns.DatagramDnsQuery;
 import io.netty.handler.codec.dns.DatagramDnsQueryDecoder;
@@ -21,14 +27,16 @@ import io.netty.handler.codec.dns.TcpDnsQueryDecoder;
 import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +51,10 @@ public final class DnsPort implements AutoCloseable {
 
   /// Of more connections the oldest is closed: a client that says nothing keeps no other out.
   private static final int CONNECTIONS_MAX = 200;
+
+  /// Local addresses that a port on all addresses answers from. A host has far fewer; queries to
+  /// further ones are answered from the address that the system chooses.
+  private static final int SOURCES_MAX = 256;
 
   private static final int HEADER_BYTES = 12;
   private static final int RESPONSE_BIT = 0x80;
@@ -59,15 +71,11 @@ public final class DnsPort implements AutoCloseable {
 
   // Confined to the loop.
   private final Set<Channel> connections = new LinkedHashSet<>();
+  private final Map<InetSocketAddress, ChannelFuture> sources = new HashMap<>();
 
   private DnsPort(InetSocketAddress bind) throws IOException {
     try {
-      datagrams =
-          LoopThread.bound(
-              thread
-                  .datagrams(bind.getAddress(), ALLOCATOR)
-                  .handler(LoopThread.preparing(this::prepareDatagrams))
-                  .bind(bind));
+      datagrams = LoopThread.bound(bindDatagrams(bind, bind.getAddress().isAnyLocalAddress()));
       streams =
           LoopThread.bound(
               thread.server(ALLOCATOR, this::prepareStream).bind(datagrams.localAddress()));
@@ -102,10 +110,46 @@ public final class DnsPort implements AutoCloseable {
     executor.shutdownNow();
   }
 
-  private void prepareDatagrams(Channel channel) {
+  /// @param shared whether the socket on all addresses and those of [#send] share the port
+  private ChannelFuture bindDatagrams(InetSocketAddress address, boolean shared) {
+    return thread
+        .datagrams(address.getAddress(), ALLOCATOR)
+        .handler(LoopThread.preparing(channel -> prepareDatagrams(channel, shared)))
+        .bind(address);
+  }
+
+  private void prepareDatagrams(Channel channel, boolean shared) {
+    if (shared && channel.config() instanceof EpollDatagramChannelConfig config) {
+      config.setReusePort(true).setIpRecvOrigDestAddr(true);
+    }
     channel
         .pipeline()
         .addLast(new DatagramDnsResponseEncoder(), new Datagrams(), new DatagramQueries());
+  }
+
+  /// Sends a response from the address that its query went to, since clients accept no other (RFC
+  /// 2181, 4.1). A socket on all addresses cannot choose its source, so each gets its own socket.
+  /// Called on the loop.
+  private void send(Channel received, DatagramDnsResponse response) {
+    InetSocketAddress asked = response.sender();
+    ChannelFuture source = sources.get(asked);
+    if (source == null
+        && !asked.getAddress().isAnyLocalAddress()
+        && !asked.equals(received.localAddress())
+        && sources.size() < SOURCES_MAX) {
+      source = bindDatagrams(asked, true);
+      source.channel().config().setAutoRead(true);
+      sources.put(asked, source);
+    }
+    if (source == null) {
+      var _ = received.writeAndFlush(response);
+    } else {
+      Channel own = source.channel();
+      source.addListener(
+          bound -> {
+            var _ = (bound.isSuccess() ? own : received).writeAndFlush(response);
+          });
+    }
   }
 
   private void prepareStream(Channel channel) {
@@ -114,38 +158,38 @@ public final class DnsPort implements AutoCloseable {
     }
     connections.add(channel);
     channel.closeFuture().addListener(_ -> connections.remove(channel));
+    boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel
         .pipeline()
         .addLast(new TcpDnsQueryDecoder(), new TcpDnsResponseEncoder(), new StreamQueries());
   }
 
   /// Makes the answer on a thread of its own, since a zone may block.
-  private void answer(
-      Channel channel, DnsQuery query, Supplier<DnsResponse> response, boolean datagram) {
+  ///
+  /// @param response empty, with the query's id
+  /// @return completes on the loop; fails if the query is dropped
+  private <R extends DnsResponse> CompletableFuture<R> answer(
+      Channel channel, DnsQuery query, R response) {
     DnsResponder known = responder;
     if (known == null || !free.tryAcquire()) {
-      return;
+      return CompletableFuture.failedFuture(new RejectedExecutionException("too many queries"));
     }
     query.retain();
-    try {
-      executor.execute(
-          () -> {
-            try {
-              var _ = channel.writeAndFlush(known.answer(query, response.get(), datagram));
-            } catch (RuntimeException e) {
-              LOG.warn("a DNS query has no answer", e);
-            } finally {
+    boolean datagram = response instanceof DatagramDnsResponse;
+    return CompletableFuture.supplyAsync(() -> known.answer(query, response, datagram), executor)
+        .whenCompleteAsync(
+            (_, failure) -> {
               query.release();
               free.release();
-            }
-          });
-    } catch (RejectedExecutionException _) {
-      query.release(); // The port is closed.
-    }
+              if (failure != null) {
+                LOG.warn("a DNS query has no answer", failure);
+              }
+            },
+            channel.eventLoop());
   }
 
   /// Answers what cannot be read, as far as it is a query.
-  private static final class Datagrams extends DatagramDnsQueryDecoder {
+  private final class Datagrams extends DatagramDnsQueryDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, DatagramPacket packet, List<Object> out) {
       ByteBuf content = packet.content();
@@ -158,14 +202,14 @@ public final class DnsPort implements AutoCloseable {
       } catch (Exception _) {
         if (isQuery) {
           int id = content.getUnsignedShort(begin);
-          var _ =
-              context.writeAndFlush(
-                  new DatagramDnsResponse(
-                      /* sender= */ packet.recipient(),
-                      /* recipient= */ packet.sender(),
-                      id,
-                      DnsOpCode.QUERY,
-                      DnsResponseCode.FORMERR));
+          send(
+              context.channel(),
+              new DatagramDnsResponse(
+                  /* sender= */ packet.recipient(),
+                  /* recipient= */ packet.sender(),
+                  id,
+                  DnsOpCode.QUERY,
+                  DnsResponseCode.FORMERR));
         }
       }
     }
@@ -174,13 +218,11 @@ public final class DnsPort implements AutoCloseable {
   private final class DatagramQueries extends SimpleChannelInboundHandler<DatagramDnsQuery> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
-      answer(
-          context.channel(),
-          query,
-          () ->
-              new DatagramDnsResponse(
-                  /* sender= */ query.recipient(), /* recipient= */ query.sender(), query.id()),
-          true);
+      DatagramDnsResponse empty =
+          new DatagramDnsResponse(
+              /* sender= */ query.recipient(), /* recipient= */ query.sender(), query.id());
+      var _ =
+          answer(context.channel(), query, empty).thenAccept(full -> send(context.channel(), full));
     }
 
     @Override
@@ -190,12 +232,41 @@ public final class DnsPort implements AutoCloseable {
   }
 
   private final class StreamQueries extends SimpleChannelInboundHandler<DnsQuery> {
+    private int unanswered;
+    private boolean inputEnded;
+
     @Override
     protected void channelRead0(ChannelHandlerContext context, DnsQuery query) {
-      if (context.channel().isWritable()) {
-        answer(context.channel(), query, () -> new DefaultDnsResponse(query.id()), false);
-      } else {
+      if (!context.channel().isWritable()) {
         var _ = context.close(); // It asks, and does not read the answers.
+        return;
+      }
+      unanswered++;
+      var _ =
+          answer(context.channel(), query, new DefaultDnsResponse(query.id()))
+              .thenAccept(
+                  response -> {
+                    var _ = context.writeAndFlush(response);
+                  })
+              .whenComplete(
+                  (_, _) -> {
+                    unanswered--;
+                    closeIfDone(context);
+                  });
+    }
+
+    /// A client that has closed its sending side still gets its answers.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof ChannelInputShutdownEvent) {
+        inputEnded = true;
+        closeIfDone(context);
+      }
+    }
+
+    private void closeIfDone(ChannelHandlerContext context) {
+      if (inputEnded && unanswered == 0) {
+        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       }
     }
 

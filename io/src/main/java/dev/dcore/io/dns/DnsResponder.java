@@ -43,6 +43,12 @@ final class DnsResponder {
 
   private static final int BAD_VERSION = 16;
 
+  /// "DNSSEC OK", which a response repeats although nothing here is signed (RFC 3225, 3).
+  private static final int DNSSEC_OK = 0x8000;
+
+  /// The name server of the zone, in its `SOA` and `NS` records.
+  private static final String SERVER = "ns";
+
   private final DnsZone zone;
   private final String suffix;
 
@@ -56,8 +62,9 @@ final class DnsResponder {
   /// @param response empty, with the query's id
   /// @param datagram whether it has to fit into one
   <R extends DnsResponse> R answer(DnsQuery query, R response, boolean datagram) {
-    response.setRecursionDesired(query.isRecursionDesired());
+    response.setOpCode(query.opCode()).setRecursionDesired(query.isRecursionDesired());
     List<DnsRecord> options = options(query);
+    int flags = options.isEmpty() ? 0 : (int) options.getFirst().timeToLive() & DNSSEC_OK;
     Space space = new Space(response, datagram ? PLAIN_DATAGRAM_MAX : STREAM_MAX);
     DnsQuestion question = question(query);
     if (question != null) {
@@ -72,7 +79,7 @@ final class DnsResponder {
       }
       space.left -= OPT_BYTES;
       if (version > 0) {
-        response.addRecord(DnsSection.ADDITIONAL, new Options(BAD_VERSION >> 4));
+        response.addRecord(DnsSection.ADDITIONAL, new Options(BAD_VERSION >> 4, flags));
         return response;
       }
     }
@@ -84,7 +91,7 @@ final class DnsResponder {
       answer(question, space);
     }
     if (!options.isEmpty()) {
-      response.addRecord(DnsSection.ADDITIONAL, new Options(0));
+      response.addRecord(DnsSection.ADDITIONAL, new Options(0, flags));
     }
     return response;
   }
@@ -140,6 +147,10 @@ final class DnsResponder {
     }
     if (name.isEmpty() && isAsked(question, DnsRecordType.SOA)) {
       answered = space.add(DnsSection.ANSWER, authority());
+    }
+    if (name.isEmpty() && isAsked(question, DnsRecordType.NS)) {
+      ByteBuf server = name(Unpooled.buffer(), SERVER + suffix);
+      answered = space.add(DnsSection.ANSWER, raw(question.name(), DnsRecordType.NS, server));
     }
     if (full) {
       response.setTruncated(true);
@@ -202,7 +213,7 @@ final class DnsResponder {
   /// Says for how long a client may remember that there is nothing.
   private DnsRecord authority() {
     String domain = suffix.substring(1);
-    ByteBuf content = name(name(Unpooled.buffer(), "ns" + suffix), "hostmaster" + suffix);
+    ByteBuf content = name(name(Unpooled.buffer(), SERVER + suffix), "hostmaster" + suffix);
     for (int each : new int[] {1, 3_600, 600, 86_400, TTL_SECONDS}) {
       content.writeInt(each); // Serial, refresh, retry, expire, and the time to live of nothing.
     }
@@ -249,8 +260,17 @@ final class DnsResponder {
 
   /// What this server says of EDNS.
   private static final class Options extends AbstractDnsOptPseudoRrRecord {
-    private Options(int extendedCode) {
+    private final int flags;
+
+    private Options(int extendedCode, int flags) {
       super(DATAGRAM_MAX, extendedCode, 0);
+      this.flags = flags;
+    }
+
+    /// EDNS keeps its flags in this field.
+    @Override
+    public long timeToLive() {
+      return super.timeToLive() | flags;
     }
   }
 }

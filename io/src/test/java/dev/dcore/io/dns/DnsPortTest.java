@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.dns.DnsZone.Entry;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -30,6 +31,8 @@ import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -110,6 +113,7 @@ class DnsPortTest {
     "WEB.Test, A, 10.0.0.7",
     "web.test, AAAA, fd00::7",
     "web.test, TXT, v1",
+    "test, NS, ns.test.",
   })
   void aStockClientFindsEachKindOfRecord(String name, String type, String record) throws Exception {
     assertEquals(List.of(record), look(name, type));
@@ -155,13 +159,53 @@ class DnsPortTest {
     assertEquals(0, answer[7]);
   }
 
+  @Test
+  void aResponseRepeatsTheOpcodeAndTheDnssecFlag() throws Exception {
+    assertEquals(2, (ask("11" + QUERY.substring(2))[2] >> 3) & 0xF);
+    byte[] answer =
+        ask("0100000100000000000103776562047465737400" + "0021000100002904d0000080000000");
+    assertEquals((byte) 0x80, answer[answer.length - 4]);
+  }
+
+  @Test
+  void aClientThatClosesItsSendingSideGetsAllAnswers() throws Exception {
+    try (Socket stream = new Socket(port.address().getAddress(), port.address().getPort())) {
+      stream.setSoTimeout(20_000);
+      String query = "%04x1234".formatted(2 + QUERY.length() / 2) + QUERY;
+      stream.getOutputStream().write(HexFormat.of().parseHex(query.repeat(20)));
+      stream.shutdownOutput();
+      DataInputStream in = new DataInputStream(stream.getInputStream());
+      for (int i = 0; i < 20; i++) {
+        assertEquals(1, in.readNBytes(in.readUnsignedShort())[7]);
+      }
+      assertEquals(-1, in.read());
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aPortOnAllAddressesAnswersFromTheOneThatWasAsked() throws Exception {
+    try (DnsPort any = DnsPort.take(new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0))) {
+      any.serve(new TestZone());
+      for (String host : List.of("127.0.0.2", "127.0.0.3", "127.0.0.2")) {
+        assertEquals(1, ask(new InetSocketAddress(host, any.address().getPort()), QUERY)[7]);
+      }
+      assertThrows(IOException.class, () -> DnsPort.take(any.address()));
+    }
+  }
+
   private static byte[] ask(String query) throws IOException {
+    return ask(port.address(), query);
+  }
+
+  private static byte[] ask(InetSocketAddress server, String query) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.setSoTimeout(20_000);
       byte[] bytes = HexFormat.of().parseHex("1234" + query);
-      socket.send(new DatagramPacket(bytes, bytes.length, port.address()));
+      socket.send(new DatagramPacket(bytes, bytes.length, server));
       DatagramPacket answer = new DatagramPacket(new byte[4_096], 4_096);
       socket.receive(answer);
+      assertEquals(server, answer.getSocketAddress());
       byte[] got = Arrays.copyOf(answer.getData(), answer.getLength());
       assertEquals(0x12, got[0]);
       assertTrue(got[2] < 0, "it is an answer");

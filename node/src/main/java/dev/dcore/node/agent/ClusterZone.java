@@ -12,18 +12,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a cluster says over DNS:
 ///
 /// ```text
 /// NAME.service.dcore        the healthy instances of a service, in random order
 /// TAG.NAME.service.dcore    those of them with a tag
+/// _NAME._tcp.service.dcore  the same as RFC 2782 names them; also with `_udp`
 /// NAME.node.dcore           a member
 /// 7f000001.addr.dcore       an address, in hexadecimal digits, for the targets of SRV records
 /// ```
+///
+/// A name that only has others below it exists and has no records: resolvers take `NXDOMAIN` to
+/// cover all names below (RFC 8020).
 record ClusterZone(Node node) implements DnsZone {
-  private static final List<String> KINDS = List.of("service", "node", "addr");
+  private static final List<String> KINDS = List.of("service", "node", "addr", "ns");
+  private static final List<String> PROTOCOLS = List.of("_tcp", "_udp");
+  private static final Optional<List<Entry>> NO_RECORDS = Optional.of(List.of());
 
   @Override
   public String domain() {
@@ -33,7 +41,7 @@ record ClusterZone(Node node) implements DnsZone {
   @Override
   public Optional<List<Entry>> find(String name) {
     if (name.isEmpty() || KINDS.contains(name)) {
-      return Optional.of(List.of());
+      return NO_RECORDS;
     }
     int dot = name.lastIndexOf('.');
     String rest = name.substring(0, Math.max(0, dot));
@@ -46,14 +54,29 @@ record ClusterZone(Node node) implements DnsZone {
   }
 
   private Optional<List<Entry>> service(String name) {
+    if (name.startsWith("_")) {
+      return standardName(name);
+    }
     int dot = name.lastIndexOf('.');
-    String tag = name.substring(0, Math.max(0, dot));
-    List<Instance> all = instances(name.substring(dot + 1));
+    return service(name.substring(dot + 1), name.substring(0, Math.max(0, dot)));
+  }
+
+  private Optional<List<Entry>> standardName(String name) {
+    int dot = name.indexOf('.');
+    if (!PROTOCOLS.contains(name.substring(dot + 1))) {
+      return Optional.empty();
+    }
+    return dot < 0 ? NO_RECORDS : service(name.substring(1, dot), "");
+  }
+
+  /// @param tag empty for all instances
+  private Optional<List<Entry>> service(String service, String tag) {
+    List<Instance> all = instances(service);
     List<Instance> meant =
         new ArrayList<>(
             all.stream().filter(each -> tag.isEmpty() || each.tags().contains(tag)).toList());
     if (meant.isEmpty()) {
-      return Optional.empty();
+      return parent(tag, all.stream().flatMap(each -> each.tags().stream()));
     }
     meant.removeIf(each -> !each.healthy());
     Collections.shuffle(meant);
@@ -83,16 +106,25 @@ record ClusterZone(Node node) implements DnsZone {
   }
 
   private Optional<List<Entry>> member(String name) {
-    for (Member each : node.members()) {
-      if (each.name().equalsIgnoreCase(name) && each.state().participates()) {
+    List<Member> present =
+        node.members().stream().filter(each -> each.state().participates()).toList();
+    for (Member each : present) {
+      if (each.name().equalsIgnoreCase(name)) {
         try {
           return Optional.of(List.of(new Entry.Host(InetAddress.getByName(each.address().host()))));
         } catch (UnknownHostException _) {
-          return Optional.of(List.of());
+          return NO_RECORDS;
         }
       }
     }
-    return Optional.empty();
+    return parent(name, present.stream().map(Member::name));
+  }
+
+  /// The name exists if one of the others, which may have dots, is below it.
+  private static Optional<List<Entry>> parent(String name, Stream<String> others) {
+    return others.anyMatch(each -> each.toLowerCase(Locale.ROOT).endsWith("." + name))
+        ? NO_RECORDS
+        : Optional.empty();
   }
 
   private static Optional<List<Entry>> address(String digits) {
