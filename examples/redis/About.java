@@ -32,7 +32,7 @@ final class About {
     reply.array(0);
   }
 
-  private static String info(Server server) {
+  static String info(Server server) {
     return """
     # Server\r
     redis_version:%s\r
@@ -54,24 +54,34 @@ final class About {
       reply.integer(Commands.all().size());
     } else if (call.has(1, "DOCS")) {
       reply.array(0);
-    } else if (call.count() == 1) {
+    } else if (call.count() == 1 || (call.count() == 2 && call.has(1, "INFO"))) {
       reply.array(Commands.all().size());
-      for (Command each : Commands.all()) {
-        reply.array(10);
-        reply.bulk(each.name());
-        reply.integer(each.arity());
-        reply.set(List.of(Reply.ascii(each.writes() ? "write" : "readonly")));
-        // The places of its keys, by which clients of a cluster choose a server: any has all.
-        for (int i = 0; i < 3; i++) {
-          reply.integer(0);
-        }
-        // No categories, tips, details of keys or subcommands.
-        for (int i = 0; i < 4; i++) {
-          reply.array(0);
-        }
-      }
+      Commands.all().forEach(each -> describe(each, reply));
+    } else if (call.has(1, "INFO")) {
+      reply.array(call.count() - 2);
+      call.from(2).forEach(name -> describe(Commands.find(name), reply));
     } else {
       throw Commands.unknownSubcommand(call);
+    }
+  }
+
+  /// @param command null when there is no such
+  private static void describe(Command command, Reply reply) {
+    if (command == null) {
+      reply.bulkOrNil(null);
+      return;
+    }
+    reply.array(10);
+    reply.bulk(command.name());
+    reply.integer(command.arity());
+    reply.set(List.of(Reply.ascii(command.writes() ? "write" : "readonly")));
+    // The places of its keys, by which clients of a cluster choose a server: any has all.
+    for (int i = 0; i < 3; i++) {
+      reply.integer(0);
+    }
+    // No categories, tips, details of keys or subcommands.
+    for (int i = 0; i < 4; i++) {
+      reply.array(0);
     }
   }
 

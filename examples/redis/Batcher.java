@@ -98,6 +98,7 @@ final class Batcher {
   private final Lane reads = new Lane(false);
   private final Lane writes = new Lane(true);
   private boolean scheduled;
+  private boolean removalsRecorded;
 
   Batcher(NamedMachine machine, EventLoop loop) {
     this.machine = machine;
@@ -111,6 +112,24 @@ final class Batcher {
   void ask(Asker asker, Batch.Run run, boolean write) {
     (write ? writes : reads).waiting.add(new Sent(asker, run));
     schedule();
+  }
+
+  /// Runs `next` once the state records removals, which WATCH needs for absent keys. If the store
+  /// refuses, as while voters run an earlier version, `next` runs all the same, and the next call
+  /// tries again.
+  void withRemovalsRecorded(Runnable next) {
+    if (removalsRecorded) {
+      next.run();
+      return;
+    }
+    machine
+        .submit(RedisMachine.RECORD_REMOVALS)
+        .whenCompleteAsync(
+            (_, failure) -> {
+              removalsRecorded |= failure == null;
+              next.run();
+            },
+            loop);
   }
 
   /// After all connections that have something to read have been read.

@@ -113,6 +113,6 @@ record Call(Command command, int database, byte[][] arguments) {
     BigDecimal exact = new BigDecimal(Double.toString(value)).stripTrailingZeros();
     return Math.abs(value) >= 1e-4 && Math.abs(value) < 1e17
         ? exact.toPlainString()
-        : exact.round(java.math.MathContext.DECIMAL64).toString().toLowerCase(Locale.ROOT);
+        : exact.toString().toLowerCase(Locale.ROOT);
   }
 }

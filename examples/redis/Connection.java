@@ -1,4 +1,5 @@
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -19,10 +20,13 @@ import org.slf4j.LoggerFactory;
 /// A client. Its commands are answered in their order: one run of them is under way, and the next
 /// begins when that is answered. Reads run together, and so do commands from a write on.
 final class Connection extends ChannelInboundHandlerAdapter implements Batcher.Asker {
-  /// Requests that wait; the client is not read while there are more.
+  /// Requests that wait; the client is not read while there are more, unless it reads no replies.
   private static final int WAITING_MAX = 10_000;
 
   private static final long WAITING_BYTES_MAX = 1 << 20;
+
+  /// The memory of a waiting request, without its arguments.
+  private static final int REQUEST_OVERHEAD_BYTES = 128;
 
   /// What a subscriber may leave unread before it is cut off.
   private static final long UNREAD_BYTES_MAX = 16 << 20;
@@ -66,6 +70,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
   private List<Call> queued;
 
   private int queuedDatabase;
+  private String queuedName;
   private int queuedBytes;
   private boolean aborted;
   private final List<Batch.Watched> watched = new ArrayList<>();
@@ -172,23 +177,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
       return;
     }
     execute();
-    long held = waitingBytes + reader.heldBytes();
+    long held = waitingBytes + (long) waiting.size() * REQUEST_OVERHEAD_BYTES + reader.heldBytes();
     boolean tooMuch = server.hold(held - heldBytes) && held > WAITING_BYTES_MAX / 16;
     heldBytes = held;
-    if (tooMuch && !ends) {
+    if (tooMuch && !channel.isWritable()) {
+      channel.close(); // It would not read the refusal.
+    } else if (tooMuch && !ends) {
       forgetWaiting();
       // After the answers of the run that is under way.
       waiting.add(new Waiting(null, null, TOO_MANY));
       ends = true;
       execute();
     }
-    channel
-        .config()
-        .setAutoRead(
-            !ends
-                && channel.isWritable()
-                && waiting.size() < WAITING_MAX
-                && waitingBytes < WAITING_BYTES_MAX);
+    // Client libraries send a whole pipeline before they read a reply: waiting for them to read
+    // would be a deadlock.
+    boolean hasRoom = waiting.size() < WAITING_MAX && waitingBytes < WAITING_BYTES_MAX;
+    channel.config().setAutoRead(!ends && (hasRoom || !channel.isWritable()));
   }
 
   private void execute() {
@@ -227,7 +231,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    if (channel.isWritable()) {
+    // Not within the write that changed it.
+    channel.eventLoop().execute(this::advance);
+  }
+
+  /// A client that has closed its sending side still gets all its commands executed and answered.
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      ends = true;
       advance();
     }
   }
@@ -359,7 +371,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
       }
       if (queued != null
           && !Set.of("multi", "exec", "discard", "watch", "quit", "reset").contains(command)) {
-        queue(call);
+        queue(forState(call));
       } else if (call.command().kind() == Command.Kind.LOCAL) {
         local(call);
       } else {
@@ -398,7 +410,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
         if (queued != null) {
           throw new RedisError("ERR WATCH inside MULTI is not allowed");
         }
-        ask(new Batch.Run(false, replies.typed, List.of(), List.of(call)), false);
+        Batch.Run versions = new Batch.Run(false, replies.typed, List.of(), List.of(call));
+        run = versions;
+        server.batcher().withRemovalsRecorded(() -> ask(versions, false));
       }
       case "unwatch" -> {
         watched.clear();
@@ -439,7 +453,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
     if (call.count() > at + 2) {
       throw RedisError.SYNTAX;
     }
-    if (server.password().isEmpty()) {
+    if (server.password().isEmpty() && call.count() < at + 2) {
       throw new RedisError(
           "ERR AUTH <password> called without any password configured for the default user. Are you"
               + " sure your configuration is correct?");
@@ -447,7 +461,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
     byte[] given = call.bytes(call.count() == at + 2 ? at + 1 : at);
     boolean user = call.count() < at + 2 || call.text(at).equals("default");
     byte[] expected = server.password().getBytes(StandardCharsets.UTF_8);
-    if (!user || !MessageDigest.isEqual(given, expected)) {
+    // Without a password the default user takes any, from the clients that need none.
+    if (!user || !(expected.length == 0 ? isLocal() : MessageDigest.isEqual(given, expected))) {
       throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
     }
     admitted = true;
@@ -505,9 +520,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
     }
     queued = new ArrayList<>();
     queuedDatabase = database;
+    queuedName = name;
     queuedBytes = 0;
     aborted = false;
     replies.ok();
+  }
+
+  /// The state executes a transaction, so a command about the connection is replaced by one that
+  /// has its reply.
+  private Call forState(Call call) throws RedisError {
+    byte[][] words;
+    if (call.command().name().equals("info")) {
+      words = new byte[][] {Reply.ascii("echo"), Reply.ascii(About.info(server))};
+    } else if (call.command().name().equals("client") && call.has(1, "SETNAME") && call.count() == 3) {
+      queuedName = call.text(2);
+      words = new byte[][] {Reply.ascii("unwatch")};
+    } else {
+      return call;
+    }
+    return new Call(Commands.of(words), call.database(), words);
   }
 
   private void queue(Call call) throws RedisError {
@@ -548,6 +579,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Batcher.A
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
     database = queuedDatabase;
+    name = queuedName;
     ask(new Batch.Run(true, replies.typed, keys, calls), true);
   }
 

@@ -18,8 +18,11 @@ import java.util.function.Predicate;
 /// e id:8 01 score:8 member              members of a sorted set in their order
 /// e id:8 02 index:8                     an element of a list
 /// g prefix                              what begins so is no longer used, and goes little by little
+/// i                                     the last id, once positions are too high to make ids of
 /// k space:8 hash:4 key                  Value
 /// n                                     time at which there is something to sweep
+/// w                                     position of the last flush; there if removals are recorded
+/// w bucket:2                            the highest position that a removed key of the bucket had
 /// x time:8 key of the state             a key that expires
 /// ```
 ///
@@ -51,6 +54,12 @@ final class Keys {
   private static final int SWEPT_MAX = 5_000;
   private static final int ID_BITS = 20;
   private static final byte[] SWEEP_AT = {'n'};
+  private static final byte[] LAST_ID = {'i'};
+  private static final byte[] FLUSHED_AT = {'w'};
+
+  /// A transaction that watches an absent key is also dropped when a key of its bucket is removed.
+  private static final int BUCKETS = 4_096;
+
   private static final byte[] EMPTY = {};
 
   /// The command would take too long, or answer too much. What it has written is taken back.
@@ -147,7 +156,23 @@ final class Keys {
   }
 
   private long nextId() {
-    return (writer.position() << ID_BITS) + ids++;
+    if (writer.position() <= Long.MAX_VALUE >> ID_BITS) {
+      return (writer.position() << ID_BITS) + ids++;
+    }
+    // Positions jump at a restore. Negative ids are unlike all that were made of positions.
+    long id = number(LAST_ID) - 1;
+    setNumber(LAST_ID, id);
+    return id;
+  }
+
+  /// @return 0 when there is none
+  private long number(byte[] at) {
+    byte[] found = state.get(at);
+    return found == null ? 0 : ByteBuffer.wrap(found).getLong();
+  }
+
+  private void setNumber(byte[] at, long number) {
+    var _ = writer.overwrite(at, ByteBuffer.allocate(8).putLong(number).array());
   }
 
   /// Counts what a command does.
@@ -263,6 +288,12 @@ final class Keys {
   }
 
   private void release(Database from, byte[] at, Value value) {
+    if (recordsRemovals()) {
+      long changed = state.entry(at).position();
+      if (changed > number(bucket(at))) {
+        setNumber(bucket(at), changed);
+      }
+    }
     var _ = writer.erase(at);
     forgetExpiry(at, value);
     from.count--;
@@ -284,20 +315,42 @@ final class Keys {
     }
   }
 
-  /// The position of the last change, or 0 when there is no such key.
+  /// A number that changes with the key: the position of its last change. That of an absent key is
+  /// not positive, and changes when the key is written and removed again.
   long version(byte[] key) {
-    Entry entry = state.entry(at(key));
-    if (entry == null) {
-      return 0;
+    byte[] at = at(key);
+    Entry entry = state.entry(at);
+    long changed = entry == null ? 0 : entry.position();
+    long expires = entry == null ? 0 : Value.read(entry.value()).expires;
+    if (entry != null && (expires == 0 || expires > now)) {
+      return changed;
     }
-    long expires = Value.read(entry.value()).expires;
-    return expires == 0 || expires > now ? entry.position() : 0;
+    return recordsRemovals()
+        ? -Math.max(changed, Math.max(number(bucket(at)), number(FLUSHED_AT)))
+        : 0;
+  }
+
+  void recordRemovals() {
+    if (!recordsRemovals()) {
+      setNumber(FLUSHED_AT, 0);
+    }
+  }
+
+  private boolean recordsRemovals() {
+    return state.get(FLUSHED_AT) != null;
+  }
+
+  private static byte[] bucket(byte[] at) {
+    return ByteBuffer.allocate(3).put((byte) 'w').putShort((short) (hashOf(at, 9) % BUCKETS)).array();
   }
 
   /// Removes all keys of the selected database.
   void clear() {
     if (database.count > 0) {
       var _ = writer.overwrite(join('g', prefix('k', database.space)), EMPTY);
+      if (recordsRemovals()) {
+        setNumber(FLUSHED_AT, writer.position());
+      }
       database.space = nextId();
       database.count = 0;
       database.changed = true;
@@ -472,8 +525,7 @@ final class Keys {
       }
       var _ = writer.erase(garbage.key());
     }
-    long next = sweepAt(state);
-    var _ = writer.overwrite(SWEEP_AT, ByteBuffer.allocate(8).putLong(next).array());
+    setNumber(SWEEP_AT, sweepAt(state));
   }
 
   private void expire(Entry entry) {

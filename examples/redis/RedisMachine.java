@@ -1,4 +1,5 @@
 import dev.dcore.kernel.store.Companion;
+import java.util.Arrays;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
@@ -14,6 +15,10 @@ import java.util.function.Supplier;
 final class RedisMachine implements StateMachine {
   /// The batch by which a leader removes what nothing can see any more.
   static final byte[] SWEEP = {};
+
+  /// From this command on the state records removals: see [Keys#version]. The first WATCH sends it,
+  /// so that clients that never watch do not pay for it.
+  static final byte[] RECORD_REMOVALS = {3};
 
   /// Begins the refusal of a batch for which there is no memory.
   static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -44,6 +49,10 @@ final class RedisMachine implements StateMachine {
       keys.sweep();
       keys.close();
       return SWEEP;
+    }
+    if (Arrays.equals(command, RECORD_REMOVALS)) {
+      new Keys(state, state, now, 0, 0).recordRemovals();
+      return RECORD_REMOVALS;
     }
     Batch batch;
     try {
@@ -93,7 +102,7 @@ final class RedisMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
-    if (command.length == 0) {
+    if (command.length == 0 || Arrays.equals(command, RECORD_REMOVALS)) {
       return "";
     }
     Batch batch;
@@ -115,12 +124,12 @@ final class RedisMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 2;
+    return 3;
   }
 
   @Override
   public int versionOf(byte[] command) {
-    return Batch.isTyped(command) ? 2 : 1;
+    return Arrays.equals(command, RECORD_REMOVALS) ? 3 : Batch.isTyped(command) ? 2 : 1;
   }
 
   @Override

@@ -70,6 +70,7 @@ final class Server {
             .group(group)
             .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.ALLOCATOR, BUFFERS)
             .option(ChannelOption.SO_BACKLOG, 512)
             .childHandler(

@@ -336,18 +336,20 @@ final class Strings {
   }
 
   private static void bits(Call call, Keys keys, Reply reply) throws RedisError {
-    if (call.count() != 2 && call.count() != 4) {
+    boolean inBits = call.count() == 5 && call.has(4, "BIT");
+    boolean inBytes = call.count() == 4 || (call.count() == 5 && call.has(4, "BYTE"));
+    if (call.count() != 2 && !inBits && !inBytes) {
       throw RedisError.SYNTAX;
     }
     byte[] found = text(keys, call.bytes(1));
     byte[] text = found == null ? EMPTY : found;
+    long length = inBits ? (long) text.length * Byte.SIZE : text.length;
     Span span =
-        call.count() == 2
-            ? new Span(0, text.length)
-            : Span.ofText(call.integer(2), call.integer(3), text.length);
+        call.count() == 2 ? new Span(0, length) : Span.ofText(call.integer(2), call.integer(3), length);
     long count = 0;
     for (long i = span.from(); i < span.to(); i++) {
-      count += Integer.bitCount(text[(int) i] & 0xFF);
+      int bits = inBits ? text[(int) (i >> 3)] & (0x80 >> (i & 7)) : text[(int) i] & 0xFF;
+      count += Integer.bitCount(bits);
     }
     reply.integer(count);
   }

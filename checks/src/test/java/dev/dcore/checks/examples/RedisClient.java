@@ -53,6 +53,10 @@ final class RedisClient implements AutoCloseable {
     socket.getOutputStream().write(bytes);
   }
 
+  void closeSendingSide() throws IOException {
+    socket.shutdownOutput();
+  }
+
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }

@@ -2,6 +2,7 @@ package dev.dcore.checks.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.applications.ApplicationFiles;
@@ -13,7 +14,9 @@ import dev.dcore.node.Group;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -261,6 +265,79 @@ class RedisCommandsTest {
         assertEquals("QUEUED", client.ask("incr", "times"));
         assertEquals(changed ? null : List.of(1L), client.ask("exec"));
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"del came", "rename came went", "flushdb", "exists came"})
+  void aTransactionIsDroppedWhenAWatchedKeyCameAndWent(String removal) throws Exception {
+    try (RedisClient client = example();
+        RedisClient other = example()) {
+      for (boolean came : List.of(true, false)) {
+        assertEquals("OK", client.ask("watch", "came"));
+        if (came) {
+          assertEquals(
+              "OK",
+              other.ask("set", "came", "x", "px", removal.startsWith("exists") ? "1" : "600000"));
+          var _ = other.ask(removal.split(" ", -1));
+          while (other.ask("get", "came") != null) {
+            Thread.onSpinWait();
+          }
+        }
+        assertEquals("OK", client.ask("multi"));
+        assertEquals(came ? null : List.of(), client.ask("exec"));
+      }
+    }
+  }
+
+  @Test
+  void aPipelineThatFillsTheSocketInBothDirectionsIsAnswered() throws Exception {
+    String value = "v".repeat(8_000);
+    try (RedisClient client = example()) {
+      List<Object> replies = client.ask(Collections.nCopies(3_000, List.of("echo", value)));
+      assertTrue(replies.stream().allMatch(value::equals));
+    }
+  }
+
+  @Test
+  void aClientThatClosesItsSendingSideGetsAllReplies() throws Exception {
+    try (RedisClient client = example()) {
+      client.send("incr sent\r\n".repeat(5_000).getBytes(StandardCharsets.US_ASCII));
+      client.closeSendingSide();
+      for (long count = 1; count <= 5_000; count++) {
+        assertEquals(count, client.read());
+      }
+      assertThrows(EOFException.class, client::read);
+    }
+  }
+
+  @Test
+  void whatClientLibrariesSendByThemselvesIsAnsweredAsByRedis() throws Exception {
+    List<List<String>> commands =
+        Stream.of(
+                "auth default any",
+                "auth other any",
+                "auth any",
+                "command info nosuch",
+                "multi",
+                "client setname me",
+                "set bits foobar",
+                "exec",
+                "client getname",
+                "bitcount bits 5 30 bit",
+                "bitcount bits -9 -2 BIT",
+                "bitcount bits 1 1 byte",
+                "bitcount bits 1 1 word",
+                "zadd times 1766745600123456800 a",
+                "zscore times a")
+            .map(line -> List.of(line.split(" ", -1)))
+            .toList();
+    try (RedisClient expected = new RedisClient("127.0.0.1", realPort);
+        RedisClient actual = example()) {
+      assertEquals(expected.ask(commands), actual.ask(commands));
+      Object inTransaction =
+          actual.ask(List.of(List.of("multi"), List.of("info"), List.of("exec")));
+      assertTrue(inTransaction.toString().contains("redis_version"), inTransaction::toString);
     }
   }
 
