@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,16 @@ final class SimScriptTest {
     Files.writeString(Path.of(file), STORY + "pass 9999999999h\n");
     said = sim("script", file).err();
     assertTrue(said.contains("story.txt:8: a time must be less than 10000 days"), said);
+  }
+
+  @Test
+  void aWordThatCannotBeANameIsRefusedWithItsLine() throws IOException {
+    for (String line : List.of("start n1, n2", "voters n1;", "start-alone a/b", "tag n1 a,b=c")) {
+      Files.writeString(Path.of(file), "# A story\n" + line + "\n");
+      Ended ended = sim("script", file);
+      assertEquals(2, ended.exitCode(), ended.err());
+      assertTrue(ended.err().contains("story.txt:2: "), ended.err());
+    }
   }
 
   @Test

@@ -42,7 +42,7 @@ class RunPageTest {
     simulation.observer().struck(new Fault("n2", "crash", "n2 is killed", SECOND));
     simulation.processes().get(1).kill();
     simulation.runFor(10 * SECOND);
-    recording.broken("at 12.500 s n3 says " + MARKUP);
+    recording.broken("at 12.500 s n3 says \u202e" + MARKUP);
     Path page = directory.resolve("run.html");
     Files.writeString(page, new RunPage(recording).html("A run " + MARKUP, "again", MARKUP));
     address = page.toUri().toString();
@@ -65,7 +65,7 @@ class RunPageTest {
     Browser.Tab tab = open(1400, 800);
 
     assertEquals(
-        "12.500 s: n3 says " + MARKUP, tab.value("document.querySelector('#broken').innerText"));
+        "12.500 s: n3 says ?" + MARKUP, tab.value("document.querySelector('#broken').innerText"));
     assertTrue(String.valueOf(tab.value("$('details').innerText")).contains("12.500000 s"));
     assertEquals(true, tab.value("lanes.from < 12.5e6 && 12.5e6 < lanes.to"));
     assertEquals(List.of(), tab.value("failures"));

@@ -4,6 +4,7 @@ import static dev.dcore.cli.sim.PlanOptions.require;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
@@ -134,7 +135,7 @@ public final class SimCommand implements Callable<Integer> {
     if (choices != null) {
       write(choices, log);
     }
-    System.out.print(output.json() ? Output.prettyJson(report.json()) + "\n" : report.text());
+    output.lines(report.json(), _ -> ShownText.lines(report.text()));
     draw(result);
     return result.passed() ? 0 : 1;
   }
@@ -205,7 +206,7 @@ public final class SimCommand implements Callable<Integer> {
       json.putAll(shrunk.json());
       System.out.println(Output.prettyJson(json));
     } else {
-      System.out.print(shrunk.text());
+      System.out.print(ShownText.lines(shrunk.text()));
     }
     shrinking.write(shrunk);
     if (picture != null) {

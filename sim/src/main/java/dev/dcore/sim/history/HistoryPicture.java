@@ -1,5 +1,6 @@
 package dev.dcore.sim.history;
 
+import dev.dcore.kernel.base.ShownText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -192,6 +193,6 @@ public final class HistoryPicture {
   }
 
   private static String escape(String text) {
-    return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
+    return ShownText.lines(text).replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
   }
 }

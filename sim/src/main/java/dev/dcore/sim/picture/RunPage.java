@@ -1,6 +1,7 @@
 package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.picture.Moment.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -105,7 +106,7 @@ public final class RunPage {
 
   /// On one line and without tabs.
   private static String text(String text) {
-    String line = text.replaceAll("\\s*\\R\\s*", " / ").replace('\t', ' ');
+    String line = ShownText.of(text.replaceAll("\\s*\\R\\s*", " / ").replace('\t', ' '));
     return line.length() <= TEXT_MAX ? line : line.substring(0, TEXT_MAX) + " …";
   }
 

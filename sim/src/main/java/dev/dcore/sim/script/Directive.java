@@ -1,5 +1,7 @@
 package dev.dcore.sim.script;
 
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.identity.Tag;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +49,8 @@ public enum Directive {
   POWER_LOSS("power-loss N...", "machines stop, and lose what was not synced");
 
   private static final List<Directive> SIMULATED = List.of(SPLIT, CUT, HEAL, POWER_LOSS);
+  private static final List<Directive> NAMING =
+      List.of(VOTERS, START, START_ALONE, RESTART, RECONFIGURE);
   private static final List<Directive> ANSWERED =
       List.of(PUT, GET, CAS, DELETE, GRANT, KEEP_ALIVE, REVOKE, RECONFIGURE);
 
@@ -121,13 +125,33 @@ public enum Directive {
     if (alike.isEmpty()) {
       throw new ScriptFailed("there is no directive \"" + line.strip() + "\"");
     }
-    return alike.stream()
-        .filter(each -> each.pattern.matcher(words).matches())
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new ScriptFailed(
-                    "\"" + line.strip() + "\" cannot be read; write: " + forms(alike)));
+    Directive read =
+        alike.stream()
+            .filter(each -> each.pattern.matcher(words).matches())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ScriptFailed(
+                        "\"" + line.strip() + "\" cannot be read; write: " + forms(alike)));
+    read.requireNames(words(line));
+    return read;
+  }
+
+  /// Checks the words that become names of nodes, or tags.
+  private void requireNames(List<String> words) {
+    try {
+      if (NAMING.contains(this)) {
+        words.stream()
+            .skip(1)
+            .filter(name -> !name.startsWith("@"))
+            .forEach(name -> MemberName.require("a node's name", name));
+      } else if (this == TAG) {
+        String[] pair = words.getLast().split("=", 2);
+        var _ = new Tag(pair[0], pair[1]);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new ScriptFailed(String.valueOf(e.getMessage()));
+    }
   }
 
   /// Whether a line is a directive of two words or more: no output of one looks like that.

@@ -83,6 +83,9 @@ public final class ScriptFile {
         blocks.add(block.printing(run.perform(block.directive())));
       } catch (ScriptFailed e) {
         throw new ScriptFailed(line(i), e);
+      } catch (IllegalArgumentException e) {
+        // The node refuses a value of the line, such as one tag too many.
+        throw new ScriptFailed(line(i), String.valueOf(e.getMessage()));
       }
       printed.accept(blocks.getLast());
     }

@@ -27,19 +27,15 @@ public final class Browser implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /// Collects in `failures` what a page does wrong, and in `longTasks` what it keeps the user
-  /// waiting for.
+  /// Collects in `failures` what a page does wrong.
   private static final String WATCH =
       """
       window.failures = [];
-      window.longTasks = [];
       const fail = event => failures.push(String(event.message ?? event.reason?.stack
           ?? event.violatedDirective));
       addEventListener('error', fail);
       addEventListener('unhandledrejection', fail);
       addEventListener('securitypolicyviolation', fail);
-      new PerformanceObserver(list => longTasks.push(...list.getEntries().map(
-          task => Math.round(task.duration)))).observe({ type: 'longtask', buffered: true });
       """;
 
   private final Process process;
