@@ -6,6 +6,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class FreePorts {
     int start = ThreadLocalRandom.current().nextInt(span);
     for (int i = 0; i < span && found.size() < count; i++) {
       int port = FIRST + (start + i) % span;
-      if (!taken.contains(port) && isFree(port)) {
+      if (!taken.contains(port) && isFree(port) && reserve(port)) {
         found.add(port);
       }
     }
@@ -38,6 +39,27 @@ public final class FreePorts {
           "no " + count + " free ports between " + FIRST + " and " + LAST + ": end other programs");
     }
     return found;
+  }
+
+  /// Keeps other callers of [#find], also in other processes, from a port until its server has
+  /// started. A closed connection leaves the port in `TIME_WAIT` for about a minute; servers bind
+  /// with `SO_REUSEADDR` and can take it, and this method binds without and cannot.
+  ///
+  /// @return false if it is in use or reserved
+  static boolean reserve(int port) {
+    InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral(HOST), port);
+    try (ServerSocket server = new ServerSocket();
+        Socket client = new Socket()) {
+      server.setReuseAddress(false);
+      server.bind(address);
+      // The connection inherits the option, which a later bind needs on both sockets.
+      server.setReuseAddress(true);
+      client.connect(address);
+      server.accept().close();
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   public static boolean isFree(int port) {
