@@ -28,16 +28,24 @@ public final class DataDirectory {
   ///
   /// @throws CommandFailed when there is none
   public ClusterFile cluster() throws CommandFailed {
-    return ClusterFile.read(path)
-        .orElseThrow(
-            () ->
-                new CommandFailed(
-                    isOfOneAgent(path)
-                        ? "the agent of "
-                            + path
-                            + " does not listen yet: wait a moment, or start it with "
-                            + starter()
-                        : "no cluster is recorded in " + path + ": start one with " + starter()));
+    return ClusterFile.read(path).orElseThrow(() -> new CommandFailed(whyNoCluster()));
+  }
+
+  private String whyNoCluster() {
+    if (!isOfOneAgent(path)) {
+      return "no cluster is recorded in " + path + ": start one with " + starter();
+    }
+    // A running node has its process id in `lock`, and only an agent writes a log.
+    if (path.resolve("lock").toFile().length() > 0 && Files.notExists(path.resolve("agent.log"))) {
+      return "the node of "
+          + path
+          + " runs in a program, without an admin API: start it there with Agent.start, so"
+          + " that commands reach it";
+    }
+    return "the agent of "
+        + path
+        + " does not listen yet: wait a moment, or start it with "
+        + starter();
   }
 
   /// The command that starts an agent there.
