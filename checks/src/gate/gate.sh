@@ -59,10 +59,6 @@ gate_soak() {
   fi
 }
 
-usage_error() {
-  (fail "$@") || exit 2
-}
-
 install=''
 
 # Sets given_options to the arguments for Maven, and chosen if they choose modules or tests. Then looks
@@ -105,7 +101,8 @@ check_all() {
   make_caches >&3 | test_part check static || return
   stage 'tests'
   {
-    renice -n 10 -p "$(exec sh -c 'echo $PPID')" >/dev/null || true
+    find_shell_id
+    renice -n 10 -p "$shell_id" >/dev/null || true
     test_part check simulated -Ddcore.test.limit=15m
   } >&3 | test_part check libraries >&3 | test_part check product
 }

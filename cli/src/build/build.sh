@@ -53,19 +53,13 @@ show_progress() {
   fi
 }
 
-# One build at a time: the lock lasts as long as file 9 is open.
+# One build at a time.
 lock() {
   mkdir -p "$logs"
-  command -v flock >/dev/null || return 0
-  exec 9>"$logs/lock"
-  if ! flock -n 9; then
+  if ! try_lock "$logs/lock"; then
     printf 'dcore: waiting for another build\n' >&2
-    flock 9
+    wait_for_lock "$logs/lock"
   fi
-}
-
-unlock() {
-  exec 9>&-
 }
 
 # -------------------------------------------------------------------------------------------- build
@@ -187,5 +181,5 @@ ensure_built() {
   elif ! cli_is_built; then
     compile
   fi
-  unlock
+  unlock "$logs/lock"
 }

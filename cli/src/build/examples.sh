@@ -8,13 +8,20 @@ list_examples() {
   done
 }
 
-# NAME: three agents with an application, until Ctrl-C. Its data is gone then.
+# NAME [--data-dir DIR]: three agents with an application, until Ctrl-C. Without a directory its data
+# is gone then.
 run_application() {
-  local data
-  data=$(mktemp -d)
-  # shellcheck disable=SC2064 # the directory of this call
-  trap "trap - EXIT INT TERM; DCORE_NO_BUILD=1 '$root/dcore' down --data-dir '$data' >&2; rm -rf '$data'; exit" \
-    EXIT INT TERM
+  local data scratch=''
+  case $#:${2:-} in
+    1:) data=$(mktemp -d) scratch=$data ;;
+    3:--data-dir) data=$3 ;;
+    2:--data-dir=?*) data=${2#*=} ;;
+    *) usage_error "the example $1 takes only --data-dir DIR, not '${*:2}'" ;;
+  esac
+  # shellcheck disable=SC2064 # the directories of this call
+  trap "trap - EXIT INT TERM
+    DCORE_NO_BUILD=1 $(printf '%q ' "$root/dcore" down --data-dir "$data") >&2
+    rm -rf ${scratch:+$(printf %q "$scratch")}; exit" EXIT INT TERM
   "$root/dcore" up --nodes 3 --detach --app "$root/examples/$1" --data-dir "$data" >/dev/null
   "$root/dcore" app list --data-dir "$data"
   printf '\nexamples/%s/README.md says what to try. Ctrl-C ends it. Other commands take --data-dir %s\n' "$1" "$data"
@@ -29,7 +36,7 @@ run_example() {
   elif [[ -x $root/examples/$name/run ]]; then
     exec "$root/examples/$name/run" "${@:2}"
   elif [[ $name != */* && -d $root/examples/$name ]]; then
-    run_application "$name"
+    run_application "$@"
   else
     fail "there is no example $name; there are:"$'\n'"$(list_examples)"
   fi

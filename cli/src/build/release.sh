@@ -53,7 +53,7 @@ release_dist() {
   if [[ -z ${DCORE_NO_BUILD:-} ]] && { needs_packaging || [[ -f $lib/dcore-changed.jar ]] || ! cli_is_built; }; then
     lock
     package cli
-    unlock
+    unlock "$logs/lock"
   fi
   name=dcore-$(project_version)
   folder=$root/target/$name
@@ -64,7 +64,10 @@ release_dist() {
   cp "$lib"/*.jar "$flag_files"/*.flags "$folder/lib"
   cp "$root/LICENSE" "$folder"
   copy_manual "$folder"
-  tar -C "$root/target" -czf "$folder.tar.gz" "$name"
+  # Root restores the owner that an archive records.
+  local owner=(--owner=0 --group=0)
+  [[ $(tar --version) == *GNU* ]] || owner=(--uid 0 --gid 0)
+  tar -C "$root/target" "${owner[@]}" --numeric-owner -czf "$folder.tar.gz" "$name"
   rm -rf "$folder"
   printf 'made %s: unpack it anywhere, and run %s/bin/dcore with a JDK %s\n' \
     "${folder#"$PWD"/}.tar.gz" "$name" "$jdk_min"
