@@ -1,7 +1,5 @@
 package dev.dcore.bench;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
@@ -12,7 +10,6 @@ import dev.dcore.cli.released.JsonFields;
 import dev.dcore.cli.released.Promises;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Scripts written for a release find the options of `dcore bench` and the fields of its rows.
@@ -24,14 +21,7 @@ class ReleasedBenchTest {
     Promises today = CommandFacts.of(Main.commandLine().getSubcommands().get("bench"));
     BenchCommand.NAMES.forEach(name -> today.add("dcore bench", "parameter 0 can be " + name));
     today.addAll("dcore bench --json", JsonFields.of(Row.json(rows())));
-    today.recordIfAsked(FILE);
-
-    for (Map.Entry<String, Promises> release : Promises.released(FILE).entrySet()) {
-      assertEquals(
-          "",
-          String.join("\n", CommandFacts.breaks(release.getValue(), today)),
-          "scripts written for " + release.getKey() + " rely on these");
-    }
+    CommandFacts.assertKept(FILE, today);
   }
 
   /// A row in which no field is null.

@@ -66,8 +66,7 @@ class ClusterIT {
   private static final int RANDOM_RUNS = Soak.size("dcore.chaos.runs", 1, 15);
   private static final Duration RANDOM_RUN = Duration.ofSeconds(Soak.ON ? 15 : 8);
   private static final int RANDOM_FAULTS_MIN = 3;
-  private static final long SEED =
-      Long.getLong("dcore.seed", Long.getLong("dcore.seeds.fresh", 1) % 1_000_000_000);
+  private static final long SEED = Long.getLong("dcore.seed", Soak.FRESH_SEED % 1_000_000_000);
 
   /// Many elections and suspicions long.
   private static final Duration DETECTION = Duration.ofMinutes(1);

@@ -44,7 +44,7 @@ public abstract class FaultsContract {
 
   /// Servers wait seconds for a silent leader. So the short form either freezes it or cuts it off,
   /// and the long form does both.
-  private static final long SHARE = Long.getLong("dcore.seeds.fresh", 0) % 2;
+  private static final long SHARE = Soak.FRESH_SEED % 2;
 
   /// Shorter than an outage, so that sessions end in them.
   private static final Duration LEASE = Duration.ofSeconds(3);
@@ -88,7 +88,7 @@ public abstract class FaultsContract {
 
   @Test
   void answersLocksAndWatchesHoldThroughFaults(@TempDir Path directory) {
-    assertAll("with -Ddcore.seeds.fresh=" + SHARE, () -> runThroughFaults(directory));
+    assertAll("with -Ddcore.seeds.fresh=" + Soak.FRESH_SEED, () -> runThroughFaults(directory));
   }
 
   private void runThroughFaults(Path directory) throws Exception {

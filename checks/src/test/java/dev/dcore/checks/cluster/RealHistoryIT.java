@@ -33,7 +33,7 @@ class RealHistoryIT {
   @MethodSource("sizes")
   void whatClientsSeeIsLinearizable(
       int agents, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
-    long seed = Long.getLong("dcore.history.seed", Long.getLong("dcore.seeds.fresh", 1));
+    long seed = Long.getLong("dcore.history.seed", Soak.FRESH_SEED);
     Optional<String> noCuts = Namespaces.missing();
     HistoryRun run = new HistoryRun(agents, seed, Duration.ofSeconds(SECONDS), directory, noCuts);
     try {

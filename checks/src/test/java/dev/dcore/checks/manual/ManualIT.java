@@ -102,7 +102,7 @@ class ManualIT {
     // The tests of the examples have their ports meanwhile.
     List<ManualPage> others =
         all.stream().skip(1).filter(page -> !page.name().startsWith("examples/")).toList();
-    int turn = Math.floorMod(Long.getLong("dcore.seeds.fresh", 0), others.size());
+    int turn = Math.floorMod(Soak.FRESH_SEED, others.size());
     return List.of(all.getFirst(), others.get(turn));
   }
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -33,14 +32,7 @@ class ReleasedCommandsTest {
   @Test
   void everyReleasedCommandOptionAndVariableIsKept() throws IOException {
     Promises today = of(Main.commandLine(), ROOT);
-    today.recordIfAsked(FILE);
-
-    for (Map.Entry<String, Promises> release : Promises.released(FILE).entrySet()) {
-      assertEquals(
-          "",
-          String.join("\n", CommandFacts.breaks(release.getValue(), today)),
-          "scripts written for " + release.getKey() + " rely on these");
-    }
+    CommandFacts.assertKept(FILE, today);
   }
 
   @Test

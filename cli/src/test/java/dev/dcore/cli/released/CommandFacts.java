@@ -1,8 +1,12 @@
 package dev.dcore.cli.released;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
@@ -28,6 +32,17 @@ public final class CommandFacts {
     Promises promises = new Promises();
     add(command.getCommandSpec(), promises);
     return promises;
+  }
+
+  /// Fails if today's commands break a promise that any release has recorded in this file.
+  public static void assertKept(String file, Promises today) throws IOException {
+    today.recordIfAsked(file);
+    for (Map.Entry<String, Promises> release : Promises.released(file).entrySet()) {
+      assertEquals(
+          "",
+          String.join("\n", breaks(release.getValue(), today)),
+          "scripts written for " + release.getKey() + " rely on these");
+    }
   }
 
   /// The released promises that today's commands break, each as `COMMAND: FACT`.
