@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated keys and values of a [Group], or of a [Coordinator]: linearizable, each write
@@ -32,7 +31,7 @@ public final class KeyValues {
   private static final int PAGE = 1_000;
 
   private final KvStore store;
-  private final ReentrantLock retries = new ReentrantLock(true);
+  private final HotKeys hotKeys = new HotKeys(Group.TIMEOUT);
 
   /// Null where the keys are not in a replica of this node.
   private final @Nullable Group group;
@@ -47,9 +46,8 @@ public final class KeyValues {
     return store;
   }
 
-  /// Held by the transaction that runs again.
-  ReentrantLock retries() {
-    return retries;
+  HotKeys hotKeys() {
+    return hotKeys;
   }
 
   /// @param key 1 to 1,024 bytes

@@ -11,8 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; for bytes, futures, transactions and watches see [Group#keyValues].
 public final class TextKeyValues {
   private static final int PAGE = 1_000;
-
-  /// What many have to create once, such as a counter, is there at the second attempt.
-  private static final int ATTEMPTS_AT_ONCE = 3;
 
   private final KeyValues bytes;
 
@@ -114,31 +109,22 @@ public final class TextKeyValues {
   /// ```
   ///
   /// @param work may read and write 128 keys; what it throws is thrown, and nothing is written
+  /// @throws GroupFailed also when other programs overtake it for [Group#TIMEOUT]. Transactions of
+  ///   this program take turns, and that wait does not count
   public <T, X extends Exception> T transact(Work<T, X> work)
       throws GroupFailed, InterruptedException, X {
     TextTransaction transaction = new TextTransaction(bytes);
-    for (int i = 0; i < ATTEMPTS_AT_ONCE; i++) {
-      Supplier<T> done = attempt(transaction, work);
-      if (done != null) {
-        return done.get();
-      }
-    }
-    long end = System.nanoTime() + Group.TIMEOUT.toNanos();
-    // One at a time goes on: all that write one key at once would overtake each other for long.
-    ReentrantLock turn = bytes.retries();
-    if (turn.tryLock(Group.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-      try {
-        while (System.nanoTime() < end) {
-          Supplier<T> next = attempt(transaction, work);
-          if (next != null) {
-            return next.get();
-          }
+    try {
+      while (true) {
+        Supplier<T> done = attempt(transaction, work);
+        if (done != null) {
+          return done.get();
         }
-      } finally {
-        turn.unlock();
+        transaction.awaitNextAttempt();
       }
+    } finally {
+      transaction.end();
     }
-    throw new GroupFailed("others write the keys of this transaction all the time", false);
   }
 
   /// @return what the work returned, or null when another write came between

@@ -16,12 +16,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Reads and writes of [TextKeyValues#transact]. For one thread.
+/// Reads and writes of [TextKeyValues#transact]. For one thread. Its methods throw
+/// `IllegalStateException` once `transact` has returned.
 public final class TextTransaction {
+  /// Conflicts after which it also queues for keys that it only reads, and may give up. Many may
+  /// read a key that is rarely written, and they should not take turns for one such write.
+  private static final int CONFLICTS_TOLERATED = 3;
+
   private final KeyValues store;
+  private final HotKeys.Turns turns;
+
+  /// Keys on which it conflicts with other transactions.
+  private final SortedSet<String> contended = new TreeSet<>();
 
   /// What is there, by key: as it was found, or as the store said when another write came between.
   private final SortedMap<String, Optional<KvItem>> known = new TreeMap<>();
@@ -32,12 +42,18 @@ public final class TextTransaction {
   /// What a key shall have, or empty when it shall be gone.
   private final Map<String, Optional<String>> written = new TreeMap<>();
 
+  private int conflicts;
+  private long deadlineNanos = System.nanoTime() + Group.TIMEOUT.toNanos();
+  private volatile boolean ended;
+
   TextTransaction(KeyValues store) {
     this.store = store;
+    this.turns = store.hotKeys().new Turns();
   }
 
   /// @return what this transaction has put, or what the store has
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
+    requireRunning();
     Optional<String> own = written.get(key);
     if (own != null) {
       return own;
@@ -54,18 +70,37 @@ public final class TextTransaction {
 
   /// Without a lease, whatever the key had.
   public void put(String key, String value) {
+    requireRunning();
     written.put(key, Optional.of(value));
   }
 
   public void delete(String key) {
+    requireRunning();
     written.put(key, Optional.empty());
+  }
+
+  private void requireRunning() {
+    if (ended) {
+      throw new IllegalStateException(
+          "the transaction has ended: read and write keys inside the work that transact runs");
+    }
   }
 
   /// Ends an attempt.
   ///
   /// @param write false to find out only whether it read what is there
-  /// @return false when another write came between: the next attempt knows what is there now
+  /// @return false when another write came between, or is about to
   boolean commit(boolean write) throws GroupFailed, InterruptedException {
+    if (!write) {
+      written.clear();
+    }
+    if (conflicts == 0) {
+      // It would overtake those that queue, and make them fail.
+      contended.addAll(store.hotKeys().among(read.stream().filter(written::containsKey).toList()));
+      if (!contended.isEmpty()) {
+        return false;
+      }
+    }
     List<KvCompare> compares = new ArrayList<>();
     List<KvOp> reads = new ArrayList<>();
     for (String key : read) {
@@ -73,23 +108,58 @@ public final class TextTransaction {
       reads.add(new KvOp.Get(Bytes.utf8(key)));
     }
     List<KvOp> writes = new ArrayList<>();
-    if (write) {
-      written.forEach((key, value) -> writes.add(step(Bytes.utf8(key), value)));
-    }
+    written.forEach((key, value) -> writes.add(step(Bytes.utf8(key), value)));
     if (compares.isEmpty() && writes.isEmpty()) {
       return true;
     }
+    long began = System.nanoTime();
     KvAnswer.Decided decided =
         TextKeyValues.await(store.transact(new KvMutation.Txn(compares, writes, reads)));
-    if (!decided.succeeded()) {
-      Iterator<KvAnswer.OfOp> found = decided.answers().iterator();
-      for (String key : read) {
-        known.put(key, ((KvAnswer.Found) found.next()).items().stream().findFirst());
-      }
-      read.clear();
-      written.clear();
+    if (decided.succeeded()) {
+      written.forEach((key, value) -> known.put(key, item(key, value, decided.revision())));
+    } else {
+      onConflict(decided);
     }
+    turns.committed(known, System.nanoTime() - began);
     return decided.succeeded();
+  }
+
+  private void onConflict(KvAnswer.Decided decided) {
+    Iterator<KvAnswer.OfOp> found = decided.answers().iterator();
+    for (String key : read) {
+      Optional<KvItem> now = ((KvAnswer.Found) found.next()).items().stream().findFirst();
+      Optional<KvItem> before = Objects.requireNonNull(known.put(key, now));
+      if (!before.map(KvItem::revision).equals(now.map(KvItem::revision))
+          && (written.containsKey(key) || conflicts >= CONFLICTS_TOLERATED)) {
+        contended.add(key);
+      }
+    }
+  }
+
+  /// Waits for its turn on the keys where it conflicts.
+  ///
+  /// @throws GroupFailed when it has tried for too long
+  void awaitNextAttempt() throws GroupFailed, InterruptedException {
+    long now = System.nanoTime();
+    if (++conflicts > CONFLICTS_TOLERATED && now - deadlineNanos >= 0) {
+      throw new GroupFailed("others write the keys of this transaction all the time", false);
+    }
+    contended.retainAll(read);
+    read.clear();
+    written.clear();
+    if (!turns.covers(contended) && turns.await(contended, known)) {
+      deadlineNanos += System.nanoTime() - now;
+    }
+  }
+
+  void end() {
+    ended = true;
+    turns.close();
+  }
+
+  /// A key that was just written, with the two facts that transactions use: value and revision.
+  private static Optional<KvItem> item(String key, Optional<String> value, long revision) {
+    return value.map(text -> new KvItem(Bytes.utf8(key), Bytes.utf8(text), 0, revision, 0, 0));
   }
 
   private static KvCompare same(String key, Optional<KvItem> found) {

@@ -1,12 +1,21 @@
 package dev.dcore.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -55,7 +64,63 @@ class TextTransactionTest {
   }
 
   @Test
-  void aTransactionReadsWhatItWrote() throws Exception {
+  void aCrowdOnHotKeysGetsAllDoneWithFewCommands() throws Exception {
+    int crowd = 200;
+    try (LocalCluster cluster =
+            LocalCluster.start(1, node -> node.transport(TransportKind.IN_PROCESS));
+        ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+      TextKeyValues store = cluster.node(1).keyValues();
+      KeyValues bytes = cluster.node(1).sharedKeyValues();
+      long before = bytes.put(new byte[] {0}, new byte[0]).get().revision();
+      CountDownLatch allHaveRead = new CountDownLatch(crowd);
+      List<Callable<Integer>> calls = new ArrayList<>();
+      for (int i = 0; i < crowd; i++) {
+        String own = "part/" + i % 3;
+        calls.add(
+            () ->
+                store.transact(
+                    keys -> {
+                      int _ = increment(keys, own);
+                      int total = increment(keys, "total");
+                      allHaveRead.countDown();
+                      allHaveRead.await();
+                      return total;
+                    }));
+      }
+
+      Set<Integer> totals = new TreeSet<>();
+      for (Future<Integer> total : callers.invokeAll(calls)) {
+        totals.add(total.get());
+      }
+
+      assertEquals(crowd, totals.size());
+      assertEquals(crowd, store.list("part/").values().stream().mapToInt(Integer::parseInt).sum());
+      long commands = bytes.put(new byte[] {0}, new byte[0]).get().revision() - before;
+      // One that conflicts, one that finds the second hot key, and one that succeeds.
+      assertTrue(commands <= 3L * crowd, commands + " commands");
+    }
+  }
+
+  private static int increment(TextTransaction keys, String key) throws Exception {
+    int sum = Integer.parseInt(keys.get(key).orElse("0")) + 1;
+    keys.put(key, "" + sum);
+    return sum;
+  }
+
+  @Test
+  void aTransactionDoesNotWaitForATurnThatIsStuck() throws Exception {
+    HotKeys hot = new HotKeys(Duration.ofMillis(1));
+    SortedSet<String> keys = new TreeSet<>(List.of("k"));
+    try (HotKeys.Turns stuck = hot.new Turns();
+        HotKeys.Turns next = hot.new Turns()) {
+      assertTrue(stuck.await(keys, new TreeMap<>()));
+      assertFalse(next.await(keys, new TreeMap<>()));
+    }
+    assertEquals(List.of(), hot.among(keys));
+  }
+
+  @Test
+  void aTransactionReadsWhatItWroteAndIsOfNoUseAfterwards() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(1, node -> node.transport(TransportKind.IN_PROCESS))) {
       TextKeyValues store = cluster.node(1).keyValues();
@@ -70,6 +135,11 @@ class TextTransactionTest {
               });
       assertEquals(Optional.empty(), gone);
       assertEquals("{new=1}", store.list("").toString());
+
+      TextTransaction ended = store.transact(keys -> keys);
+      assertThrows(IllegalStateException.class, () -> ended.put("new", "2"));
+      assertThrows(IllegalStateException.class, () -> ended.delete("new"));
+      assertThrows(IllegalStateException.class, () -> ended.get("new"));
     }
   }
 }
