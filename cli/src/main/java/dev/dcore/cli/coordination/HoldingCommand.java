@@ -59,6 +59,16 @@ abstract class HoldingCommand extends AskingCommand {
   /// What is held.
   abstract Lock of(LinearizableStore store, String name);
 
+  /// The contenders for another thing that the same command and name can mean.
+  ///
+  /// @param how as in "with --permits"
+  record Namesake(String how, List<Contender> contenders) {}
+
+  Namesake namesake(LinearizableStore store, String name)
+      throws KvStoreFailed, InterruptedException {
+    return new Namesake("", List.of());
+  }
+
   /// What is said when it is held and no command runs; null when there has to be one.
   abstract @Nullable String without(String name, long token);
 
@@ -72,7 +82,7 @@ abstract class HoldingCommand extends AskingCommand {
     }
     try (LinearizableStore store = CoordinationOptions.openForLocks(agents)) {
       Lock lock = of(store, name);
-      return show ? print(lock.contenders()) : hold(store, lock);
+      return show ? print(lock.contenders(), namesake(store, name)) : hold(store, lock);
     } catch (KvStoreFailed e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
@@ -140,26 +150,28 @@ abstract class HoldingCommand extends AskingCommand {
     return exitCode == null ? INTERRUPTED : exitCode;
   }
 
-  private int print(List<Contender> contenders) {
-    JsonObject json =
-        new JsonObject()
-            .with("name", name)
-            .with(
-                "contenders",
-                contenders.stream()
-                    .map(
-                        each ->
-                            new JsonObject()
-                                .with("program", each.name())
-                                .with("fencingToken", each.fencingToken()))
-                    .toList());
-    return output.lines(json, _ -> text(contenders));
+  private int print(List<Contender> contenders, Namesake namesake) {
+    JsonObject json = new JsonObject().with("name", name).with("contenders", json(contenders));
+    if (namesake.contenders.isEmpty()) {
+      return output.lines(json, _ -> contenders.isEmpty() ? "it is free\n" : table(contenders));
+    }
+    String others = "it is held " + namesake.how + ":\n" + table(namesake.contenders);
+    return output.lines(
+        json.with("otherContenders", json(namesake.contenders)),
+        _ -> contenders.isEmpty() ? others : table(contenders) + "\n" + others);
   }
 
-  private static String text(List<Contender> contenders) {
-    if (contenders.isEmpty()) {
-      return "it is free\n";
-    }
+  private static List<JsonObject> json(List<Contender> contenders) {
+    return contenders.stream()
+        .map(
+            each ->
+                new JsonObject()
+                    .with("program", each.name())
+                    .with("fencingToken", each.fencingToken()))
+        .toList();
+  }
+
+  private static String table(List<Contender> contenders) {
     List<List<String>> rows = new ArrayList<>(List.of(List.of("TOKEN", "PROGRAM")));
     for (Contender each : contenders) {
       rows.add(List.of(Long.toString(each.fencingToken()), ShownText.of(each.name())));

@@ -1,6 +1,7 @@
 package dev.dcore.cli.coordination;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,15 @@ public final class LockCommand extends HoldingCommand {
       return store.semaphore(name, number);
     }
     return read ? store.readLock(name) : store.lock(name);
+  }
+
+  @Override
+  Namesake namesake(LinearizableStore store, String name)
+      throws KvStoreFailed, InterruptedException {
+    // A semaphore lists its contenders whatever their number of permits.
+    return permits == null
+        ? new Namesake("with --permits", store.semaphore(name, 1).contenders())
+        : new Namesake("without --permits", store.lock(name).contenders());
   }
 
   @Override
