@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -64,8 +65,20 @@ class CoordinationCommandsTest {
       Dcore.Ended shown = run("lock", "b", "--show");
       assertTrue(shown.out().contains("\n" + grant.fencingToken() + " "), shown::out);
       assertEquals(0, run("lock", "b", "--permits", "2", "--wait", "0", "--", "true").exitCode());
+      String apart = run("lock", "b", "--permits", "2", "--show").out();
+      assertTrue(apart.startsWith("it is held without --permits:\n"), apart);
     }
     assertEquals("it is free\n", run("lock", "b", "--show").out());
+  }
+
+  @Test
+  void aClientAddsToACounterInOneCommand() throws Exception {
+    try (LinearizableStore store = DcoreClient.connect(home).coordination("adder")) {
+      byte[] key = "dcore/counter/c".getBytes(StandardCharsets.UTF_8);
+      assertEquals(OptionalLong.of(Long.MAX_VALUE), store.store().add(key, Long.MAX_VALUE).get());
+      assertEquals(OptionalLong.empty(), store.store().add(key, 1).get());
+      assertEquals(Long.MAX_VALUE - 1, store.counter("c").add(-1));
+    }
   }
 
   @Test
@@ -73,6 +86,9 @@ class CoordinationCommandsTest {
     try (LinearizableStore store = DcoreClient.connect(home).coordination("holder");
         Grant _ = store.semaphore("p", 1).acquire(Duration.ofSeconds(10))) {
       run("lock", "p", "--permits", "2", "--", "true").is(2, "p with 1 permits, not 2");
+      String shown = run("lock", "p", "--show").out();
+      assertTrue(
+          shown.startsWith("it is held with --permits:\n") && shown.contains("holder"), shown);
     }
   }
 

@@ -23,7 +23,7 @@ final class Coordination implements AutoCloseable {
     }
     String key = coordinator.name() + " " + coordinator.where();
     Registry before = opened.get(key);
-    if (before != null && !(before instanceof LinearizableStore store && store.isClosed())) {
+    if (before != null && (!(before instanceof LinearizableStore store) || store.share())) {
       return coordinator.type().cast(before);
     }
     T fresh = coordinator.opening().open(node);
@@ -62,7 +62,7 @@ final class Coordination implements AutoCloseable {
 
   @Override
   public void close() {
-    end(LinearizableStore::close);
+    end(LinearizableStore::closeForAll);
   }
 
   private synchronized void end(Consumer<LinearizableStore> how) {

@@ -6,6 +6,7 @@ import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KeepAlive;
+import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
@@ -18,6 +19,7 @@ import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,11 +51,27 @@ final class GroupStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
+    return submit(KvMessages.MUTATIONS.encode(command));
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
+    return submit(KvMessages.ADDITIONS.encode(new KvAddition(key, amount)))
+        .thenApply(KvAddition::sum)
+        .exceptionallyCompose(
+            failure ->
+                Deliveries.causeOf(failure) instanceof KvStoreFailed refused
+                        && !refused.indeterminate()
+                        && KvAddition.isUnsupported(String.valueOf(refused.getMessage()))
+                    ? CompletableFuture.completedFuture(OptionalLong.empty())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<KvAnswer> submit(byte[] body) {
     if (closed) {
       return refuse();
     }
     WriteTraces.Ended ended = group.traceWrite();
-    byte[] body = KvMessages.MUTATIONS.encode(command);
     return group.submit(body, Group.TIMEOUT, all -> traced(read(all), ended), GroupStore::known);
   }
 

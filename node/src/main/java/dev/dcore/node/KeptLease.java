@@ -23,8 +23,9 @@ public final class KeptLease implements AutoCloseable {
     this.keeper = Thread.ofVirtual().name("dcore-lease").start(this::keep);
   }
 
-  /// Its number. A later lease has a higher one, so a resource can refuse the holder of an older
-  /// lease by it.
+  /// Its number. It is no fencing token: a lease that was granted earlier may take a lock later.
+  /// Use [dev.dcore.io.coordinators.Grant#fencingToken], or the revision of the write that created
+  /// the lock's key.
   public long id() {
     return id;
   }

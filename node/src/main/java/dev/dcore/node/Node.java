@@ -230,7 +230,7 @@ public final class Node implements AutoCloseable {
   }
 
   /// Locks, elections and the like by a coordinator, or by [Coordinators#gossip] the members. The
-  /// same object each time; it ends with this node.
+  /// same object each time; it ends with this node, or when it was closed once for each call.
   ///
   /// @throws KvStoreFailed in one sentence, when it cannot be reached
   public <T extends Registry> T coordination(Coordinator<T> coordinator)

@@ -1,5 +1,7 @@
 package dev.dcore.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +11,10 @@ import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
+import dev.dcore.kernel.base.Bytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,35 @@ class CoordinatorsTest {
       assertThrows(NotGranted.class, () -> two.lock("l").acquire(Duration.ZERO));
     }
     two.lock("l").acquire(LONG).close();
+  }
+
+  @Test
+  void theSharedStoreStaysOpenUntilItsLastUserClosesIt() throws Exception {
+    Coordinator<LinearizableStore> raft = Coordinators.raft();
+    var coordinator =
+        new Coordinator<>("raft", "unused by other tests", raft.type(), raft.opening());
+    LinearizableStore here = cluster.node(1).coordination(coordinator);
+    Grant grant = here.lock("shared").acquire(LONG);
+
+    cluster.node(1).coordination(coordinator).close();
+    assertTrue(grant.held());
+
+    here.close();
+    assertFalse(grant.held());
+    cluster.node(1).coordination(coordinator).lock("shared").acquire(LONG).close();
+  }
+
+  /// With compare-and-set, two programs would overtake each other and write more often.
+  @Test
+  void aCounterAddsInOneCommand() throws Exception {
+    LinearizableStore one = cluster.node(1).coordination(Coordinators.raft());
+    byte[] key = Bytes.utf8("dcore/counter/c");
+    assertEquals(5, one.counter("c").add(5));
+
+    assertEquals(OptionalLong.of(-2), one.store().add(key, -7).get());
+
+    assertEquals(-2, cluster.node(2).coordination(Coordinators.raft()).counter("c").get());
+    assertThrows(ArithmeticException.class, () -> one.counter("c").add(Long.MIN_VALUE));
   }
 
   @Test

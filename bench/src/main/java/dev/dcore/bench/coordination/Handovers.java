@@ -6,7 +6,6 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.MemoryStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +22,9 @@ final class Handovers {
   private static final int MANY = 1_000;
   private static final double RATIO_MAX = 1.1;
   private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /// No keep-alive is counted as a call of a handover.
+  private static final Duration LEASE = Duration.ofHours(1);
 
   private Handovers() {}
 
@@ -41,18 +43,21 @@ final class Handovers {
   static double calls(int contenders)
       throws KvStoreFailed, ExecutionException, InterruptedException {
     int waiting = contenders - 1;
+    // A program for each: the callers of one program would queue there, and not in the store.
+    List<LinearizableStore> programs = new ArrayList<>();
     try (CountingStore store = new CountingStore(new MemoryStore(), waiting);
-        LinearizableStore program = new LinearizableStore(store, "bench");
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Lock lock = program.lock("contended");
-      Grant first = lock.acquire(LIMIT);
+      for (int i = 0; i < contenders; i++) {
+        programs.add(new LinearizableStore(store, "bench" + i, LEASE));
+      }
+      Grant first = programs.getFirst().lock("contended").acquire(LIMIT);
       List<Future<Void>> others = new ArrayList<>();
-      Callable<Void> other =
-          () -> {
-            lock.acquire(LIMIT).close();
-            return null;
-          };
-      for (int i = 0; i < waiting; i++) {
+      for (LinearizableStore program : programs.subList(1, contenders)) {
+        Callable<Void> other =
+            () -> {
+              program.lock("contended").acquire(LIMIT).close();
+              return null;
+            };
         others.add(threads.submit(other));
       }
       store.awaitWatchers();
@@ -63,6 +68,8 @@ final class Handovers {
       }
       long last = 1; // The last release lets nothing in.
       return (double) (store.calls() - before - last) / waiting;
+    } finally {
+      programs.forEach(LinearizableStore::abandon);
     }
   }
 }

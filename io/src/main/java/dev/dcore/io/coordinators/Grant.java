@@ -2,6 +2,8 @@ package dev.dcore.io.coordinators;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Something that this program holds until it closes the grant, or loses contact with the store. It
 /// is then told before the store lets another one in. When its key is deleted or its store is
@@ -11,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /// told. So give the [#fencingToken] to what you change, and let that refuse older ones (see
 /// [FencedResource]).
 public final class Grant implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Grant.class);
+
   private final SessionLoop loop;
   private final SessionLoop.Open session;
   private final ProtocolRunner claim;
@@ -41,15 +45,23 @@ public final class Grant implements AutoCloseable {
   }
 
   /// Calls the listener, on a thread of its own, when it is lost without being closed: also when
-  /// the node or the store that gave it is closed.
+  /// the node or the store that gave it is closed. What it throws is logged.
   public void onLoss(Runnable listener) {
     var _ =
         claim.ended.thenAccept(
             reason -> {
               if (!reason.isEmpty() && !closed) {
-                Thread.ofVirtual().name("dcore-lost").start(listener);
+                Thread.ofVirtual().name("dcore-lost").start(() -> tell(listener));
               }
             });
+  }
+
+  private static void tell(Runnable listener) {
+    try {
+      listener.run();
+    } catch (Throwable e) {
+      LOG.warn("the listener for the loss of a grant failed", e);
+    }
   }
 
   /// Done with the reason when it is over.

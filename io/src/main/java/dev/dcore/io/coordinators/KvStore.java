@@ -8,6 +8,7 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /// A linearizable store of keys and values: the port that each coordinator implements. Thread-safe;
@@ -23,6 +24,14 @@ public interface KvStore extends AutoCloseable {
   /// Executes a command once, or not at all. When it is not known which, the future fails with a
   /// [KvStoreFailed] that says so: nothing is repeated that might be executed twice.
   CompletableFuture<KvAnswer> execute(KvMutation command);
+
+  /// Adds to the decimal number in a key in one command, once or not at all, as [#execute] does.
+  ///
+  /// @return the sum; empty when nothing was changed, because the store has no such command, the
+  ///   key holds no number, or the sum is no `long`
+  default CompletableFuture<OptionalLong> add(byte[] key, long amount) {
+    return CompletableFuture.completedFuture(OptionalLong.empty());
+  }
 
   CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level);
 

@@ -1,6 +1,5 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Locks, elections and the like, on any store of keys and values that is linearizable.
@@ -27,15 +27,20 @@ public final class LinearizableStore implements Registry, AutoCloseable {
   public static final Duration LEASE = Duration.ofSeconds(10);
 
   private final SessionLoop loop;
+  private final Additions additions;
   private final String name;
   private final Map<String, StoreRegistry> announcers = new ConcurrentHashMap<>();
   private final Registry programs;
+
+  /// Users that have not closed it yet.
+  private final AtomicLong users = new AtomicLong(1);
 
   /// @param store closed by its owner, after this
   /// @param name of this program, which others see; unlike that of any other
   /// @param lease time after which the store lets others in when this program has died
   public LinearizableStore(KvStore store, String name, Duration lease) {
     this.loop = new SessionLoop(store, lease);
+    this.additions = new Additions(store);
     this.name = name;
     this.programs = group("programs");
   }
@@ -100,7 +105,7 @@ public final class LinearizableStore implements Registry, AutoCloseable {
 
   public Counter counter(String name) {
     String key = Names.prefix("counter", name);
-    return new Counter(loop.store(), Bytes.utf8(key.substring(0, key.length() - 1)));
+    return new Counter(loop.store(), additions, key.substring(0, key.length() - 1));
   }
 
   /// Programs that take part in something, such as the workers of one kind.
@@ -146,9 +151,23 @@ public final class LinearizableStore implements Registry, AutoCloseable {
     loop.abandon();
   }
 
-  /// Lets go of all that this program holds.
+  /// Adds a user, who closes it once. It stays open until its last user has done so.
+  ///
+  /// @return false when it is closed already
+  public boolean share() {
+    return !isClosed() && users.getAndUpdate(count -> count > 0 ? count + 1 : 0) > 0;
+  }
+
+  /// Lets go of all that this program holds, unless it is [shared][#share] with another user.
   @Override
   public void close() {
+    if (users.decrementAndGet() <= 0) {
+      closeForAll();
+    }
+  }
+
+  /// Lets go of all that this program holds, whoever else uses it.
+  public void closeForAll() {
     loop.close();
   }
 }

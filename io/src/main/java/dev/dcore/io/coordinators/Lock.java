@@ -3,7 +3,10 @@ package dev.dcore.io.coordinators;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Something that one program at a time may hold, or so many. Contenders get it in the order in
-/// which they came. Thread-safe.
+/// which they came. A crowd in one program queues there, and only its first few wait in the store:
+/// so it does not keep other programs waiting. Thread-safe.
 public final class Lock {
   /// A store that answers has said by then whether it is free.
   private static final long LOOK_NANOS = 2_000_000_000L;
@@ -23,6 +27,9 @@ public final class Lock {
 
   /// Longer than the lease of a program that has died in the gate.
   private static final long GATE_NANOS_MAX = 20_000_000_000L;
+
+  /// The first wait in the program for a lock that is free after the caller's time is over.
+  private static final long FREE_NANOS = 20_000_000L;
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -60,10 +67,53 @@ public final class Lock {
   /// @throws IllegalArgumentException when others hold a semaphore with another number of permits
   public Grant acquire(Duration atMost) throws KvStoreFailed, InterruptedException {
     long end = SessionLoop.after(atMost);
+    try (LocalQueues.Turn turn = loop.callers().join(queue.all + queue.permits)) {
+      awaitAdmission(turn, end);
+      return acquire(turn, end);
+    }
+  }
+
+  /// A caller whose time is over waits on while the lock is free for it: those ahead of it then
+  /// only delay it. When the session loop closes, each admitted caller fails and admits the next.
+  private void awaitAdmission(LocalQueues.Turn turn, long end)
+      throws KvStoreFailed, InterruptedException {
+    long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
+    long until = end;
+    for (long wait = FREE_NANOS; ; wait = Math.min(2 * wait, GATE_WAIT_NANOS_MAX)) {
+      if (SessionLoop.isDoneBy(turn.admission(), until)) {
+        return;
+      }
+      if (!isFree(turn) || System.nanoTime() >= last) {
+        throw taken();
+      }
+      until = System.nanoTime() + wait;
+    }
+  }
+
+  private boolean isFree(LocalQueues.Turn turn) throws NotGranted, InterruptedException {
+    // Descending, since the keys of writers follow those of readers.
+    KvQuery last =
+        new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.all)), queue.permits, true, 0);
+    var answer = turn.query(() -> loop.store().ask(last, ReadLevel.LINEARIZABLE));
+    if (!loop.awaitDone(answer, System.nanoTime() + LOOK_NANOS)) {
+      throw unanswered("");
+    }
+    try {
+      return StoreCalls.await(answer, KvAnswer.Found.class).items().stream()
+              .filter(item -> Names.text(item.key()).startsWith(queue.ahead))
+              .count()
+          < queue.permits;
+    } catch (KvStoreFailed e) {
+      throw unanswered(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Grant acquire(LocalQueues.Turn turn, long end)
+      throws KvStoreFailed, InterruptedException {
     while (true) {
       SessionLoop.Open session = StoreCalls.await(loop.open());
       try {
-        return enter(session, end);
+        return enter(session, turn, end);
       } catch (NotGranted e) {
         throw e;
       } catch (KvStoreFailed e) {
@@ -78,26 +128,26 @@ public final class Lock {
     }
   }
 
-  private Grant enter(SessionLoop.Open session, long end)
+  private Grant enter(SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     Lock first = gate;
     if (first == null) {
-      return enterQueue(session, end);
+      return enterQueue(session, turn, end);
     }
-    try (Grant _ = pass(first, session, end)) {
+    try (Grant _ = pass(first, session, turn, end)) {
       var _ = requireSamePermits(end);
-      return enterQueue(session, end);
+      return enterQueue(session, turn, end);
     }
   }
 
   /// Others pass the gate soon, unless no permit is free: so it waits on while one is. To count the
   /// permits it gives up its place, so it backs off: otherwise a crowd would never get through.
-  private Grant pass(Lock gate, SessionLoop.Open session, long end)
+  private Grant pass(Lock gate, SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
     for (long wait = GATE_NANOS; ; wait = Math.min(2 * wait, GATE_WAIT_NANOS_MAX)) {
       try {
-        return gate.enter(session, Math.max(end, System.nanoTime() + wait));
+        return gate.enter(session, turn, Math.max(end, System.nanoTime() + wait));
       } catch (NotGranted e) {
         if (!e.taken()
             || System.nanoTime() >= last
@@ -137,7 +187,8 @@ public final class Lock {
     }
   }
 
-  /// Those that hold it or wait for it, in their order.
+  /// Those that hold it or wait for it in the store, in their order. Of a crowd in one program,
+  /// these are the first few.
   public List<Contender> contenders() throws KvStoreFailed, InterruptedException {
     List<KvItem> items = new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.all)));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
@@ -146,7 +197,7 @@ public final class Lock {
         .toList();
   }
 
-  private Grant enterQueue(SessionLoop.Open session, long end)
+  private Grant enterQueue(SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
     if (!loop.awaitDone(session.holder.held, look)) {
@@ -164,13 +215,14 @@ public final class Lock {
             lease,
             loop.store().guarantees().readsInWrites());
     ProtocolRunner own = loop.claim(session, new Claim(place, session.claims()));
+    turn.entered();
     boolean granted = false;
     try {
       if (!loop.awaitDone(own.looked, look)) {
         throw unanswered(own.trouble);
       }
       if (!loop.awaitDone(own.held, end)) {
-        throw new NotGranted(name + " was not granted in time: others hold it", true);
+        throw taken();
       }
       Grant grant = new Grant(loop, session, own, StoreCalls.await(own.held));
       granted = grant.held();
@@ -183,6 +235,10 @@ public final class Lock {
         loop.leave(own);
       }
     }
+  }
+
+  private NotGranted taken() {
+    return new NotGranted(name + " was not granted in time: others hold it", true);
   }
 
   private NotGranted unanswered(String detail) {

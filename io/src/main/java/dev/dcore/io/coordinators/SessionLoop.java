@@ -39,6 +39,7 @@ final class SessionLoop implements AutoCloseable {
   private @Nullable Open open;
 
   private final AtomicLong contenders = new AtomicLong();
+  private final LocalQueues callers = new LocalQueues();
 
   /// Done when it begins to close.
   private final CompletableFuture<String> closing = new CompletableFuture<>();
@@ -76,6 +77,10 @@ final class SessionLoop implements AutoCloseable {
 
   KvStore store() {
     return store;
+  }
+
+  LocalQueues callers() {
+    return callers;
   }
 
   /// Names a contender as no other, also no earlier one.
@@ -215,20 +220,23 @@ final class SessionLoop implements AutoCloseable {
   /// @return false when the time is over
   /// @throws IllegalStateException when this closes
   boolean awaitDone(CompletableFuture<?> future, long end) throws InterruptedException {
-    boolean done = true;
-    try {
-      var _ =
-          CompletableFuture.anyOf(future, closing)
-              .get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException _) {
-      // It is done as well.
-    } catch (TimeoutException _) {
-      done = future.isDone();
-    }
+    boolean done = isDoneBy(CompletableFuture.anyOf(future, closing), end) || future.isDone();
     if (isClosed()) {
       throw closed();
     }
     return done;
+  }
+
+  /// Waits until a future is done, in whatever way.
+  ///
+  /// @return false when the time is over
+  static boolean isDoneBy(CompletableFuture<?> future, long end) throws InterruptedException {
+    try {
+      var _ = future.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // The future says which.
+    }
+    return future.isDone();
   }
 
   /// Stops at once; the store lets go when the session's time is over.

@@ -341,6 +341,11 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads() ? replication.abilitiesOfAll() : replica.abilities;
   }
 
+  /// The newest version of commands that this leader knows all voters and learners to have, or 0.
+  public int versionOfAllReplicas() {
+    return replica.leads() ? replication.versionOfAllReplicas() : 0;
+  }
+
   /// Whether this leader is so new that no majority has told it which features it has.
   public boolean asksForFeatures() {
     return replica.leads()

@@ -51,6 +51,7 @@ final class Replication {
   private boolean busy;
 
   private long committedNanos;
+  private long begunNanos;
 
   Replication(
       Replica replica,
@@ -71,6 +72,7 @@ final class Replication {
     peers.clear();
     round = 0;
     decided = 0;
+    begunNanos = replica.now();
     first = replica.log.lastIndex() + 1;
     meet();
     propose(Entry.Kind.NOOP, new byte[0]);
@@ -262,6 +264,19 @@ final class Replication {
       }
     }
     return new Abilities(version, bytes, features);
+  }
+
+  /// The newest version of commands that voters and learners all know; 0 until learners have had
+  /// time to find this leader.
+  int versionOfAllReplicas() {
+    if (replica.now() - begunNanos < AWAY * replica.config.electionNanos()) {
+      return 0;
+    }
+    int version = replica.abilities.version();
+    for (Progress peer : peers.values()) {
+      version = Math.min(version, peer.abilities().version());
+    }
+    return version;
   }
 
   /// What the voters can execute, and this node cannot, as far as it has said.

@@ -84,6 +84,7 @@ public final class GroupReplica {
   private final GroupConfig config;
   private final NodeId self;
   private final OrderedBytes bytes;
+  private final int versionRequired;
 
   /// The voters that this start names.
   private final List<NodeId> told;
@@ -143,6 +144,7 @@ public final class GroupReplica {
     this.told = config.voters().isEmpty() ? List.of(self) : config.voters();
     this.steps = steps;
     this.outputs = outputs;
+    this.versionRequired = machine.versionRequired();
     Abilities own = new Abilities(machine.version(), machine.heldBytesMax(), machine.features());
     this.raft = new Raft(self, own, config.raft(), choices, outputs::tagsOf);
     this.pace = new CheckpointPace(config.checkpointBytes(), choices);
@@ -455,7 +457,11 @@ public final class GroupReplica {
 
   private void proposeDue(long nowNanos) {
     if (stopped.isEmpty() && raft.leads()) {
-      callers.proposeDue(nowNanos, raft.abilitiesOfAll().version());
+      callers.proposeDue(
+          nowNanos,
+          state.replicated().version() < versionRequired
+              ? raft.abilitiesOfAll().version()
+              : raft.versionOfAllReplicas());
     }
   }
 

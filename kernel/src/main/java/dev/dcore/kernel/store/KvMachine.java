@@ -15,8 +15,8 @@ import java.util.TreeMap;
 /// Keys and values with revisions, transactions and leases, as a state machine. A revision is a
 /// position of the log.
 ///
-/// Commands are [KvMutation]s, questions [KvQuery]s, and the bytes that come back [KvAnswer]s
-/// ([KvMessages]).
+/// Commands are [KvMutation]s and [KvAddition]s, questions [KvQuery]s, and the bytes that come back
+/// [KvAnswer]s ([KvMessages]).
 public final class KvMachine implements StateMachine {
   /// Leases of one answer.
   public static final int LEASES_MAX = 1_000;
@@ -56,6 +56,12 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    if (KvAddition.isIn(command)) {
+      return KvMessages.ANSWERS.encode(
+          add(
+              KvMessages.ADDITIONS.decodeOrThrow(command, "a command", UnknownCommand::new),
+              state));
+    }
     KvMutation mutation =
         KvMessages.MUTATIONS.decodeOrThrow(command, "a command", UnknownCommand::new);
     KvAnswer answer = apply(mutation, state);
@@ -79,6 +85,16 @@ public final class KvMachine implements StateMachine {
       case KvMutation.EndLeasePart part -> writes.end(part);
       case KvMutation.Compact(long revision) -> writes.compact(revision);
     };
+  }
+
+  private static KvAnswer add(KvAddition addition, StateWriter state) {
+    KvOp.Put put = addition.write(state);
+    if (put == null) {
+      return new KvAnswer.Decided(state.position(), false, List.of());
+    }
+    KvAnswer _ = new KvState(state).put(put); // It has no lease, so it cannot fail.
+    KvAnswer.Found sum = KvState.found(state.position(), KvState.item(state, put.key()));
+    return new KvAnswer.Decided(state.position(), true, List.of(sum));
   }
 
   private static KvAnswer decide(KvMutation.Txn txn, StateWriter state, KvState writes) {
@@ -195,12 +211,18 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
+    return 3;
+  }
+
+  /// Without [KvAddition], counters compare and set.
+  @Override
+  public int versionRequired() {
     return 2;
   }
 
   @Override
   public int versionOf(byte[] command) {
-    return command[0] < KvMessages.VERSION_2_FROM ? 1 : 2;
+    return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
   }
 
   @Override
@@ -213,6 +235,10 @@ public final class KvMachine implements StateMachine {
   @Override
   public String refusal(byte[] command, StateReader state) {
     try {
+      if (KvAddition.isIn(command)) {
+        KvOp.Put put = KvMessages.ADDITIONS.decode(command).write(state);
+        return put == null ? "" : refusal((KvMutation) put, state);
+      }
       return refusal(KvMessages.MUTATIONS.decode(command), state);
     } catch (MalformedFrame e) {
       return "a command cannot be read: " + e.reason();

@@ -14,6 +14,9 @@ public final class KvMessages {
   /// The first type of the commands that came with version 2 of [KvMachine].
   static final int VERSION_2_FROM = 9;
 
+  /// The type of [KvAddition], which came with version 3. No [KvMutation] may have it.
+  static final int ADD = 11;
+
   private static final EnumCodes<KvCompare.Target> TARGETS =
       EnumCodes.of(
           KvCompare.Target.VALUE,
@@ -112,6 +115,9 @@ public final class KvMessages {
           .plain(VERSION_2_FROM, "delete a part", KvMutation.DeletePart.class, RANGE)
           .plain(10, "end a part of a lease", KvMutation.EndLeasePart.class)
           .typed();
+
+  public static final MessageTable.Typed<KvAddition> ADDITIONS =
+      new MessageTable.Builder<KvAddition>().plain(ADD, "add", KvAddition.class).typed();
 
   private static final RecordCodec<KvQuery.Get> GET_AT =
       RecordCodec.<KvQuery.Get>of("get at")

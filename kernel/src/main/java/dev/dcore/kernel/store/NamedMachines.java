@@ -129,6 +129,11 @@ public final class NamedMachines implements StateMachine {
   }
 
   @Override
+  public int versionRequired() {
+    return keyValues.versionRequired();
+  }
+
+  @Override
   public int versionOf(byte[] command) {
     return Request.of(command) == null ? keyValues.versionOf(command) : 1;
   }

@@ -54,6 +54,12 @@ public interface StateMachine {
     return 1;
   }
 
+  /// The newest version that callers cannot do without. A group that uses it moves to a later one
+  /// only when the replicas without a vote know that too, since they would stop otherwise.
+  default int versionRequired() {
+    return version();
+  }
+
   /// The version that brought a command. It is proposed only when all voters have said that they
   /// know that version; so voters are replaced one by one, and none stops at what it does not know.
   ///

@@ -68,6 +68,11 @@ public final class UserMachine implements StateMachine {
   }
 
   @Override
+  public int versionRequired() {
+    return own("versionRequired()", machine::versionRequired);
+  }
+
+  @Override
   public int versionOf(byte[] command) {
     return machine.versionOf(command);
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.ByteWrites;
@@ -20,6 +21,7 @@ import dev.dcore.kernel.store.ReplicatedState.KeySpace;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /// What is refused before it is in the log, and what fails though it is.
@@ -59,14 +61,42 @@ class KvMachineTest {
     KvMachine machine = new KvMachine(SMALL);
     List<Integer> versions = new ArrayList<>();
     for (int type = 0; type < MessageTable.CODES; type++) {
-      if (KvMessages.MUTATIONS.table().knows(type)) {
+      if (KvMessages.MUTATIONS.table().knows(type) || KvMessages.ADDITIONS.table().knows(type)) {
         versions.add(machine.versionOf(new byte[] {(byte) type}));
       }
     }
     assertEquals(
-        List.of(1, 1, 1, 1, 1, 1, 1, 1, 2, 2),
+        List.of(1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 3),
         versions,
         "a new type needs a new version, or it stops the voters that are not upgraded yet");
+  }
+
+  @Test
+  void anAdditionChangesOnlyANumberWhoseSumFits() throws Exception {
+    assertEquals(OptionalLong.of(-3), add("n", -3));
+    assertEquals(OptionalLong.of(4), add("n", 7));
+    assertEquals(OptionalLong.empty(), add("n", Long.MAX_VALUE));
+    assertEquals(OptionalLong.of(4), add("n", 0));
+    apply(put("n", "four"));
+    assertEquals(OptionalLong.empty(), add("n", 1));
+  }
+
+  @Test
+  void anAdditionIsRefusedAsAPutIsAndUntilAllKnowIt() {
+    byte[] command = KvMessages.ADDITIONS.encode(new KvAddition(bytes("a key"), 1));
+    String tooLong = new KvMachine(SMALL).refusal(command, state.reader());
+    assertTrue(tooLong.contains("5 bytes; the limit is 4"), tooLong);
+    assertFalse(KvAddition.isUnsupported(tooLong));
+
+    Abilities all = new Abilities(2, Long.MAX_VALUE, List.of());
+    assertTrue(KvAddition.isUnsupported(state.refusal(Operation.Execute.once(command), 0, all)));
+    // As a leader of release 0.2 refuses it.
+    assertTrue(
+        KvAddition.isUnsupported(new KvMachine(SMALL).refusal(new byte[] {77}, state.reader())));
+  }
+
+  private OptionalLong add(String key, long amount) throws Exception {
+    return KvAddition.sum(apply(KvMessages.ADDITIONS.encode(new KvAddition(bytes(key), amount))));
   }
 
   @Test
@@ -283,7 +313,10 @@ class KvMachineTest {
   }
 
   private KvAnswer apply(KvMutation mutation) throws Exception {
-    byte[] command = KvMessages.MUTATIONS.encode(mutation);
+    return apply(KvMessages.MUTATIONS.encode(mutation));
+  }
+
+  private KvAnswer apply(byte[] command) throws Exception {
     byte[] entry = new ReplicatedEntry(0, Operation.Execute.once(command)).encode();
     Applied.Executed executed =
         assertInstanceOf(Applied.Executed.class, state.apply(++position, entry));

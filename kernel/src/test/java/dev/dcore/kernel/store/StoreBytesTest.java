@@ -22,6 +22,7 @@ class StoreBytesTest {
       assertArrayEquals(golden, ReplicatedEntry.decode(golden).encode());
     }
     check("kv-mutation-", KvMessages.MUTATIONS, StoreSamples.mutations());
+    check("kv-", KvMessages.ADDITIONS, Map.of("add", new KvAddition(new byte[] {'k'}, -300)));
     check("kv-query-", KvMessages.QUERIES, StoreSamples.queries());
     check("kv-answer-", KvMessages.ANSWERS, StoreSamples.answers());
     for (Map.Entry<String, ClientMessage> each : StoreSamples.clientMessages().entrySet()) {

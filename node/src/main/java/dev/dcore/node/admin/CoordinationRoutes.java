@@ -7,6 +7,7 @@ import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvWatch;
@@ -17,6 +18,7 @@ import dev.dcore.node.KeyWatch;
 import dev.dcore.node.Node;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /// Routes by which programs that are no member use the coordinator of the cluster: its commands and
@@ -50,8 +52,21 @@ final class CoordinationRoutes {
   }
 
   private Answer execute(byte[] command) throws RequestRefused {
+    if (KvAddition.isIn(command)) {
+      return add(command);
+    }
     return answer(
         () -> node.sharedKeyValues().store().execute(KvMessages.MUTATIONS.decode(command)));
+  }
+
+  /// The answer has no `sum` when the store did not add.
+  private Answer add(byte[] command) throws RequestRefused {
+    KvAddition addition =
+        KvMessages.ADDITIONS.decodeOrThrow(
+            command, "the request", why -> new RequestRefused(400, why));
+    OptionalLong sum = await(node.sharedKeyValues().store().add(addition.key(), addition.amount()));
+    JsonObject answer = new JsonObject();
+    return json(sum.isEmpty() ? answer : answer.with("sum", Long.toString(sum.getAsLong())));
   }
 
   private Answer ask(Request request, byte[] query) throws RequestRefused {

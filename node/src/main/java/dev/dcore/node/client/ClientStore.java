@@ -3,6 +3,7 @@ package dev.dcore.node.client;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
@@ -20,6 +21,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,8 @@ final class ClientStore implements KvStore {
   /// Commands and questions under way. Each takes a connection, and an agent that gets thousands
   /// closes some: also that of the request which keeps the session alive.
   static final int CALLS_MAX = 64;
+
+  private static final int UNREADABLE = 400;
 
   private final DcoreClient client;
   private final Duration timeout;
@@ -80,6 +84,24 @@ final class ClientStore implements KvStore {
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
     byte[] body = KvMessages.MUTATIONS.encode(command);
     return inTurn(() -> post(false, timeout, "/v1/coordinator/execute", body));
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
+    byte[] body = KvMessages.ADDITIONS.encode(new KvAddition(key, amount));
+    return inTurn(() -> client.ask(false, timeout, agent -> add(agent, body)));
+  }
+
+  private static OptionalLong add(AdminClient agent, byte[] body) throws IOException {
+    try {
+      String sum = agent.send("POST", "/v1/coordinator/execute", body).textOrNull("sum");
+      return sum == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(sum));
+    } catch (AdminClient.Refused e) {
+      if (e.status() == UNREADABLE) {
+        return OptionalLong.empty(); // An agent of release 0.2 does not know the command.
+      }
+      throw e;
+    }
   }
 
   @Override

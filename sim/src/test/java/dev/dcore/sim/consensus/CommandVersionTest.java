@@ -54,6 +54,24 @@ final class CommandVersionTest {
   }
 
   @Test
+  void anOptionalCommandAlsoWaitsForReplicasWithoutAVote() {
+    machines.forEach(each -> each.optional = true);
+    group.startAll();
+    group.runFor(5);
+    for (int number = 1; number <= 3; number++) {
+      replace(number, 2);
+      lead(number);
+    }
+    group.runFor(10);
+
+    assertInstanceOf(ClientReply.Rejected.class, write(NEW));
+    assertEquals("", group.status(group.node(4)).stopped());
+
+    replace(4, 2);
+    written(NEW);
+  }
+
+  @Test
   void aReplicaThatDoesNotKnowWhatIsInUseStopsAndSaysWhy() {
     machines.forEach(each -> each.release = 2);
     group.startAll();
@@ -130,6 +148,14 @@ final class CommandVersionTest {
   /// Knows the commands up to the release that is installed on its node.
   private static final class Released implements StateMachine {
     private int release = 1;
+
+    /// Whether callers can do without the commands of later releases.
+    private boolean optional;
+
+    @Override
+    public int versionRequired() {
+      return optional ? 1 : release;
+    }
 
     @Override
     public int version() {

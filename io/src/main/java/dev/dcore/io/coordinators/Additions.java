@@ -1,0 +1,145 @@
+package dev.dcore.io.coordinators;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Combines one program's additions to its counters. A counter has one command in flight, and the
+/// additions that arrive meanwhile share the next one. Where the store cannot add, that command is
+/// a compare-and-set, so callers of one program never conflict with each other. Thread-safe.
+final class Additions {
+  private final KvStore store;
+
+  /// The calls that wait, by key. A key is here while a thread sends its batches.
+  private final Map<String, Set<Call>> waiting = new HashMap<>();
+
+  private static final class Call {
+    private final long amount;
+
+    /// Empty when it is no `long`.
+    private final CompletableFuture<OptionalLong> sum = new CompletableFuture<>();
+
+    Call(long amount) {
+      this.amount = amount;
+    }
+  }
+
+  Additions(KvStore store) {
+    this.store = store;
+  }
+
+  /// As [Counter#add].
+  long add(String key, long amount) throws KvStoreFailed, InterruptedException {
+    Call call = new Call(amount);
+    Set<Call> calls;
+    synchronized (this) {
+      if (!waiting.containsKey(key)) {
+        Thread.ofVirtual().name("dcore-counter").start(() -> sendAll(key));
+      }
+      calls = waiting.computeIfAbsent(key, _ -> new LinkedHashSet<>());
+      calls.add(call);
+    }
+    try {
+      return StoreCalls.await(call.sum).orElseThrow(() -> new ArithmeticException("long overflow"));
+    } catch (InterruptedException e) {
+      synchronized (this) {
+        calls.remove(call);
+      }
+      throw e;
+    }
+  }
+
+  private void sendAll(String key) {
+    for (List<Call> batch = take(key); !batch.isEmpty(); batch = take(key)) {
+      try {
+        send(Bytes.utf8(key), batch);
+      } catch (KvStoreFailed | InterruptedException | RuntimeException e) {
+        batch.forEach(call -> call.sum.completeExceptionally(e));
+      }
+    }
+  }
+
+  /// Takes amounts of one sign whose total is a `long`. Each caller's sum then lies between the
+  /// numbers before and after the command, and cannot overflow if the last one does not.
+  private synchronized List<Call> take(String key) {
+    List<Call> batch = new ArrayList<>();
+    long total = 0;
+    for (Iterator<Call> each = waiting.getOrDefault(key, Set.of()).iterator(); each.hasNext(); ) {
+      Call call = each.next();
+      if (total == 0 || ((total < 0) == (call.amount < 0) && fits(total, call.amount))) {
+        total += call.amount;
+        batch.add(call);
+        each.remove();
+      }
+    }
+    if (batch.isEmpty()) {
+      waiting.remove(key);
+    }
+    return batch;
+  }
+
+  private void send(byte[] key, List<Call> batch) throws KvStoreFailed, InterruptedException {
+    long total = batch.stream().mapToLong(call -> call.amount).sum();
+    OptionalLong after = StoreCalls.await(store.add(key, total));
+    long before = after.isPresent() ? after.getAsLong() - total : compareAndSet(key, batch);
+    for (Call call : batch) {
+      if (fits(before, call.amount)) {
+        before += call.amount;
+        call.sum.complete(OptionalLong.of(before));
+      } else {
+        call.sum.complete(OptionalLong.empty());
+      }
+    }
+  }
+
+  /// Adds the amounts that fit.
+  ///
+  /// @return the number before
+  private long compareAndSet(byte[] key, List<Call> batch)
+      throws KvStoreFailed, InterruptedException {
+    while (true) {
+      KvItem found = StoreCalls.get(store, key).orElse(null);
+      long before = number(found);
+      long sum = before;
+      for (Call call : batch) {
+        sum += fits(sum, call.amount) ? call.amount : 0;
+      }
+      KvCompare unchanged =
+          found == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, found.revision());
+      KvOp put = new KvOp.Put(key, Bytes.utf8(Long.toString(sum)));
+      KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(put), List.of());
+      if (StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded()) {
+        return before;
+      }
+    }
+  }
+
+  private static boolean fits(long number, long amount) {
+    return amount < 0 ? number >= Long.MIN_VALUE - amount : number <= Long.MAX_VALUE - amount;
+  }
+
+  /// The number of a counter's key, or 0 for none.
+  static long number(@Nullable KvItem item) throws KvStoreFailed {
+    if (item == null) {
+      return 0;
+    }
+    try {
+      return Long.parseLong(Names.text(item.value()));
+    } catch (NumberFormatException _) {
+      throw new KvStoreFailed("the key " + Names.text(item.key()) + " holds no number", false);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.dcore.io.coordinators;
+
+import dev.dcore.kernel.store.KvAnswer;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Queues the callers of each lock inside one program, and admits a few at a time to the store's
+/// queue, in the order of arrival. The store's work for a grant then does not depend on the number
+/// of callers, and a contender of another program waits behind only those few. Thread-safe.
+///
+/// Only the store grants a lock: each admitted caller has its own key and fencing token.
+final class LocalQueues {
+  /// Callers of one lock that wait in the store. Each costs a key and a watch. Several are admitted
+  /// so that the next one is already in place when the holder lets go.
+  static final int ADMITTED_MAX = 4;
+
+  private final Map<String, Line> lines = new HashMap<>();
+
+  /// The callers of one lock.
+  private static final class Line {
+    private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+    private int admitted;
+
+    /// The admitted caller whose request is not sent yet. The next one must not overtake it.
+    private @Nullable Turn entering;
+
+    private @Nullable CompletableFuture<KvAnswer> query;
+
+    void advance() {
+      if (entering == null && admitted < ADMITTED_MAX && !waiting.isEmpty()) {
+        Turn next = waiting.removeFirst();
+        entering = next;
+        admitted++;
+        next.admission.complete(null);
+      }
+    }
+  }
+
+  /// Puts a caller at the end of a lock's queue.
+  synchronized Turn join(String lock) {
+    Line line = lines.computeIfAbsent(lock, _ -> new Line());
+    Turn turn = new Turn(lock, line);
+    line.waiting.add(turn);
+    line.advance();
+    return turn;
+  }
+
+  /// One caller's place. It is closed when the caller has the grant or gives up.
+  final class Turn implements AutoCloseable {
+    private final String lock;
+    private final Line line;
+    private final CompletableFuture<@Nullable Void> admission = new CompletableFuture<>();
+
+    private Turn(String lock, Line line) {
+      this.lock = lock;
+      this.line = line;
+    }
+
+    /// Done when the caller may enter the store's queue.
+    CompletableFuture<?> admission() {
+      return admission;
+    }
+
+    /// Reports that the caller's request to enter is on its way.
+    void entered() {
+      synchronized (LocalQueues.this) {
+        if (line.entering == this) {
+          line.entering = null;
+          line.advance();
+        }
+      }
+    }
+
+    /// Asks the store about the lock. In a crowd, all callers share the query that is in flight.
+    CompletableFuture<KvAnswer> query(Supplier<CompletableFuture<KvAnswer>> ask) {
+      synchronized (LocalQueues.this) {
+        CompletableFuture<KvAnswer> query = line.query;
+        if (query == null || query.isDone() || line.admitted < ADMITTED_MAX) {
+          query = ask.get();
+          line.query = query;
+        }
+        return query;
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (LocalQueues.this) {
+        if (!line.waiting.remove(this)) {
+          line.admitted--;
+        }
+        entered();
+        line.advance();
+        if (line.admitted == 0) {
+          lines.remove(lock);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package dev.dcore.io.coordinators;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Many callers of one lock or counter in one program, and what they cost the store.
+class CrowdTest {
+  private static final int CROWD = 200;
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  private final MemoryStore memory = new MemoryStore();
+  private final Counted counted = new Counted();
+  private final LinearizableStore crowded = new LinearizableStore(counted, "crowded", LONG);
+  private final LinearizableStore other = new LinearizableStore(memory, "other", LONG);
+
+  @AfterEach
+  void close() {
+    crowded.close();
+    other.close();
+    memory.close();
+  }
+
+  @Test
+  void aCrowdComesInInItsOrderAndAnotherProgramWaitsForOnlyAFew() throws Exception {
+    Grant first = other.lock("l").acquire(LONG);
+    List<Future<Long>> tokens = crowd(() -> token(crowded.lock("l")));
+    awaitContenders(other.lock("l"), 1 + LocalQueues.ADMITTED_MAX);
+    Future<Long> latecomer = start(() -> token(other.lock("l")));
+    awaitContenders(other.lock("l"), 2 + LocalQueues.ADMITTED_MAX);
+
+    first.close();
+
+    List<Long> inOrder = all(tokens);
+    assertEquals(inOrder.stream().sorted().distinct().toList(), inOrder);
+    assertTrue(latecomer.get() < inOrder.get(LocalQueues.ADMITTED_MAX));
+  }
+
+  @Test
+  void callersThatGiveUpInTheProgramWriteNothing() throws Exception {
+    List<Function<LinearizableStore, Lock>> kinds =
+        List.of(
+            store -> store.lock("l"),
+            store -> store.readLock("l"),
+            store -> store.election("l").lock());
+    for (Function<LinearizableStore, Lock> kind : kinds) {
+      Lock held = kind == kinds.getLast() ? kind.apply(other) : other.lock("l");
+      Grant first = held.acquire(LONG);
+      List<Future<Long>> patient = crowd(() -> token(kind.apply(crowded)));
+      awaitContenders(held, 1 + LocalQueues.ADMITTED_MAX);
+      int before = counted.commands.get();
+
+      for (int i = 0; i < 20; i++) {
+        assertThrows(NotGranted.class, () -> kind.apply(crowded).acquire(Duration.ZERO));
+      }
+
+      assertEquals(before, counted.commands.get());
+      first.close();
+      assertEquals(CROWD, all(patient).stream().distinct().count());
+    }
+  }
+
+  @Test
+  void aCrowdThatDoesNotWaitGetsAllThatIsFreeAndNoMore() throws Exception {
+    assertEquals(CROWD, granted(crowd(() -> crowded.readLock("r").acquire(Duration.ZERO))));
+    assertEquals(20, granted(crowd(() -> crowded.semaphore("s", 20).acquire(Duration.ZERO))));
+    assertEquals(1, granted(crowd(() -> crowded.lock("l").acquire(Duration.ZERO))));
+  }
+
+  @Test
+  void closingEndsAllThatQueueInTheProgram() throws Exception {
+    try (Grant _ = other.lock("l").acquire(LONG)) {
+      List<Future<Long>> waiting = crowd(() -> token(crowded.lock("l")));
+
+      crowded.close();
+
+      for (Future<Long> each : waiting) {
+        assertInstanceOf(IllegalStateException.class, failure(each));
+      }
+    }
+  }
+
+  @Test
+  void additionsShareACommandAndEachGetsItsOwnSum() throws Exception {
+    counted.open = new CompletableFuture<>();
+    List<Future<Long>> sums = crowd(() -> crowded.counter("c").add(1));
+
+    counted.open.complete(true);
+
+    assertEquals(LongStream.rangeClosed(1, CROWD).boxed().toList(), all(sums));
+    assertTrue(counted.commands.get() <= 2, counted.commands + " commands");
+  }
+
+  @Test
+  void anAdditionThatOverflowsFailsAlone() throws Exception {
+    Counter counter = crowded.counter("c");
+    counted.open = new CompletableFuture<>();
+    List<Future<Long>> sums = new ArrayList<>();
+    for (long amount : new long[] {Long.MAX_VALUE - 5, 6, 2, -10}) {
+      sums.add(start(() -> counter.add(amount)));
+    }
+
+    counted.open.complete(true);
+
+    assertInstanceOf(ArithmeticException.class, failure(sums.remove(1)));
+    assertEquals(3, all(sums).size());
+    assertEquals(Long.MAX_VALUE - 13, counter.get());
+  }
+
+  private static long token(Lock lock) throws Exception {
+    try (Grant grant = lock.acquire(LONG)) {
+      return grant.fencingToken();
+    }
+  }
+
+  private static void awaitContenders(Lock lock, int count) throws Exception {
+    List<Contender> contenders;
+    do {
+      contenders = lock.contenders();
+    } while (contenders.size() < count);
+    assertEquals(count, contenders.size());
+  }
+
+  /// Callers that arrive one after the other.
+  private static <T> List<Future<T>> crowd(Callable<T> call) {
+    List<Future<T>> calls = new ArrayList<>();
+    for (int i = 0; i < CROWD; i++) {
+      calls.add(start(call));
+    }
+    return calls;
+  }
+
+  /// Returns when the call waits or has ended.
+  private static <T> Future<T> start(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread thread = Thread.startVirtualThread(task);
+    while (thread.getState() == Thread.State.RUNNABLE
+        || thread.getState() == Thread.State.BLOCKED) {
+      LockSupport.parkNanos(50_000);
+    }
+    return task;
+  }
+
+  private static <T> List<T> all(List<Future<T>> calls) throws Exception {
+    List<T> results = new ArrayList<>();
+    for (Future<T> each : calls) {
+      results.add(each.get());
+    }
+    return results;
+  }
+
+  private static int granted(List<Future<Grant>> calls) throws InterruptedException {
+    int granted = 0;
+    for (Future<Grant> each : calls) {
+      try {
+        granted += each.get().held() ? 1 : 0;
+      } catch (ExecutionException e) {
+        assertInstanceOf(NotGranted.class, e.getCause());
+      }
+    }
+    return granted;
+  }
+
+  private static Throwable failure(Future<?> call) {
+    return assertThrows(ExecutionException.class, call::get).getCause();
+  }
+
+  /// Counts commands, and holds them back until it is open.
+  private final class Counted implements KvStore {
+    private final AtomicInteger commands = new AtomicInteger();
+    private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
+
+    @Override
+    public Guarantees guarantees() {
+      return memory.guarantees();
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> execute(KvMutation command) {
+      commands.incrementAndGet();
+      return open.thenCompose(_ -> memory.execute(command));
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+      return memory.ask(query, level);
+    }
+
+    @Override
+    public CompletableFuture<KvAnswer> keepAlive(long lease) {
+      return memory.keepAlive(lease);
+    }
+
+    @Override
+    public CompletableFuture<Notices> watch(KvWatch watch) {
+      return memory.watch(watch);
+    }
+
+    @Override
+    public void close() {}
+  }
+}
