@@ -1,8 +1,10 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +31,13 @@ final class Call {
   /// Children of a directory that can be listed: some megabytes of names, and a tenth of a second.
   static final int CHILDREN_MAX = 100_000;
 
+  /// A server breaks the connection when a request has a mebibyte, and fails all that are in
+  /// flight.
+  static final int REQUEST_BYTES_MAX = 1_000_000;
+
+  /// Bytes of a read beside its path.
+  private static final int READ_BYTES = 16;
+
   /// Keys that are deleted together: a message of a hundred kilobytes where their names are long.
   private static final int TOGETHER_MAX = 100;
 
@@ -51,44 +60,33 @@ final class Call {
     T send(ZooKeeper client) throws KeeperException, InterruptedException;
   }
 
+  /// A request that may be executed twice.
   private <T> T repeat(Request<T> request)
       throws KeeperException, KvStoreFailed, InterruptedException {
     while (true) {
       try {
-        return repeat(connection, request);
-      } catch (KeeperException.SessionExpiredException _) {
-        // The next session begins.
-      }
-    }
-  }
-
-  /// A request that may be executed twice.
-  private <T> T repeat(Connection via, Request<T> request)
-      throws KeeperException, KvStoreFailed, InterruptedException {
-    while (true) {
-      try {
-        return request.send(client(via));
+        return request.send(client());
       } catch (KeeperException.ConnectionLossException
-          | KeeperException.RequestTimeoutException _) {
-        // The next server may answer.
+          | KeeperException.RequestTimeoutException
+          | KeeperException.SessionExpiredException _) {
+        // The next server may answer, or the next session.
       }
     }
   }
 
-  private ZooKeeper client(Connection via)
-      throws KvStoreFailed, KeeperException, InterruptedException {
+  private ZooKeeper client() throws KvStoreFailed, KeeperException, InterruptedException {
     if (connection.isClosed()) {
       throw new IllegalStateException("the store is closed");
     }
-    return via.await(untilNanos);
+    return connection.await(untilNanos);
   }
 
   /// A request that is executed once, or not at all.
   ///
   /// @throws KeeperException when it was not executed
-  private <T> T once(Connection via, Request<T> request)
+  private <T> T once(Request<T> request)
       throws KeeperException, KvStoreFailed, InterruptedException {
-    ZooKeeper client = client(via);
+    ZooKeeper client = client();
     try {
       return request.send(client);
     } catch (KeeperException.ConnectionLossException | KeeperException.RequestTimeoutException _) {
@@ -138,37 +136,81 @@ final class Call {
     return ensemble.acl();
   }
 
-  /// Reads nodes as they were at one moment. All that watchers hear of until then was told before.
+  /// Reads nodes as they were at one moment, or in their order if they need several requests. All
+  /// that watchers hear of until then was told before.
   ///
   /// @return null for each that is not there
   List<@Nullable Node> nodes(List<String> paths) throws KvStoreFailed, InterruptedException {
-    if (paths.isEmpty()) {
-      return List.of();
-    }
-    List<Op> reads = paths.stream().map(Op::getData).toList();
-    try {
-      return found(repeat(client -> ordered(client, reads)));
-    } catch (KeeperException e) {
-      throw failed(e);
-    }
-  }
-
-  private List<@Nullable Node> found(List<OpResult> results) throws KeeperException {
     List<@Nullable Node> nodes = new ArrayList<>();
-    for (OpResult result : results) {
-      switch (result) {
-        case OpResult.GetDataResult found ->
-            nodes.add(
-                new Node(found.getData() == null ? NO_BYTES : found.getData(), found.getStat()));
-        case OpResult.ErrorResult error
-            when error.getErr() == KeeperException.Code.NONODE.intValue() ->
-            nodes.add(null);
-        case OpResult.ErrorResult error ->
-            throw KeeperException.create(KeeperException.Code.get(error.getErr()), space.root());
-        default -> throw new IllegalStateException("an answer is of another kind: " + result);
+    while (nodes.size() < paths.size()) {
+      List<String> rest = paths.subList(nodes.size(), paths.size());
+      List<String> part = rest.subList(0, fitting(rest));
+      List<Op> reads = reads(space, part);
+      try {
+        nodes.addAll(found(space, part, repeat(client -> ordered(client, reads))));
+      } catch (KeeperException e) {
+        throw failed(e);
       }
     }
     return nodes;
+  }
+
+  /// How many of these nodes one request can read.
+  int fitting(List<String> paths) {
+    int binding = READ_BYTES + bytes(space.binding(""));
+    int bytes = 0;
+    for (int i = 0; i < paths.size(); i++) {
+      bytes += READ_BYTES + bytes(paths.get(i)) + (Space.isKey(paths.get(i)) ? binding : 0);
+      if (bytes > REQUEST_BYTES_MAX) {
+        return Math.max(1, i);
+      }
+    }
+    return paths.size();
+  }
+
+  static int bytes(String path) {
+    return path.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  /// The reads of nodes: that of a key is followed by that of its binding.
+  static List<Op> reads(Space space, List<String> paths) {
+    List<Op> reads = new ArrayList<>();
+    for (String path : paths) {
+      reads.add(Op.getData(path));
+      if (Space.isKey(path)) {
+        reads.add(Op.getData(space.binding(path)));
+      }
+    }
+    return reads;
+  }
+
+  /// The nodes by the results of their [#reads].
+  static List<@Nullable Node> found(Space space, List<String> paths, List<OpResult> results)
+      throws KeeperException {
+    List<@Nullable Node> nodes = new ArrayList<>();
+    Iterator<OpResult> each = results.iterator();
+    for (String path : paths) {
+      Node node = found(space, each.next());
+      Node binding = Space.isKey(path) ? found(space, each.next()) : null;
+      nodes.add(
+          node == null || binding == null
+              ? node
+              : new Node(node.data(), node.stat(), LeasedKeys.lease(node.stat(), binding)));
+    }
+    return nodes;
+  }
+
+  private static @Nullable Node found(Space space, OpResult result) throws KeeperException {
+    return switch (result) {
+      case OpResult.GetDataResult found ->
+          new Node(found.getData() == null ? NO_BYTES : found.getData(), found.getStat(), 0);
+      case OpResult.ErrorResult error
+          when error.getErr() == KeeperException.Code.NONODE.intValue() ->
+          null;
+      case OpResult.ErrorResult error ->
+          throw KeeperException.create(KeeperException.Code.get(error.getErr()), space.root());
+      default -> throw new IllegalStateException("an answer is of another kind: " + result);
+    };
   }
 
   /// Nodes as they were at a revision or soon after it.
@@ -177,7 +219,7 @@ final class Call {
   /// As [#now] and [#nodes] after it, in the time of one: a server executes the requests of a
   /// session in their order.
   Snapshot latest(List<String> paths) throws KvStoreFailed, InterruptedException {
-    List<Op> reads = paths.stream().map(Op::getData).toList();
+    List<Op> reads = reads(space, paths);
     while (true) {
       try {
         return repeat(
@@ -196,7 +238,7 @@ final class Call {
                     }
                   },
                   null);
-              List<@Nullable Node> nodes = found(ordered(client, reads));
+              List<@Nullable Node> nodes = found(space, paths, ordered(client, reads));
               long revision = answer(clock).getMzxid();
               connection.see(revision);
               return new Snapshot(revision, nodes);
@@ -280,7 +322,34 @@ final class Call {
     }
   }
 
+  /// The paths of the nodes in a directory; none when it is not there.
+  List<String> children(String directory) throws KvStoreFailed, InterruptedException {
+    try {
+      return repeat(client -> client.getChildren(directory, false)).stream()
+          .map(name -> directory + "/" + name)
+          .toList();
+    } catch (KeeperException.NoNodeException _) {
+      return List.of();
+    } catch (KeeperException e) {
+      throw failed(e);
+    }
+  }
+
   // ---------------------------------------------------------------------------------------- writes
+
+  /// Gives a node the data that it has, and so a new version.
+  ///
+  /// @return whether it is there
+  boolean rewrite(String path, byte[] data) throws KvStoreFailed, InterruptedException {
+    try {
+      connection.see(repeat(client -> client.setData(path, data, -1)).getMzxid());
+      return true;
+    } catch (KeeperException.NoNodeException _) {
+      return false;
+    } catch (KeeperException e) {
+      throw failed(e);
+    }
+  }
 
   /// Sets the value of a node.
   ///
@@ -288,7 +357,7 @@ final class Call {
   @Nullable Stat set(String path, byte[] value) throws KvStoreFailed, InterruptedException {
     while (true) {
       try {
-        Stat written = once(connection, client -> client.setData(path, value, -1));
+        Stat written = once(client -> client.setData(path, value, -1));
         connection.see(written.getMzxid());
         return written;
       } catch (KeeperException.NoNodeException _) {
@@ -303,12 +372,10 @@ final class Call {
 
   /// Executes all of them, or none.
   ///
-  /// @param via the session that owns what is created for a time, or null
   /// @return null when something is not as the steps expect it: what to do is found out again
-  @Nullable List<OpResult> commit(@Nullable Connection via, List<Op> steps)
-      throws KvStoreFailed, InterruptedException {
+  @Nullable List<OpResult> commit(List<Op> steps) throws KvStoreFailed, InterruptedException {
     try {
-      return once(via == null ? connection : via, client -> client.multi(steps));
+      return once(client -> client.multi(steps));
     } catch (KeeperException.NoNodeException e) {
       for (int i = 0; i < steps.size(); i++) {
         if (e.getResults().get(i) instanceof OpResult.ErrorResult error
@@ -319,11 +386,23 @@ final class Call {
       return null;
     } catch (KeeperException.BadVersionException
         | KeeperException.NodeExistsException
+        | KeeperException.NotEmptyException
         | KeeperException.SessionExpiredException _) {
       return null;
     } catch (KeeperException e) {
       throw failed(e);
     }
+  }
+
+  /// As [#commit], for steps of whose results only the revision matters: it is [#seen] afterwards.
+  boolean commits(List<Op> steps) throws KvStoreFailed, InterruptedException {
+    List<Op> all = new ArrayList<>(steps);
+    all.add(space.tick());
+    List<OpResult> results = commit(all);
+    if (results != null) {
+      long _ = revision(results);
+    }
+    return results != null;
   }
 
   /// The revision of a transaction that ended with [Space#tick].
@@ -334,9 +413,12 @@ final class Call {
   }
 
   private void onMissing(Op step) throws KvStoreFailed, InterruptedException {
+    boolean creates = step.getType() == ZooDefs.OpCode.create;
     if (!step.getPath().startsWith(space.keys() + "/")) {
-      makeSpace();
-    } else if (step.getType() == ZooDefs.OpCode.create) {
+      if (creates || space.fixed().contains(step.getPath())) {
+        makeSpace();
+      }
+    } else if (creates) {
       makeDirectories(space.above(step.getPath()).reversed());
     }
   }
@@ -425,56 +507,12 @@ final class Call {
     if (steps.isEmpty()) {
       return 0;
     }
-    steps.add(space.tick());
-    List<OpResult> results = commit(null, steps);
-    if (results == null) {
-      return -1;
-    }
-    long _ = revision(results);
-    return steps.size() - 1;
+    return commits(steps) ? steps.size() : -1;
   }
 
   /// The failure of a command of which a part was executed.
   static KvStoreFailed halfDone(KvStoreFailed failed) {
     return new KvStoreFailed(String.valueOf(failed.getMessage()), true);
-  }
-
-  // ---------------------------------------------------------------------------------------- leases
-
-  /// A session as the servers granted it.
-  record Session(long id, int timeoutMillis) {}
-
-  Session open(Connection session) throws KvStoreFailed, InterruptedException {
-    try {
-      return repeat(
-          session, client -> new Session(client.getSessionId(), client.getSessionTimeout()));
-    } catch (KeeperException e) {
-      throw failed(e);
-    }
-  }
-
-  /// Lets a session write, which it can only if it has not ended.
-  boolean isAlive(Connection session) throws KvStoreFailed, InterruptedException {
-    try {
-      Stat clock = repeat(session, client -> client.setData(space.clock(), NO_BYTES, -1));
-      connection.see(clock.getMzxid());
-      return true;
-    } catch (KeeperException.SessionExpiredException _) {
-      return false;
-    } catch (KeeperException e) {
-      throw failed(e);
-    }
-  }
-
-  /// Keys that a session owns; null when it has ended.
-  @Nullable List<String> owned(Connection session) throws KvStoreFailed, InterruptedException {
-    try {
-      return repeat(session, ZooKeeper::getEphemerals);
-    } catch (KeeperException.SessionExpiredException _) {
-      return null;
-    } catch (KeeperException e) {
-      throw failed(e);
-    }
   }
 
   // --------------------------------------------------------------------------------------- watches
@@ -510,7 +548,9 @@ final class Call {
     return new KvStoreFailed(
         e instanceof KeeperException.NoAuthException
             ? ensemble.refusal(space.root())
-            : "ZooKeeper refused it: " + e.getMessage(),
+            : e instanceof KeeperException.UnimplementedException
+                ? "this ZooKeeper is too old: the servers need version 3.6 or later"
+                : "ZooKeeper refused it: " + e.getMessage(),
         false);
   }
 }

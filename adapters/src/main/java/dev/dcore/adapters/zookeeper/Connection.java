@@ -10,11 +10,13 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
-/// A session with the servers.
+/// A session with the servers, which is replaced when it has expired.
 final class Connection implements AutoCloseable {
+  /// The session owns no nodes. Its client leaves a server that is silent for two thirds of this.
+  private static final int SESSION_MILLIS = 6_000;
+
   private final Ensemble ensemble;
-  private final int sessionMillis;
-  private final @Nullable Listener listener;
+  private final Listener listener;
 
   private final AtomicLong seen = new AtomicLong();
 
@@ -23,36 +25,28 @@ final class Connection implements AutoCloseable {
   private int sessions;
   private boolean met;
   private boolean connected;
-  private boolean expired;
   private boolean closed;
 
-  /// Hears of a session that is replaced when it has expired.
-  ///
-  /// @param changed takes the nodes that are watched
+  /// @param changed takes the events of nodes that are watched
   /// @param returned runs when the servers are back, and changes may have been missed
-  record Listener(Consumer<String> changed, Runnable returned) {}
+  record Listener(Consumer<WatchedEvent> changed, Runnable returned) {}
 
-  /// @param sessionMillis time after which the servers end a session that is silent; the client
-  ///   leaves a server that is silent for two thirds of it
-  /// @param listener null for a session that is not replaced
-  Connection(Ensemble ensemble, int sessionMillis, @Nullable Listener listener)
-      throws KvStoreFailed {
+  Connection(Ensemble ensemble, Listener listener) throws KvStoreFailed {
     this.ensemble = ensemble;
-    this.sessionMillis = sessionMillis;
     this.listener = listener;
     open();
   }
 
   private synchronized void open() throws KvStoreFailed {
     int session = ++sessions;
-    client = ensemble.open(sessionMillis, event -> onEvent(session, event));
+    client = ensemble.open(SESSION_MILLIS, event -> onEvent(session, event));
   }
 
   private void onEvent(int session, WatchedEvent event) {
     boolean returned = event.getType() == EventType.None && onState(session, event);
-    if (listener != null && event.getPath() != null) {
-      listener.changed().accept(event.getPath());
-    } else if (listener != null && returned) {
+    if (event.getPath() != null) {
+      listener.changed().accept(event);
+    } else if (returned) {
       listener.returned().run();
     }
   }
@@ -72,11 +66,6 @@ final class Connection implements AutoCloseable {
         return back;
       }
       case Expired -> {
-        if (listener == null) {
-          expired = true;
-          notifyAll();
-          return false;
-        }
         try {
           open();
         } catch (KvStoreFailed e) {
@@ -95,7 +84,7 @@ final class Connection implements AutoCloseable {
   synchronized ZooKeeper await(long untilNanos)
       throws KvStoreFailed, KeeperException.SessionExpiredException, InterruptedException {
     while (true) {
-      if (closed || expired) {
+      if (closed) {
         throw new KeeperException.SessionExpiredException();
       }
       long left = untilNanos - System.nanoTime();
@@ -130,11 +119,6 @@ final class Connection implements AutoCloseable {
 
   synchronized boolean isClosed() {
     return closed;
-  }
-
-  /// Whether it was closed, or has expired and is not replaced.
-  synchronized boolean isOver() {
-    return closed || expired;
   }
 
   /// Ends the session at the servers: at once, or when one of them is there again, if that is soon.

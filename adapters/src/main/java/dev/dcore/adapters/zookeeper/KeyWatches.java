@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.Watcher;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Notices are in the order of revisions, although keys change while others are read. An answer
 /// comes after the events of all changes that it has. So once the keys of these events have been
 /// read as well, all is known up to the last revision of that answer.
+///
+/// A missing key is reported only by the read that follows the event of its deletion. An earlier
+/// read may miss it too, and would report the same deletion twice.
 final class KeyWatches {
   private static final WatchLimits LIMITS = WatchLimits.DEFAULT;
 
@@ -53,12 +57,12 @@ final class KeyWatches {
   }
 
   /// Takes a node that was created, changed or deleted.
-  void onChange(String path) {
+  void onChange(String path, boolean deleted) {
     if (!watches.isEmpty() && Space.isKey(path)) {
       byte[] key = space.key(path);
       for (Watch watch : watches) {
         if (watch.range.contains(key)) {
-          watch.onChange(path);
+          watch.onChange(path, deleted);
         }
       }
     }
@@ -101,7 +105,10 @@ final class KeyWatches {
     private final String path;
 
     // The fields below are guarded by this object.
-    private final Set<String> changed = new LinkedHashSet<>();
+
+    /// Nodes that have had events, and whether one of these was a deletion.
+    private final Map<String, Boolean> changed = new LinkedHashMap<>();
+
     private final Watcher backlog;
     private boolean missed;
     private boolean working = true;
@@ -137,13 +144,13 @@ final class KeyWatches {
       Thread.startVirtualThread(this::work);
     }
 
-    void onChange(String node) {
+    void onChange(String node, boolean deleted) {
       synchronized (this) {
         if (changed.size() >= LIMITS.eventsMax()) {
           changed.clear();
           missed = true;
         }
-        changed.add(node);
+        changed.merge(node, deleted, Boolean::logicalOr);
       }
       wake();
     }
@@ -170,10 +177,10 @@ final class KeyWatches {
       try {
         while (true) {
           boolean again;
-          List<String> nodes;
+          Map<String, Boolean> nodes;
           synchronized (this) {
             again = missed;
-            nodes = List.copyOf(changed);
+            nodes = new LinkedHashMap<>(changed);
             missed = false;
             changed.clear();
             if (ended || (!again && nodes.isEmpty())) {
@@ -203,8 +210,9 @@ final class KeyWatches {
       }
     }
 
-    private List<KvItem> read(List<String> nodes, Call call)
+    private List<KvItem> read(Map<String, Boolean> deletions, Call call)
         throws KvStoreFailed, InterruptedException {
+      List<String> nodes = List.copyOf(deletions.keySet());
       List<KvItem> items = new ArrayList<>();
       for (int at = 0; at < nodes.size(); at += TOGETHER) {
         List<String> keys = nodes.subList(at, Math.min(nodes.size(), at + TOGETHER));
@@ -213,7 +221,11 @@ final class KeyWatches {
         Map<String, @Nullable Node> read = call.nodes(all);
         for (String key : keys) {
           Node node = read.get(key);
-          items.add(node == null ? deleted(key, read) : space.item(space.key(key), node));
+          if (node != null) {
+            items.add(space.item(space.key(key), node));
+          } else if (deletions.getOrDefault(key, false)) {
+            items.add(deleted(key, read));
+          }
         }
       }
       return items;

@@ -4,267 +4,224 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.Lease;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
 import org.jspecify.annotations.Nullable;
 
-/// Leases of this program, each a session of its own, which owns its keys.
+/// Leases as nodes, which any program can keep alive and end. A session cannot be a lease: the
+/// servers shorten its time to their `maxSessionTimeout`, and it dies with one connection.
 ///
-/// ZooKeeper's client keeps a session alive for as long as the program runs. So this ends those
-/// that the program has not kept alive in time.
-final class Leases implements AutoCloseable {
-  /// Each takes a connection and two threads. Servers may take fewer connections from one machine:
-  /// 60, unless their `maxClientCnxns` says otherwise.
-  private static final int LEASES_MAX = 256;
+/// ```text
+/// offset  0     8
+///         +-----+-------+
+///         | ttl | flags |      nanoseconds, big endian; flag 1: made for one key
+///         +-----+-------+
+/// ```
+///
+/// A keep-alive writes the node again, and [Expiry] ends a lease whose node has not changed for its
+/// time. A small lease ends in one transaction with its keys. A large one is first replaced by a
+/// tombstone, so that another program deletes the rest of its keys if this one dies.
+final class Leases {
+  /// Every program has a timer for each, and lists them all when it connects.
+  private static final int LEASES_MAX = Call.CHILDREN_MAX / 2;
 
-  /// Of all paths of a lease. The end of a session is one record with all of them, and a server
-  /// that finds one of a mebibyte in its log does not start again (ZOOKEEPER-4306).
-  private static final int PATH_BYTES_MAX = 512 << 10;
+  /// The time of a tombstone, which is written again with each part of the keys.
+  private static final long TOMBSTONE_NANOS = 5_000_000_000L;
 
-  private static final int SESSION_MILLIS_MAX = 24 * 3_600_000;
+  private static final byte FOR_ONE_KEY = 1;
+  private static final int TOGETHER = 256;
 
-  private final Ensemble ensemble;
-  private final Map<Long, Held> leases = new ConcurrentSkipListMap<>();
+  private final Space space;
+  private final LeasedKeys keys;
 
-  /// A lease, and the session that owns its keys.
-  static final class Held {
-    final Connection session;
-    private final long id;
-    private final long ttlNanos;
-    private final long granted;
-    private long endNanos;
-    private boolean ended;
-
-    private final ReentrantLock admitting = new ReentrantLock();
-
-    /// At least those of its keys: it does not hear of deletions. Guarded by [#admitting].
-    private long pathBytes;
-
-    /// Those of them that are on their way to the servers.
-    private final AtomicLong comingBytes = new AtomicLong();
-
-    /// The key that it was made for, once that is written.
-    private volatile @Nullable String madeFor;
-
-    Held(Connection session, long id, long ttlNanos, long granted, long fromNanos) {
-      this.session = session;
-      this.id = id;
-      this.ttlNanos = ttlNanos;
-      this.granted = granted;
-      this.endNanos = fromNanos + ttlNanos;
-    }
-
-    /// @return whether it had not ended
-    private synchronized boolean extend(long fromNanos) {
-      endNanos = Math.max(endNanos, fromNanos + ttlNanos);
-      return !ended && !session.isOver();
-    }
-
-    /// Waits until its time is over.
-    private synchronized void awaitEnd() throws InterruptedException {
-      while (!ended && !session.isOver()) {
-        long left = endNanos - System.nanoTime();
-        if (left <= 0) {
-          ended = true;
-          return;
-        }
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      }
-    }
-
-    private synchronized void end() {
-      ended = true;
-      notifyAll();
-    }
+  Leases(Space space, LeasedKeys keys) {
+    this.space = space;
+    this.keys = keys;
   }
 
-  Leases(Ensemble ensemble) {
-    this.ensemble = ensemble;
+  LeasedKeys keys() {
+    return keys;
   }
 
-  /// The servers give a session a time within their own bounds. They count it from when the leader
-  /// heard of the session last: up to half a tick before a write that proves that it lasts. Two
-  /// ticks are the shortest time of a session, so a lease lasts for three quarters of its time.
-  ///
-  /// @param exact whether it ends after its own time, although the program does not keep it alive
-  KvAnswer grant(long ttlNanos, boolean exact, Call call)
+  private static byte[] encode(long ttlNanos, boolean forOneKey) {
+    return ByteBuffer.allocate(Long.BYTES + 1)
+        .putLong(ttlNanos)
+        .put(forOneKey ? FOR_ONE_KEY : 0)
+        .array();
+  }
+
+  /// The time of a lease or of a tombstone.
+  static long ttlNanos(Node lease) {
+    return Space.number(lease.data());
+  }
+
+  /// Its number is a revision that only this call has.
+  KvAnswer.Granted grant(long ttlNanos, boolean forOneKey, Call call)
       throws KvStoreFailed, InterruptedException {
-    if (leases.size() >= LEASES_MAX) {
-      throw new KvStoreFailed(
-          "this program has " + LEASES_MAX + " leases, the most that it can have in ZooKeeper",
-          false);
-    }
-    long begun = System.nanoTime();
-    long wanted = TimeUnit.NANOSECONDS.toMillis(ttlNanos);
-    int timeout = (int) Math.min(wanted + wanted / 3 + 1, SESSION_MILLIS_MAX);
-    Connection session = new Connection(ensemble, timeout, null);
-    boolean granted = false;
-    try {
-      long now = call.now();
-      Call.Session opened = open(session, call);
-      long ttl = exact ? ttlNanos : TimeUnit.MILLISECONDS.toNanos(opened.timeoutMillis()) / 4 * 3;
-      long id = Space.lease(opened.id());
-      Held held = new Held(session, id, ttl, now, begun);
-      leases.put(id, held);
-      var _ = Thread.ofVirtual().name("dcore-lease").start(() -> endInTime(held));
-      granted = true;
-      return new KvAnswer.Granted(now, id, ttl);
-    } finally {
-      if (!granted) {
-        session.close();
+    while (true) {
+      Call.Snapshot now = call.latest(List.of(space.leases()));
+      Node all = now.nodes().getFirst();
+      if (all != null && all.stat().getNumChildren() >= LEASES_MAX) {
+        throw new KvStoreFailed(
+            "the cluster has %d leases, the limit with ZooKeeper: let keys share a lease"
+                .formatted(LEASES_MAX),
+            false);
+      }
+      long id = now.revision();
+      List<Op> steps =
+          List.of(
+              create(space.leaseNode(id), encode(ttlNanos, forOneKey), call),
+              create(space.members(id), Call.NO_BYTES, call));
+      if (call.commits(steps)) {
+        return new KvAnswer.Granted(call.seen(), id, ttlNanos);
       }
     }
   }
 
-  /// After the servers have answered another connection.
-  private Call.Session open(Connection session, Call call)
-      throws KvStoreFailed, InterruptedException {
-    try {
-      return call.open(session);
-    } catch (KvStoreFailed e) {
-      throw new KvStoreFailed(
-          "ZooKeeper takes no connection for another lease, beside "
-              + leases.size()
-              + " of this program: look at its maxClientCnxns ("
-              + e.getMessage()
-              + ")",
-          false);
-    }
-  }
-
-  private void endInTime(Held held) {
-    try {
-      held.awaitEnd();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    leases.remove(held.id);
-    held.session.close();
-  }
-
-  /// A lease that lasts, as far as is known.
-  @Nullable Held find(long lease) {
-    Held held = leases.get(lease);
-    return held == null || held.session.isOver() ? null : held;
+  private static Op create(String path, byte[] data, Call call) {
+    return Op.create(path, data, call.acl(), CreateMode.PERSISTENT);
   }
 
   KvAnswer keepAlive(long lease, Call call) throws KvStoreFailed, InterruptedException {
-    long begun = System.nanoTime();
-    Held held = find(lease);
-    return held != null && call.isAlive(held.session) && held.extend(begun)
-        ? new KvAnswer.Granted(call.seen(), lease, held.ttlNanos)
-        : new KvAnswer.Failed(call.seen(), KvFailure.NO_SUCH_LEASE, lease);
+    Node node = find(space.leaseNode(lease), call);
+    return node != null && call.rewrite(space.leaseNode(lease), node.data())
+        ? new KvAnswer.Granted(call.seen(), lease, ttlNanos(node))
+        : missing(lease, call);
   }
 
-  /// Deletes keys of a lease. Fewer than asked for were the last ones, and the lease has ended.
-  KvAnswer end(long lease, int keysMax, Call call) throws KvStoreFailed, InterruptedException {
-    Held held = find(lease);
-    List<String> keys = held == null ? null : call.owned(held.session);
-    if (held == null || keys == null) {
-      return new KvAnswer.Failed(call.seen(), KvFailure.NO_SUCH_LEASE, lease);
-    }
-    List<String> part = keys.subList(0, Math.min(keys.size(), keysMax));
-    call.delete(part);
-    if (part.size() < keysMax) {
-      held.end();
-      held.session.close(); // Also ends keys that were put in the meantime.
-    }
-    return new KvAnswer.Revoked(call.seen(), part.size());
-  }
-
-  /// Counts keys that a lease is about to get. Unless they are refused, [#arrived] follows.
-  ///
-  /// @return why it cannot have them, or null
-  @Nullable KvAnswer admit(Held held, List<String> paths, Call call)
+  /// A server that lags may not have a lease that another program was granted.
+  private static @Nullable Node find(String path, Call call)
       throws KvStoreFailed, InterruptedException {
-    long more = bytes(paths);
-    held.admitting.lockInterruptibly();
-    try {
-      if (held.pathBytes + more > PATH_BYTES_MAX) {
-        long coming = held.comingBytes.get();
-        List<String> keys = Objects.requireNonNullElse(call.owned(held.session), List.of());
-        held.pathBytes = coming + bytes(keys);
-        if (more > 0 && held.pathBytes + more > PATH_BYTES_MAX) {
-          return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, keys.size());
-        }
+    Node node = call.node(path);
+    return node != null ? node : call.latest(List.of(path)).nodes().getFirst();
+  }
+
+  static KvAnswer missing(long lease, Call call) {
+    return new KvAnswer.Failed(call.seen(), KvFailure.NO_SUCH_LEASE, lease);
+  }
+
+  /// Ends a lease, and deletes its keys. Fewer than `keysMax` were the last ones.
+  KvAnswer revoke(long lease, int keysMax, Call call) throws KvStoreFailed, InterruptedException {
+    KvAnswer ended = end(lease, -1, keysMax, call);
+    if (ended != null) {
+      return ended;
+    }
+    return find(space.tombstone(lease), call) == null
+        ? missing(lease, call)
+        : deleteKeys(lease, keysMax, call);
+  }
+
+  /// Ends a lease unless it was kept alive since it had this version, or completes the end that a
+  /// tombstone stands for.
+  void expire(String path, int version, Call call) throws KvStoreFailed, InterruptedException {
+    long lease = Space.leaseOf(path);
+    var _ =
+        path.equals(space.tombstone(lease))
+            ? deleteKeys(lease, Integer.MAX_VALUE, call)
+            : end(lease, version, Integer.MAX_VALUE, call);
+  }
+
+  /// @param version of its node, or -1 for any
+  /// @return null when there is no such lease with this version
+  private @Nullable KvAnswer end(long lease, int version, int keysMax, Call call)
+      throws KvStoreFailed, InterruptedException {
+    Op end = Op.delete(space.leaseNode(lease), version);
+    List<String> members = keys.members(lease, call);
+    if (members.size() <= LeasedKeys.TOGETHER && members.size() < keysMax) {
+      LeasedKeys.Removal all = keys.removal(lease, members, true, call);
+      if (call.commits(all.and(Op.delete(space.members(lease), -1), end))) {
+        return new KvAnswer.Revoked(call.seen(), all.keys());
       }
-      held.pathBytes += more;
-      held.comingBytes.addAndGet(more);
+    }
+    Op tombstone = create(space.tombstone(lease), encode(TOMBSTONE_NANOS, false), call);
+    if (!call.commits(List.of(end, tombstone))) {
       return null;
-    } finally {
-      held.admitting.unlock();
+    }
+    try {
+      return deleteKeys(lease, keysMax, call);
+    } catch (KvStoreFailed e) {
+      throw Call.halfDone(e);
     }
   }
 
-  /// The servers have these keys now, or have refused them.
-  void arrived(Held held, List<String> paths) {
-    held.comingBytes.addAndGet(-bytes(paths));
-  }
-
-  private static long bytes(List<String> paths) {
-    return paths.stream()
-        .mapToLong(path -> Integer.BYTES + (long) path.getBytes(StandardCharsets.UTF_8).length)
-        .sum();
-  }
-
-  /// A key was put with a lease of its own: those that it had before take connections in vain.
-  void replace(long lease, String path, Call call) throws InterruptedException {
-    for (Held held : leases.values()) {
-      try {
-        if (held.id == lease) {
-          held.madeFor = path;
-        } else if (path.equals(held.madeFor) && List.of().equals(call.owned(held.session))) {
-          held.end();
+  /// Deletes the keys of a lease that has a tombstone, and then the tombstone.
+  private KvAnswer deleteKeys(long lease, int keysMax, Call call)
+      throws KvStoreFailed, InterruptedException {
+    String tombstone = space.tombstone(lease);
+    Op progress = Op.setData(tombstone, encode(TOMBSTONE_NANOS, false), -1);
+    List<Op> last = List.of(Op.delete(space.members(lease), -1), Op.delete(tombstone, -1));
+    int deleted = 0;
+    int together = LeasedKeys.TOGETHER;
+    try {
+      while (call.node(tombstone) != null) {
+        List<String> rest = keys.members(lease, call);
+        while (!rest.isEmpty() && deleted < keysMax) {
+          int size = Math.min(rest.size(), Math.min(together, keysMax - deleted));
+          LeasedKeys.Removal part = keys.removal(lease, rest.subList(0, size), true, call);
+          if (call.commits(part.and(progress))) {
+            deleted += part.keys();
+            rest = rest.subList(size, rest.size());
+            together = Math.min(2 * together, LeasedKeys.TOGETHER);
+          } else if (call.node(tombstone) == null) {
+            break;
+          } else {
+            together = Math.max(1, size / 2); // Fewer keys conflict with fewer other writes.
+          }
         }
-      } catch (KvStoreFailed _) {
-        // It ends in its time.
+        if (deleted == keysMax || call.commits(last)) {
+          break;
+        }
       }
+    } catch (KvStoreFailed e) {
+      throw deleted == 0 ? e : Call.halfDone(e);
     }
+    return new KvAnswer.Revoked(call.seen(), deleted);
   }
 
-  /// Ends a lease that was not needed.
-  void forget(long lease) {
-    Held held = leases.get(lease);
-    if (held != null) {
-      held.end();
+  /// Ends a lease that was made for one key and has lost it. Else a key that is put again and again
+  /// for a long time would use up the leases.
+  void endIfUnused(long lease, Call call) throws InterruptedException {
+    try {
+      Node node = call.node(space.leaseNode(lease));
+      if (node != null
+          && node.data().length > Long.BYTES
+          && node.data()[Long.BYTES] == FOR_ONE_KEY) {
+        List<String> members = keys.members(lease, call);
+        if (members.size() <= 1) {
+          Op empty = Op.delete(space.members(lease), -1); // Fails if a key is left.
+          Op end = Op.delete(space.leaseNode(lease), -1);
+          boolean _ = call.commits(keys.removal(lease, members, false, call).and(empty, end));
+        }
+      }
+    } catch (KvStoreFailed _) {
+      // It expires in its time.
     }
   }
 
   KvAnswer list(long after, int limit, Call call) throws KvStoreFailed, InterruptedException {
+    long now = call.now();
+    List<String> paths =
+        call.children(space.leases()).stream()
+            .map(Space::leaseOf)
+            .filter(id -> id > after)
+            .sorted()
+            .map(space::leaseNode)
+            .toList();
     List<Lease> found = new ArrayList<>();
-    for (Held held : leases.values()) {
-      List<String> keys =
-          held.id <= after || found.size() == limit || held.session.isOver()
-              ? null
-              : call.owned(held.session);
-      if (keys != null) {
-        found.add(new Lease(held.id, held.ttlNanos, held.granted, keys.size()));
+    for (int at = 0; at < paths.size() && found.size() < limit; at += TOGETHER) {
+      List<@Nullable Node> nodes =
+          call.nodes(paths.subList(at, Math.min(paths.size(), at + TOGETHER)));
+      for (int i = 0; i < nodes.size() && found.size() < limit; i++) {
+        Node node = nodes.get(i);
+        if (node != null) {
+          long id = Space.leaseOf(paths.get(at + i));
+          found.add(new Lease(id, ttlNanos(node), node.stat().getCzxid(), keys.count(id, call)));
+        }
       }
     }
-    return new KvAnswer.Leases(call.now(), found);
-  }
-
-  /// Ends all of them, at the servers too if these can be reached.
-  @Override
-  public void close() {
-    List<Thread> ends = new ArrayList<>();
-    for (Held held : leases.values()) {
-      held.end();
-      ends.add(Thread.ofVirtual().start(held.session::close));
-    }
-    try {
-      for (Thread end : ends) {
-        end.join();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    return new KvAnswer.Leases(now, found);
   }
 }

@@ -3,9 +3,11 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.adapters.zookeeper.Calls.Task;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvOp;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.zookeeper.AsyncCallback;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -36,18 +38,22 @@ record Shortcuts(Connection connection, Space space, Leases leases) {
     AtomicLong now = new AtomicLong();
     AsyncCallback.StatCallback ticked =
         (code, _, _, clock) -> now.set(code == Code.OK.intValue() ? clock.getMzxid() : 0);
-    AsyncCallback.DataCallback answered =
-        (code, _, _, data, stat) -> {
-          boolean found = code == Code.OK.intValue();
-          if (now.get() == 0 || !(found || code == Code.NONODE.intValue())) {
+    List<String> paths = List.of(space.node(key));
+    AsyncCallback.MultiCallback answered =
+        (_, _, _, results) -> {
+          if (now.get() == 0 || results == null) {
             then.accept(whole);
             return;
           }
           connection.see(now.get());
-          Node node = found ? new Node(data == null ? Call.NO_BYTES : data, stat) : null;
-          then.accept(call -> new Reading(call, space).found(now.get(), key, node));
+          try {
+            Node node = Call.found(space, paths, results).getFirst();
+            then.accept(call -> new Reading(call, space).found(now.get(), key, node));
+          } catch (KeeperException _) {
+            then.accept(whole);
+          }
         };
     client.setData(space.clock(), Call.NO_BYTES, -1, ticked, null);
-    client.getData(space.node(key), false, answered, null);
+    client.multi(Call.reads(space, paths), answered, null);
   }
 }

@@ -3,8 +3,11 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvItem;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,6 +20,9 @@ import org.apache.zookeeper.Op;
 /// /dcore/SPACE/keys/a/b=     the key a/b; its directory is a container, which goes when it is empty
 /// /dcore/SPACE/clock         is written to learn the revision of a moment
 /// /dcore/SPACE/guards/0…63   one of them is written with each creation of a key
+/// /dcore/SPACE/leases/7      the lease 7; 7-ended is its tombstone while its keys are deleted
+/// /dcore/SPACE/members/7/H   a key that was put with it; H is the hash of the key's node
+/// /dcore/SPACE/bindings/H    the number of the lease with which the key was put last
 /// ```
 ///
 /// Names keep ASCII, letters and digits; other bytes become `%XX`, as `=` and `%` do. A directory
@@ -29,6 +35,10 @@ record Space(String root) {
   private static final String ROOT = "/dcore";
   private static final String KEY = "=";
   private static final String EMPTY = "%";
+  private static final String ENDED = "-ended";
+
+  /// Of SHA-256: nobody finds two keys with the same.
+  private static final int HASH_BYTES = 20;
 
   static Space of(String name) {
     return new Space(ROOT + "/" + name(name.getBytes(StandardCharsets.UTF_8)));
@@ -37,6 +47,7 @@ record Space(String root) {
   /// Nodes that are always there, each after the one above it. All spaces share the first one.
   List<String> fixed() {
     List<String> nodes = new ArrayList<>(List.of(ROOT, root, keys(), clock(), root + "/guards"));
+    nodes.addAll(List.of(leases(), root + "/members", root + "/bindings"));
     for (int i = 0; i < GUARDS; i++) {
       nodes.add(guard(i));
     }
@@ -63,6 +74,56 @@ record Space(String root) {
 
   String keys() {
     return root + "/keys";
+  }
+
+  String leases() {
+    return root + "/leases";
+  }
+
+  String leaseNode(long lease) {
+    return leases() + "/" + lease;
+  }
+
+  String tombstone(long lease) {
+    return leaseNode(lease) + ENDED;
+  }
+
+  /// The number of a lease by its node or its tombstone; 0 for a node that another program made.
+  static long leaseOf(String path) {
+    try {
+      return Long.parseLong(path.substring(path.lastIndexOf('/') + 1).replace(ENDED, ""));
+    } catch (NumberFormatException _) {
+      return 0;
+    }
+  }
+
+  String members(long lease) {
+    return root + "/members/" + lease;
+  }
+
+  /// @param node of a key
+  String member(long lease, String node) {
+    return members(lease) + "/" + hash(node);
+  }
+
+  /// @param node of a key
+  String binding(String node) {
+    return root + "/bindings/" + hash(node);
+  }
+
+  private static String hash(String node) {
+    try {
+      byte[] name = node.getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(name), 0, HASH_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  /// The number with which the data of a node begins; 0 when it is too short.
+  static long number(byte[] data) {
+    return data.length < Long.BYTES ? 0 : ByteBuffer.wrap(data).getLong();
   }
 
   /// The node of a key.
@@ -160,7 +221,7 @@ record Space(String root) {
         node.stat().getCzxid(),
         node.stat().getMzxid(),
         version(node.stat().getVersion()),
-        lease(node.stat().getEphemeralOwner()));
+        node.lease() != 0 ? node.lease() : sessionLease(node.stat().getEphemeralOwner()));
   }
 
   /// How often a key was written.
@@ -168,9 +229,9 @@ record Space(String root) {
     return dataVersion < 0 ? Integer.MAX_VALUE : dataVersion + 1;
   }
 
-  /// The number of a session's lease. A server's number is in the session's first byte, so that it
-  /// may be negative, which a lease is not.
-  static long lease(long session) {
+  /// The number of a lease of release 0.2, which is a session that owns ephemeral keys. A server's
+  /// number is in the session's first byte, so that it may be negative, which a lease is not.
+  private static long sessionLease(long session) {
     return session & Long.MAX_VALUE;
   }
 

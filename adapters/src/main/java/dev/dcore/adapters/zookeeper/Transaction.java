@@ -9,7 +9,6 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,9 +35,6 @@ final class Transaction {
   /// Each makes a directory, which costs every scan two requests. The servers remove one level of
   /// empty ones a minute.
   static final int SLASHES_MAX = 64;
-
-  /// A server breaks the connection when a request has a mebibyte.
-  private static final int REQUEST_BYTES_MAX = 1_000_000;
 
   /// Bytes of a step beside its path and value; most are those of the owner.
   private static final int STEP_BYTES = 120;
@@ -113,7 +109,12 @@ final class Transaction {
     for (List<KvOp> branch : List.of(txn.then(), txn.otherwise())) {
       for (KvOp step : branch) {
         switch (step) {
-          case KvOp.Put put -> add(put.key(), paths);
+          case KvOp.Put put -> {
+            add(put.key(), paths);
+            if (put.lease() != 0) {
+              paths.addAll(leases.keys().toRead(put.key(), put.lease()));
+            }
+          }
           case KvOp.Get(byte[] key) -> add(key, paths);
           case KvOp.Delete(KeyRange range) when isKey(range) -> add(range.from(), paths);
           case KvOp.Delete _ -> {
@@ -125,7 +126,16 @@ final class Transaction {
         }
       }
     }
+    if (call.fitting(List.copyOf(paths)) < paths.size()) {
+      throw tooLarge();
+    }
     return call.nodes(paths);
+  }
+
+  private static KvStoreFailed tooLarge() {
+    return new KvStoreFailed(
+        "the command has more than " + Call.REQUEST_BYTES_MAX + " bytes, the most for ZooKeeper",
+        false);
   }
 
   private void add(byte[] key, Set<String> paths) {
@@ -206,10 +216,9 @@ final class Transaction {
     private final Set<String> guards = new LinkedHashSet<>();
     private final List<Op> writes = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
-    private Leases.@Nullable Held lease;
 
-    /// Keys that it gets.
-    private final List<String> leased = new ArrayList<>();
+    /// Bytes of the keys that members hold.
+    private int memberBytes;
 
     Plan(Map<String, @Nullable Node> read, List<KvOp> branch) {
       this.read = read;
@@ -235,6 +244,10 @@ final class Transaction {
           return failed;
         }
       }
+      KvAnswer full = bind();
+      if (full != null) {
+        return full;
+      }
       List<Op> steps = checks();
       if (steps == null) {
         call.makeSpace();
@@ -243,24 +256,10 @@ final class Transaction {
       int first = steps.size();
       steps.addAll(writes);
       steps.add(space.tick());
-      if (bytes(steps) > REQUEST_BYTES_MAX) {
-        throw new KvStoreFailed(
-            "the command has more than " + REQUEST_BYTES_MAX + " bytes, the most for ZooKeeper",
-            false);
+      if (bytes(steps) > Call.REQUEST_BYTES_MAX) {
+        throw tooLarge();
       }
-      Leases.Held held = lease;
-      KvAnswer full = held == null ? null : leases.admit(held, leased, call);
-      if (full != null) {
-        return full;
-      }
-      List<OpResult> results;
-      try {
-        results = call.commit(held == null ? null : held.session, steps);
-      } finally {
-        if (held != null) {
-          leases.arrived(held, leased);
-        }
-      }
+      List<OpResult> results = call.commit(steps);
       if (results == null) {
         return null;
       }
@@ -272,10 +271,39 @@ final class Transaction {
           outcomes.stream().map(outcome -> outcome.answer(revision, written)).toList());
     }
 
+    /// Binds the keys that have a lease after the last step.
+    ///
+    /// @return why it cannot be, or null
+    private @Nullable KvAnswer bind() throws KvStoreFailed, InterruptedException {
+      Map<Long, Integer> newMembers = new HashMap<>();
+      leaseOf.forEach(
+          (path, lease) -> {
+            if (lease > 0) {
+              byte[] key = space.key(path);
+              writes.addAll(leases.keys().bind(key, lease, read, call));
+              memberBytes += key.length;
+              newMembers.merge(
+                  lease, read.get(space.member(lease, path)) == null ? 1 : 0, Integer::sum);
+            }
+          });
+      for (Map.Entry<Long, Integer> each : newMembers.entrySet()) {
+        long lease = each.getKey();
+        Node members = read.get(space.members(lease));
+        if (members == null) {
+          return Leases.missing(lease, call);
+        }
+        if (!leases.keys().admits(lease, members.stat(), each.getValue(), call)) {
+          return new KvAnswer.Failed(call.seen(), KvFailure.LEASE_FULL, LeasedKeys.KEYS_MAX);
+        }
+        writes.add(Op.check(space.leaseNode(lease), -1));
+      }
+      return null;
+    }
+
     private int bytes(List<Op> steps) {
-      int bytes = steps.size() * STEP_BYTES;
+      int bytes = memberBytes + steps.size() * STEP_BYTES;
       for (Op step : steps) {
-        bytes += step.getPath().getBytes(StandardCharsets.UTF_8).length;
+        bytes += Call.bytes(step.getPath());
       }
       for (KvOp step : branch) {
         bytes += step instanceof KvOp.Put put ? put.value().length : 0;
@@ -283,29 +311,25 @@ final class Transaction {
       return bytes;
     }
 
-    private long leaseOf(String path) {
+    private boolean exists(String path) {
+      Long lease = leaseOf.get(path);
+      return lease == null ? read.get(path) != null : lease != ABSENT;
+    }
+
+    /// Whether a session of release 0.2 owns the node.
+    private boolean isEphemeral(String path) {
       Node before = read.get(path);
-      return leaseOf.getOrDefault(
-          path, before == null ? ABSENT : Space.lease(before.stat().getEphemeralOwner()));
+      return !leaseOf.containsKey(path) && before != null && before.stat().getEphemeralOwner() != 0;
     }
 
     /// @return why it cannot be, or null
     private @Nullable KvAnswer put(KvOp.Put put) throws KvStoreFailed {
-      if (put.lease() != 0) {
-        Leases.Held held = leases.find(put.lease());
-        if (held == null) {
-          return new KvAnswer.Failed(call.seen(), KvFailure.NO_SUCH_LEASE, put.lease());
-        }
-        if (lease != null && lease != held) {
-          throw new KvStoreFailed(
-              "a transaction of ZooKeeper can put keys with one lease, not with several", false);
-        }
-        lease = held;
+      if (put.lease() != 0 && read.get(space.leaseNode(put.lease())) == null) {
+        return Leases.missing(put.lease(), call);
       }
       String path = space.node(put.key());
-      long before = leaseOf(path);
       int at = writes.size();
-      if (before == put.lease()) {
+      if (exists(path) && !isEphemeral(path)) {
         guards.add(space.guard(put.key()));
         writes.add(Op.setData(path, put.value(), -1));
         outcomes.add(
@@ -316,17 +340,13 @@ final class Transaction {
                         ((OpResult.SetDataResult) results.get(at)).getStat().getVersion())));
       } else {
         requireShallow(put.key());
-        if (put.lease() != 0) {
-          leased.add(path);
-        }
-        // A node keeps its session, so that a key with another lease is another node.
-        if (before != ABSENT) {
+        // A node keeps its session, so it has to be replaced.
+        if (exists(path)) {
           writes.add(Op.delete(path, -1));
         } else if (!leaseOf.containsKey(path)) {
           checked.add(path);
         }
-        CreateMode mode = put.lease() == 0 ? CreateMode.PERSISTENT : CreateMode.EPHEMERAL;
-        writes.add(Op.create(path, put.value(), call.acl(), mode));
+        writes.add(Op.create(path, put.value(), call.acl(), CreateMode.PERSISTENT));
         writes.add(Op.setData(space.guard(put.key()), Call.NO_BYTES, -1));
         outcomes.add((revision, _) -> new KvAnswer.Stored(revision, 1));
       }
@@ -340,7 +360,7 @@ final class Transaction {
       if (isKey(range)) {
         String path = space.node(range.from());
         paths.add(path);
-        if (leaseOf(path) == ABSENT) {
+        if (!exists(path)) {
           guards.add(space.guard(range.from()));
         }
       } else {
@@ -360,7 +380,7 @@ final class Transaction {
       int before = writes.size();
       for (String path : paths) {
         boolean listed = !read.containsKey(path) && !leaseOf.containsKey(path);
-        if (listed || leaseOf(path) != ABSENT) {
+        if (listed || exists(path)) {
           writes.add(Op.delete(path, -1));
         }
         leaseOf.put(path, ABSENT);

@@ -2,6 +2,7 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import java.util.List;
@@ -36,8 +37,9 @@ final class Writing {
         }
         yield leases.grant(ttl, false, call);
       }
-      case KvMutation.RevokeLease(long lease) -> leases.end(lease, Integer.MAX_VALUE, call);
-      case KvMutation.EndLeasePart(long lease, long _, int keys) -> leases.end(lease, keys, call);
+      case KvMutation.RevokeLease(long lease) -> leases.revoke(lease, Integer.MAX_VALUE, call);
+      case KvMutation.EndLeasePart(long lease, long _, int keys) ->
+          leases.revoke(lease, keys, call);
       case KvMutation.DeletePart part -> delete(part);
       case KvMutation.ExpireLease _ ->
           throw new KvStoreFailed("ZooKeeper ends leases itself", false);
@@ -62,29 +64,25 @@ final class Writing {
       return new KvAnswer.Stored(written.getMzxid(), Space.version(written.getVersion()));
     }
     try {
-      return only(put); // The key has a lease, from which it is taken now.
+      return only(put); // The key is taken from a session of release 0.2.
     } catch (KvStoreFailed e) {
       throw Call.halfDone(e);
     }
   }
 
   private KvAnswer put(KvMutation.PutForTime put) throws KvStoreFailed, InterruptedException {
-    if (!(leases.grant(put.ttlNanos(), true, call) instanceof KvAnswer.Granted granted)) {
-      throw new IllegalStateException("a lease is granted, or the call fails");
+    Node before = call.node(space.node(put.key()));
+    KvAnswer answer;
+    do {
+      // A short lease may expire before the put arrives.
+      long lease = leases.grant(put.ttlNanos(), true, call).lease();
+      answer = only(new KvOp.Put(put.key(), put.value(), lease));
+    } while (answer instanceof KvAnswer.Failed failed
+        && failed.failure() == KvFailure.NO_SUCH_LEASE);
+    if (before != null && before.lease() != 0) {
+      leases.endIfUnused(before.lease(), call);
     }
-    boolean stored = false;
-    try {
-      KvAnswer answer = only(new KvOp.Put(put.key(), put.value(), granted.lease()));
-      stored = answer instanceof KvAnswer.Stored;
-      if (stored) {
-        leases.replace(granted.lease(), space.node(put.key()), call);
-      }
-      return answer;
-    } finally {
-      if (!stored) {
-        leases.forget(granted.lease());
-      }
-    }
+    return answer;
   }
 
   private KvAnswer delete(KvOp.Delete delete) throws KvStoreFailed, InterruptedException {
@@ -93,7 +91,7 @@ final class Writing {
       return only(delete);
     }
     Op step = Op.delete(space.node(first), -1);
-    List<OpResult> results = call.commit(null, List.of(step, space.tick()));
+    List<OpResult> results = call.commit(List.of(step, space.tick()));
     return results == null ? only(delete) : new KvAnswer.Deleted(call.revision(results), 1);
   }
 

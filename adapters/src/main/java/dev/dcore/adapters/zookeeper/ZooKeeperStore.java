@@ -13,13 +13,13 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.EventType;
 
 /// Keys and values in ZooKeeper. A revision is a transaction's number there (zxid): so the revision
 /// at which a key was created serves as a fencing token.
 ///
-/// Each call is answered on a virtual thread of its own, within ten seconds. A key of a lease is an
-/// ephemeral node of the lease's session ([Leases]): so a key that is put for a time also goes when
-/// its program ends.
+/// Each call is answered on a virtual thread of its own, within ten seconds.
 final class ZooKeeperStore implements KvStore {
   private static final Guarantees GUARANTEES =
       new Guarantees(
@@ -27,16 +27,14 @@ final class ZooKeeperStore implements KvStore {
           StoreLimits.DEFAULT.operationsMax(),
           false,
           Guarantees.Watches.LATEST_CHANGE,
-          Guarantees.Leases.OWN,
+          Guarantees.Leases.SHARED,
           Guarantees.Durability.MAJORITY);
-
-  /// The main session has no keys. Its client leaves a server that is silent for four seconds.
-  private static final int SESSION_MILLIS = 6_000;
 
   private final Ensemble ensemble;
   private final Space space;
   private final Connection connection;
   private final Leases leases;
+  private final Expiry expiry;
   private final Calls calls;
   private final Shortcuts shortcuts;
   private final Contenders contenders;
@@ -49,25 +47,33 @@ final class ZooKeeperStore implements KvStore {
   ZooKeeperStore(KvServers servers) throws KvStoreFailed, InterruptedException {
     ensemble = new Ensemble(servers);
     space = Space.of(servers.space());
-    leases = new Leases(ensemble);
+    leases = new Leases(space, new LeasedKeys(space, this::call));
+    expiry = new Expiry(space, leases, this::call);
     contenders = new Contenders(space);
     watches = new KeyWatches(space, this::call);
-    connection =
-        new Connection(
-            ensemble,
-            SESSION_MILLIS,
-            new Connection.Listener(watches::onChange, watches::onReturn));
+    connection = new Connection(ensemble, new Connection.Listener(this::onChange, this::onReturn));
     calls = new Calls(connection, this::call);
     shortcuts = new Shortcuts(connection, space, leases);
     boolean answered = false;
     try {
       long _ = call().now();
+      expiry.start();
       answered = true;
     } finally {
       if (!answered) {
         close();
       }
     }
+  }
+
+  private void onChange(WatchedEvent event) {
+    watches.onChange(event.getPath(), event.getType() == EventType.NodeDeleted);
+    expiry.onChange(event.getPath());
+  }
+
+  private void onReturn() {
+    watches.onReturn();
+    expiry.onReturn();
   }
 
   private Call call() {
@@ -106,11 +112,20 @@ final class ZooKeeperStore implements KvStore {
               case KvQuery.Get get -> new Reading(call, space).get(get, latest);
               case KvQuery.Scan scan -> new Reading(call, space).scan(scan, latest);
               case KvQuery.Leases(long after, int limit) -> leases.list(after, limit, call);
-              case KvQuery.Predecessor asked -> contenders.before(asked, call, latest);
+              case KvQuery.Predecessor asked -> predecessor(asked, call, latest);
             };
     return query instanceof KvQuery.Get get && get.at() == 0 && latest
         ? calls.run((client, then) -> shortcuts.get(client, get.key(), whole, then), whole)
         : calls.run(whole);
+  }
+
+  private KvAnswer predecessor(KvQuery.Predecessor asked, Call call, boolean latest)
+      throws KvStoreFailed, InterruptedException {
+    KvAnswer answer = contenders.before(asked, call, latest);
+    if (answer instanceof KvAnswer.Found found) {
+      found.items().forEach(item -> expiry.onBlockedBy(item.lease()));
+    }
+    return answer;
   }
 
   @Override
@@ -125,9 +140,9 @@ final class ZooKeeperStore implements KvStore {
 
   @Override
   public void close() {
-    calls.close();
     watches.close();
-    leases.close();
+    expiry.close();
+    calls.close();
     connection.close();
     ensemble.close();
   }

@@ -57,9 +57,12 @@ interface LeasesContract extends Connected {
 
   @Test
   default void aLeaseHasAtLeastTheTimeThatWasAskedFor() throws Exception {
-    Granted granted = store().grant(SHORT);
+    for (Duration asked : List.of(SHORT, Duration.ofMinutes(5), Duration.ofDays(30))) {
+      Granted granted = store().grant(asked);
 
-    assertTrue(granted.ttlNanos() >= SHORT.toNanos(), granted.toString());
+      assertTrue(granted.ttlNanos() >= asked.toNanos(), granted.toString());
+      store().execute(new KvMutation.RevokeLease(granted.lease()));
+    }
   }
 
   @Test
@@ -72,31 +75,29 @@ interface LeasesContract extends Connected {
   }
 
   @Test
-  default void anotherConnectionKeepsALeaseAliveWhereThatIsDeclared() throws Throwable {
-    long lease = store().grant(LONG_LEASE).lease();
+  default void aLeaseOutlivesTheConnectionThatWasGrantedIt() throws Exception {
+    long lease = other().grant(LONG_LEASE).lease();
+    other().put("a", "1", lease);
+    other().store().close();
 
-    if (store().store().guarantees().leases() == Guarantees.Leases.SHARED) {
-      assertInstanceOf(Granted.class, other().keepAlive(lease));
-    } else {
-      answeredOrRefused(
-          other().store().keepAlive(lease), answer -> assertInstanceOf(Failed.class, answer));
-    }
+    assertEquals(Guarantees.Leases.SHARED, store().store().guarantees().leases());
+    assertInstanceOf(Granted.class, store().keepAlive(lease));
+    store().put("b", "1", lease);
+    assertEquals(2, store().execute(Revoked.class, new KvMutation.RevokeLease(lease)).keys());
   }
 
   @Test
-  default void aLeaseThatOnlyAClosedConnectionKeptAliveEnds() throws Exception {
-    Connection owner = other();
-    long before = System.nanoTime();
-    Granted granted = owner.grant(LONG_LEASE);
-    owner.put("a", "1", granted.lease());
-    owner.store().close();
+  default void aTransactionPutsKeysWithSeveralLeases() throws Exception {
+    long first = store().grant(LONG_LEASE).lease();
+    long second = store().grant(LONG_LEASE).lease();
+    List<KvOp> steps =
+        List.of(
+            new KvOp.Put(store().key("a"), bytes("1"), first),
+            new KvOp.Put(store().key("b"), bytes("1"), second));
+    store().decide(List.of(), steps, List.of());
 
-    if (store().store().guarantees().leases() == Guarantees.Leases.SHARED) {
-      assertInstanceOf(Granted.class, store().keepAlive(granted.lease()));
-    } else {
-      store().awaitEnd("a");
-      assertTrue(System.nanoTime() - before < granted.ttlNanos(), "only its time ended it");
-    }
+    store().execute(new KvMutation.RevokeLease(first));
+    assertEquals(List.of("b"), store().names(store().range("")));
   }
 
   @Test
@@ -208,7 +209,10 @@ interface LeasesContract extends Connected {
     untilConclusive(
         name -> {
           long before = System.nanoTime();
-          putFor(SHORT, name);
+          other()
+              .execute(
+                  Stored.class,
+                  new KvMutation.PutForTime(store().key(name), bytes("1"), SHORT.toNanos()));
           return isSeenUntilItExpires(name, before, SHORT.toNanos());
         });
   }

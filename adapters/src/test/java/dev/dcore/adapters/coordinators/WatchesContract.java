@@ -9,8 +9,6 @@ import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.WatchNotice;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -31,10 +29,7 @@ interface WatchesContract extends Connected {
     other().put("b", "1");
     long last = other().put("a", "3").revision();
 
-    List<String> heard = new ArrayList<>(store().changes(Connection.notices(changes, last)));
-    while (!hearsAll() && Collections.frequency(heard, "a is gone") > 1) {
-      heard.remove(heard.lastIndexOf("a is gone"));
-    }
+    List<String> heard = store().changes(Connection.notices(changes, last));
     List<String> latest = List.of("b=1", "a=3");
     assertEquals(
         Stream.of("a=1", "a=2", "a is gone", "b=1", "a=3")

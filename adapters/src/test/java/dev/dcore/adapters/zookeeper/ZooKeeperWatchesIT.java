@@ -54,7 +54,7 @@ class ZooKeeperWatchesIT {
   }
 
   @Test
-  void aKeyThatWasBackUnseenIsDeletedTwice() throws Exception {
+  void theDeletionOfAKeyThatWasBackUnseenIsHeard() throws Exception {
     long first = writer.delete("a").revision();
     assertHeard(List.of("a is gone"), List.of(first));
 
@@ -69,18 +69,18 @@ class ZooKeeperWatchesIT {
 
   /// A missing key has the revision at which its directory last gained or lost a key.
   @Test
-  void oneDeletionIsHeardTwiceWhenItsDirectoryChangesBetweenTwoReads() throws Exception {
+  void aDeletionIsHeardOnceWhenItsDirectoryChangesBetweenTwoReads() throws Exception {
     Wire.Hold forThePut = wire.holdRead();
     writer.put("a", "2");
     forThePut.awaitRequest();
-    long deleted = writer.delete("a").revision();
+    writer.delete("a");
     Wire.Hold forTheDeletion = wire.holdRead();
     forThePut.release();
     forTheDeletion.awaitRequest();
     long created = writer.put("b", "1").revision();
     forTheDeletion.release();
 
-    assertHeard(List.of("a is gone", "a is gone", "b=1"), List.of(deleted, created));
+    assertHeard(List.of("a is gone", "b=1"), List.of(created));
   }
 
   /// Asserts all that is heard before a write that this method makes.

@@ -11,7 +11,6 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
-import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
@@ -160,21 +159,11 @@ class ZooKeeperWritesIT {
   }
 
   @Test
-  void aLeaseTakesNoMoreKeysThanAServerCanEndAtOnce() throws Exception {
-    long lease =
-        ((KvAnswer.Granted) get(near.execute(new KvMutation.GrantLease(0, LONG_NANOS)))).lease();
-    String start = text(key) + "/" + "k".repeat(900);
-    int keys = 0;
-    KvAnswer answer;
-    do {
-      KvAnswer _ = get(near.keepAlive(lease));
-      answer = get(near.execute(new KvOp.Put(utf8(start + keys), key, lease)));
-    } while (answer instanceof KvAnswer.Stored && ++keys < 1_000);
+  void aPrefixOfManySlashesIsListedAndBreaksNoConnection() throws Exception {
+    KvQuery scan = new KvQuery.Scan(KeyRange.ofPrefix(utf8("/".repeat(1_024))), 10, false, 0);
 
-    assertEquals(KvFailure.LEASE_FULL, assertInstanceOf(KvAnswer.Failed.class, answer).failure());
-    assertTrue(keys > 500, keys + " keys");
-    execute(KvOp.Delete.of(utf8(start + 0)));
-    execute(new KvOp.Put(utf8(start + 0), key, lease));
+    var found = (KvAnswer.Found) get(near.ask(scan, ReadLevel.LINEARIZABLE));
+    assertEquals(List.of(), found.items());
   }
 
   @Test

@@ -28,8 +28,7 @@ public record Guarantees(
   public enum Watches {
     /// Every change, once, in order, or a resync.
     EVERY_CHANGE,
-    /// The last one of several changes, in order, or a resync. A deletion can be told again: that
-    /// the key is missing does not say whether it was back in between.
+    /// The last one of several changes, in order, or a resync.
     LATEST_CHANGE
   }
 

@@ -1,0 +1,196 @@
+package dev.dcore.adapters.zookeeper;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+
+/// Which keys belong to which lease. The node of a key holds only its value, as release 0.2 reads
+/// it. A put with a lease writes two more nodes in the same transaction: the key's binding names
+/// the lease, and the lease's member names the key.
+///
+/// A binding counts only while it has the revision of its key. So any other write takes the key off
+/// its lease, also one by release 0.2. The stale nodes go when the lease ends or is pruned.
+final class LeasedKeys {
+  /// Keys of one lease, as in other stores.
+  static final int KEYS_MAX = 10_000;
+
+  /// Members that are read and removed together. Their keys may have the largest values.
+  static final int TOGETHER = 64;
+
+  private final Space space;
+  private final Supplier<Call> calls;
+  private final Set<Long> pruning = ConcurrentHashMap.newKeySet();
+
+  /// @param calls gives a new call
+  LeasedKeys(Space space, Supplier<Call> calls) {
+    this.space = space;
+    this.calls = calls;
+  }
+
+  /// The lease of a key by its binding, or 0. Both were read at the same moment.
+  static long lease(Stat key, @Nullable Node binding) {
+    return binding != null && binding.stat().getMzxid() == key.getMzxid()
+        ? Space.number(binding.data())
+        : 0;
+  }
+
+  /// The nodes that a put with a lease has to read.
+  List<String> toRead(byte[] key, long lease) {
+    String path = space.node(key);
+    return List.of(
+        space.leaseNode(lease),
+        space.members(lease),
+        space.member(lease, path),
+        space.binding(path));
+  }
+
+  /// Steps that bind a key which the same transaction writes. A node that is created again has the
+  /// versions of the one before it, so a creation also writes the key's guard.
+  List<Op> bind(byte[] key, long lease, Map<String, @Nullable Node> read, Call call) {
+    String path = space.node(key);
+    String binding = space.binding(path);
+    String member = space.member(lease, path);
+    List<Op> steps = new ArrayList<>();
+    steps.add(write(binding, ByteBuffer.allocate(Long.BYTES).putLong(lease).array(), read, call));
+    steps.add(write(member, key, read, call));
+    if (read.get(binding) == null || read.get(member) == null) {
+      steps.add(Op.setData(space.guard(key), Call.NO_BYTES, -1));
+    }
+    return steps;
+  }
+
+  private static Op write(String path, byte[] data, Map<String, @Nullable Node> read, Call call) {
+    return read.get(path) == null
+        ? Op.create(path, data, call.acl(), CreateMode.PERSISTENT)
+        : Op.setData(path, data, -1);
+  }
+
+  /// Whether a lease has room for more members. It is pruned each time that it has gained about as
+  /// many as it has, so a put costs a constant number of reads on average.
+  ///
+  /// @param members the directory of its members
+  boolean admits(long lease, Stat members, int more, Call call)
+      throws KvStoreFailed, InterruptedException {
+    int size = members.getNumChildren();
+    if (more > 0 && size + more > KEYS_MAX) {
+      prune(lease, call);
+      return count(lease, call) + more <= KEYS_MAX;
+    }
+    long created = (Integer.toUnsignedLong(members.getCversion()) + size) / 2;
+    int period = Integer.highestOneBit(Math.max(TOGETHER, size));
+    if (created / period != (created + more) / period && pruning.add(lease)) {
+      Thread.startVirtualThread(() -> pruneQuietly(lease));
+    }
+    return true;
+  }
+
+  private void pruneQuietly(long lease) {
+    try {
+      prune(lease, calls.get());
+    } catch (KvStoreFailed | IllegalStateException _) {
+      // The next pruning removes the rest, or the end of the lease does.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      pruning.remove(lease);
+    }
+  }
+
+  private void prune(long lease, Call call) throws KvStoreFailed, InterruptedException {
+    for (List<String> part : parts(members(lease, call))) {
+      prune(lease, part, call);
+    }
+  }
+
+  private void prune(long lease, List<String> members, Call call)
+      throws KvStoreFailed, InterruptedException {
+    List<Op> steps = removal(lease, members, false, call).steps();
+    if (!steps.isEmpty() && !call.commits(steps) && members.size() > 1) {
+      // Fewer keys conflict with fewer other writes.
+      prune(lease, members.subList(0, members.size() / 2), call);
+      prune(lease, members.subList(members.size() / 2, members.size()), call);
+    }
+  }
+
+  int count(long lease, Call call) throws KvStoreFailed, InterruptedException {
+    int keys = 0;
+    for (List<String> part : parts(members(lease, call))) {
+      keys += removal(lease, part, true, call).keys();
+    }
+    return keys;
+  }
+
+  /// The members of a lease, stale ones included.
+  List<String> members(long lease, Call call) throws KvStoreFailed, InterruptedException {
+    return call.children(space.members(lease));
+  }
+
+  private static List<List<String>> parts(List<String> members) {
+    List<List<String>> parts = new ArrayList<>();
+    for (int at = 0; at < members.size(); at += TOGETHER) {
+      parts.add(members.subList(at, Math.min(members.size(), at + TOGETHER)));
+    }
+    return parts;
+  }
+
+  /// Steps that remove members, and fail if anything has changed since it was read.
+  ///
+  /// @param keys how many keys they delete
+  record Removal(List<Op> steps, int keys) {
+    List<Op> and(Op... more) {
+      List<Op> all = new ArrayList<>(steps);
+      all.addAll(List.of(more));
+      return all;
+    }
+  }
+
+  /// @param withKeys whether keys that belong to the lease are deleted; else their members stay
+  Removal removal(long lease, List<String> members, boolean withKeys, Call call)
+      throws KvStoreFailed, InterruptedException {
+    List<byte[]> keys = new ArrayList<>();
+    Set<String> paths = new LinkedHashSet<>();
+    for (Node member : call.nodes(members)) {
+      if (member != null) {
+        keys.add(member.data());
+        String path = space.node(member.data());
+        paths.addAll(
+            List.of(
+                space.guard(member.data()), space.member(lease, path), space.binding(path), path));
+      }
+    }
+    Map<String, @Nullable Node> read = call.nodes(paths);
+    List<Op> steps = new ArrayList<>();
+    int deleted = 0;
+    for (byte[] key : keys) {
+      String path = space.node(key);
+      Node node = read.get(path);
+      Node guard = read.get(space.guard(key));
+      Node member = read.get(space.member(lease, path));
+      Node binding = read.get(space.binding(path));
+      boolean belongs = node != null && node.lease() == lease;
+      if (member == null || (belongs && !withKeys)) {
+        continue;
+      }
+      steps.add(Op.check(space.guard(key), guard == null ? 0 : guard.stat().getVersion()));
+      steps.add(Op.delete(space.member(lease, path), member.stat().getVersion()));
+      if (binding != null && Space.number(binding.data()) == lease) {
+        steps.add(Op.delete(space.binding(path), binding.stat().getVersion()));
+      }
+      if (node != null && belongs) {
+        steps.add(Op.delete(path, node.stat().getVersion()));
+        deleted++;
+      }
+    }
+    return new Removal(steps, deleted);
+  }
+}

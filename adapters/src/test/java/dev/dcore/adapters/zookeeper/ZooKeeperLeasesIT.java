@@ -1,0 +1,236 @@
+package dev.dcore.adapters.zookeeper;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.dcore.adapters.coordinators.Recovery;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvFailure;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Needs;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Leases as nodes: their races, what they leave behind, and the writes of release 0.2 beside them.
+@Needs("zookeeper")
+@ExtendWith(SharedServers.Resolver.class)
+class ZooKeeperLeasesIT {
+  private static final Duration LONG = Duration.ofHours(1);
+  private static final byte[] KEY = utf8("key");
+
+  private final String name = UUID.randomUUID().toString();
+  private final Space space = Space.of(name);
+  private SharedServers servers;
+  private KvStore store;
+  private ZooKeeper raw;
+
+  @BeforeEach
+  void connect(SharedServers shared) throws Exception {
+    servers = shared;
+    store = servers.connect(name);
+    raw = new ZooKeeper(String.join(",", servers.endpoints()), 20_000, _ -> {});
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    store.close();
+    raw.close();
+  }
+
+  @Test
+  void aLeaseExpiresAfterItsProgramHasGone() throws Exception {
+    try (KvStore owner = servers.connect(name)) {
+      var _ = get(owner.execute(new KvMutation.PutForTime(KEY, KEY, 300_000_000)));
+    }
+
+    var _ = Recovery.await("the key expires", this::items, List::isEmpty);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aKeyThatIsCreatedAgainWhileItsLeaseEndsStays() throws Exception {
+    long lease = grant(LONG);
+    execute(new KvOp.Put(KEY, KEY, lease));
+    try (Wire wire = servers.wire();
+        KvStore far = wire.connect(name)) {
+      Wire.Hold hold = wire.hold();
+      var revoked = far.execute(new KvMutation.RevokeLease(lease));
+      hold.awaitRequest();
+      execute(KvOp.Delete.of(KEY));
+      execute(new KvOp.Put(KEY, utf8("new")));
+      hold.release();
+
+      assertEquals(0, assertInstanceOf(KvAnswer.Revoked.class, get(revoked)).keys());
+    }
+    assertEquals(1, items().size());
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aPutThatArrivesAfterItsLeaseHasEndedIsRefused() throws Exception {
+    long lease = grant(LONG);
+    putKeys(lease, 0, 2);
+    try (Wire wire = servers.wire();
+        KvStore far = wire.connect(name)) {
+      Wire.Hold hold = wire.hold();
+      var put = far.execute(new KvOp.Put(KEY, KEY, lease));
+      hold.awaitRequest();
+      execute(new KvMutation.EndLeasePart(lease, 0, 1));
+      hold.release();
+
+      assertEquals(
+          KvFailure.NO_SUCH_LEASE, assertInstanceOf(KvAnswer.Failed.class, get(put)).failure());
+    }
+  }
+
+  @Test
+  void aLargeLeaseEndsWithAllItsKeys() throws Exception {
+    long lease = grant(LONG);
+    putKeys(lease, 0, 100);
+
+    assertEquals(100, ((KvAnswer.Revoked) execute(new KvMutation.RevokeLease(lease))).keys());
+    assertEquals(List.of(), items());
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void deletedKeysDoNotPileUpInALease() throws Exception {
+    long lease = grant(LONG);
+    putKeys(lease, 0, LeasedKeys.TOGETHER - 1);
+    execute(new KvOp.Delete(KeyRange.ALL));
+    execute(new KvOp.Put(KEY, KEY, lease));
+
+    var _ = Recovery.await("it is pruned", () -> children(space.members(lease)), n -> n == 1);
+    assertEquals(lease, items().getFirst().lease());
+  }
+
+  @Test
+  void theEarlierReleaseReadsALeasedKeyAndTakesItOffItsLease() throws Exception {
+    long lease = grant(LONG);
+    execute(new KvOp.Put(KEY, utf8("value"), lease));
+    raw.sync(space.keys());
+    byte[] read = raw.getData(space.node(KEY), false, null);
+    assertEquals("value", new String(read, StandardCharsets.UTF_8));
+
+    raw.setData(space.node(KEY), utf8("plain"), -1);
+    execute(new KvMutation.RevokeLease(lease));
+    assertEquals(0, items().getFirst().lease());
+  }
+
+  @Test
+  void aKeyMovesFromASessionOfTheEarlierReleaseToALease() throws Exception {
+    raw.create(space.node(KEY), KEY, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    assertEquals(raw.getSessionId() & Long.MAX_VALUE, items().getFirst().lease());
+
+    long lease = grant(LONG);
+    execute(new KvOp.Put(KEY, KEY, lease));
+    raw.close();
+    assertEquals(lease, items().getFirst().lease());
+  }
+
+  /// Its short form is [#aLeaseExpiresAfterItsProgramHasGone].
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void programsThatEachRunForAMomentFreeAnAbandonedLock() throws Exception {
+    execute(new KvMutation.PutForTime(KEY, KEY, 3_000_000_000L));
+    store.close();
+
+    var _ =
+        Recovery.await(
+            "the key expires",
+            () -> {
+              try (KvStore brief = servers.connect(name)) {
+                KvQuery ahead = new KvQuery.Predecessor(KeyRange.ALL, Long.MAX_VALUE);
+                var _ = get(brief.ask(ahead, ReadLevel.LINEARIZABLE));
+              }
+              return raw.exists(space.node(KEY), false) == null;
+            },
+            gone -> gone);
+  }
+
+  /// Its short form is [#aLargeLeaseEndsWithAllItsKeys].
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void aFullLeaseRefusesKeysAndAnotherProgramCompletesItsEnd() throws Exception {
+    long lease = grant(LONG);
+    for (int first = 0; first < LeasedKeys.KEYS_MAX; first += 100) {
+      putKeys(lease, first, 100);
+    }
+    KvOp.Put more = new KvOp.Put(KEY, KEY, lease);
+    assertEquals(KvFailure.LEASE_FULL, ((KvAnswer.Failed) get(store.execute(more))).failure());
+    execute(KvOp.Delete.of(utf8("key0")));
+    execute(more);
+
+    try (KvStore dying = servers.connect(name)) {
+      var _ = get(dying.execute(new KvMutation.EndLeasePart(lease, 0, 1)));
+    }
+    var _ = Recovery.await("the end is completed", () -> children(space.leases()), n -> n == 0);
+    assertNull(raw.exists(space.node(KEY), false));
+    assertNothingIsLeft();
+  }
+
+  private void assertNothingIsLeft() throws Exception {
+    for (String directory : List.of("/leases", "/members", "/bindings")) {
+      assertEquals(0, children(space.root() + directory), directory);
+    }
+  }
+
+  private int children(String directory) throws Exception {
+    raw.sync(directory);
+    return raw.getChildren(directory, false).size();
+  }
+
+  private long grant(Duration ttl) throws Exception {
+    return ((KvAnswer.Granted) execute(new KvMutation.GrantLease(0, ttl.toNanos()))).lease();
+  }
+
+  private void putKeys(long lease, int first, int count) throws Exception {
+    List<KvOp> steps =
+        IntStream.range(first, first + count)
+            .<KvOp>mapToObj(i -> new KvOp.Put(utf8("key" + i), KEY, lease))
+            .toList();
+    execute(new KvMutation.Txn(List.of(), steps, List.of()));
+  }
+
+  private KvAnswer execute(KvMutation command) throws Exception {
+    KvAnswer answer = get(store.execute(command));
+    assertFalse(answer instanceof KvAnswer.Failed, answer.toString());
+    return answer;
+  }
+
+  private List<KvItem> items() throws Exception {
+    KvQuery all = new KvQuery.Scan(KeyRange.ALL, 10, false, 0);
+    return ((KvAnswer.Found) get(store.ask(all, ReadLevel.LINEARIZABLE))).items();
+  }
+
+  private static <T> T get(CompletableFuture<T> answer) throws Exception {
+    return answer.get(20, TimeUnit.SECONDS);
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
