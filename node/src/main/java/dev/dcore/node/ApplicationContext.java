@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ public final class ApplicationContext {
   }
 
   /// Runs something on a thread of its own. When it throws, this run has failed. The thread is
-  /// interrupted after [ApplicationRun#stop].
+  /// interrupted after [ApplicationRun#stop], and the next run begins when it has ended.
   public void thread(Work work) {
     Thread thread =
         Thread.ofVirtual()
@@ -76,13 +77,36 @@ public final class ApplicationContext {
                   } catch (Throwable e) {
                     fail(e);
                   } finally {
-                    threads.remove(Thread.currentThread());
+                    onThreadEnd();
                   }
                 });
     requireRunning();
     threads.add(thread);
     thread.start();
     endLate();
+  }
+
+  /// Calls the application on this thread, which the end of the run interrupts and waits for.
+  <T> T call(Callable<T> application) throws Exception {
+    threads.add(Thread.currentThread());
+    try {
+      return application.call();
+    } finally {
+      onThreadEnd();
+      boolean _ = Thread.interrupted();
+    }
+  }
+
+  /// Waits for the threads of a run that has ended.
+  ///
+  /// @return false when one still runs
+  boolean awaitThreads(long nanos) throws InterruptedException {
+    return Monitors.await(this, nanos, threads::isEmpty);
+  }
+
+  private synchronized void onThreadEnd() {
+    threads.remove(Thread.currentThread());
+    notifyAll();
   }
 
   /// Ends this run, and begins another one after a pause.
@@ -208,7 +232,9 @@ public final class ApplicationContext {
   /// Also what began while the run ended.
   private void endLate() {
     if (ended) {
-      threads.forEach(Thread::interrupt);
+      synchronized (this) {
+        threads.forEach(Thread::interrupt);
+      }
       ports.forEach(HttpPort::close);
     }
   }

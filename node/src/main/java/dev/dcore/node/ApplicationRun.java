@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// A running [Application], or a share of one.
 @FunctionalInterface
 public interface ApplicationRun {
-  /// Ends it, within ten seconds. Threads of [ApplicationContext#thread] end after it.
+  /// Ends it. It is interrupted after [NodeBuilder#stopTimeout]. Threads of
+  /// [ApplicationContext#thread] end after it.
   void stop() throws Exception;
 
   /// Answers a request of [Applications#request], several at a time.

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Begins and ends runs of applications as their [Supervisor] says. Thread-safe.
 final class ApplicationRuns {
-  /// For a run that does not end, or a request to one that is just beginning.
+  /// For a request to a run that is just beginning.
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /// Looks so often whether shares have an owner.
@@ -58,6 +59,8 @@ final class ApplicationRuns {
 
   /// Of the applications that the cluster places, by name.
   private final Map<String, ApplicationShares> shares = new TreeMap<>();
+
+  private volatile boolean leaving;
 
   // Guarded by this.
   private final Supervisor supervisor;
@@ -160,16 +163,38 @@ final class ApplicationRuns {
 
   /// Ends those on each node. Shares go on until another node has them.
   void leave() {
+    leaving = true;
     boolean _ = step(supervisor::onClose);
   }
 
-  /// Waits until all have ended, for some seconds.
-  synchronized void awaitEnded() {
-    try {
-      boolean _ = awaitThat(() -> supervisor.status().isEmpty());
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+  /// Waits until all have ended. An interrupt says that the time is over, and is passed on to them.
+  void awaitEnded() {
+    while (true) {
+      try {
+        boolean _ =
+            Monitors.await(this, Long.MAX_VALUE, () -> closed || supervisor.status().isEmpty());
+        return;
+      } catch (InterruptedException _) {
+        cutShort(_ -> true);
+      }
     }
+  }
+
+  private void cutShort(Predicate<Run> which) {
+    List<ApplicationContext> contexts = new ArrayList<>();
+    synchronized (this) {
+      slots.forEach(
+          (run, slot) -> {
+            if (slot.context != null && which.test(run)) {
+              contexts.add(slot.context);
+            }
+          });
+    }
+    contexts.forEach(ApplicationContext::end);
+  }
+
+  private long stopNanos() {
+    return node.orderlyStop().timeoutNanos();
   }
 
   /// The node is gone: nothing is waited for.
@@ -201,23 +226,25 @@ final class ApplicationRuns {
             });
   }
 
-  /// Ends it, and waits for that.
-  void release(Run run) throws InterruptedException {
+  /// Ends a share, and waits for that: the next owner starts it afterwards.
+  void release(Run run, OwnedResource share) {
     boolean _ = step(now -> supervisor.onWanted(run, false, now));
-    synchronized (this) {
-      if (!awaitThat(() -> !supervisor.status().containsKey(run))) {
-        LOG.warn("the application {} does not end", run);
+    BooleanSupplier ended = () -> closed || !supervisor.status().containsKey(run);
+    if (!share.awaitWhileHeld(this, stopNanos(), ended)) {
+      cutShort(run::equals); // It may still be starting.
+      if (!share.awaitWhileHeld(this, stopNanos(), ended)) {
+        LOG.warn("the application {} does not end, and may run beside its next owner", run);
       }
     }
   }
 
   /// The run, when it has begun; waits while it starts.
-  synchronized ApplicationRun get(Run run) throws InterruptedException {
-    boolean _ = awaitThat(() -> running(run) != null);
+  synchronized ApplicationRun get(Run run) throws InterruptedException, ResourceRequest.Unhandled {
+    boolean _ = Monitors.await(this, PATIENCE.toNanos(), () -> closed || running(run) != null);
     ApplicationRun running = running(run);
     if (running == null) {
       Supervisor.Status status = supervisor.status().get(run);
-      throw new IllegalStateException(
+      throw new ResourceRequest.Unhandled(
           "the application "
               + run.application()
               + " does not run"
@@ -229,12 +256,6 @@ final class ApplicationRuns {
   private @Nullable ApplicationRun running(Run run) {
     Slot slot = slots.get(run);
     return slot == null ? null : slot.run;
-  }
-
-  /// Waits for some seconds; this lock is held.
-  private boolean awaitThat(BooleanSupplier condition) throws InterruptedException {
-    boolean _ = Monitors.await(this, PATIENCE.toNanos(), () -> closed || condition.getAsBoolean());
-    return condition.getAsBoolean();
   }
 
   synchronized Map<Run, Supervisor.Status> status() {
@@ -282,8 +303,8 @@ final class ApplicationRuns {
       slot.context = context;
     }
     try {
-      ApplicationRun begun =
-          Objects.requireNonNull(applications.get(run.application())).start(context);
+      Application application = Objects.requireNonNull(applications.get(run.application()));
+      ApplicationRun begun = context.call(() -> application.start(context));
       boolean there =
           step(
               now -> {
@@ -300,7 +321,7 @@ final class ApplicationRuns {
       }
     } catch (Throwable e) {
       LOG.warn("the application {} does not start", run, e);
-      context.end();
+      stop(null, context);
       boolean _ =
           step(
               now -> {
@@ -346,25 +367,38 @@ final class ApplicationRuns {
 
   /// @param running null when it has not begun
   /// @param context null when it is not even starting
-  private static void stop(@Nullable ApplicationRun running, @Nullable ApplicationContext context) {
+  private void stop(@Nullable ApplicationRun running, @Nullable ApplicationContext context) {
     if (context == null) {
       return;
     }
     try {
       if (running != null) {
-        Callable<Boolean> stop =
-            () -> {
-              running.stop();
-              return true;
-            };
-        boolean _ = Deliveries.supply(stop).get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+        awaitStop(running, context);
       }
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("the application {} does not end as it should", context.run(), e);
+      context.end();
+      // A node that leaves has a limit of its own, and keeps its locks while this waits.
+      if (!context.awaitThreads(leaving ? Long.MAX_VALUE : stopNanos())) {
+        LOG.warn("a thread of the application {} ignores its interrupt", context.run());
+      }
     } catch (InterruptedException _) {
+      context.end();
       Thread.currentThread().interrupt();
     }
-    context.end();
+  }
+
+  private void awaitStop(ApplicationRun running, ApplicationContext context)
+      throws InterruptedException {
+    Callable<Boolean> stop =
+        () -> {
+          running.stop();
+          return true;
+        };
+    try {
+      boolean _ =
+          Deliveries.supply(() -> context.call(stop)).get(stopNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn("the application {} does not end as it should", context.run(), e);
+    }
   }
 
   private void giveUp(Run run, String why) {

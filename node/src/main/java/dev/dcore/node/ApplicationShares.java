@@ -111,8 +111,8 @@ final class ApplicationShares implements ResourceHandler {
   }
 
   @Override
-  public byte @Nullable [] stop(OwnedResource resource) throws InterruptedException {
-    runs.release(run(resource));
+  public byte @Nullable [] stop(OwnedResource resource) {
+    runs.release(run(resource), resource);
     return null; // What it has saved.
   }
 

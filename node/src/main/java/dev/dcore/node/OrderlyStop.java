@@ -144,9 +144,14 @@ final class OrderlyStop {
     return running.stream().anyMatch(work -> work.thread.equals(Thread.currentThread()));
   }
 
+  /// Time that work gets to end, before it is interrupted.
+  long timeoutNanos() {
+    return JobQueue.nanos(timeout);
+  }
+
   /// Time until the current stage interrupts its work.
   long nanosLeft() {
-    return Math.max(0, JobQueue.nanos(timeout) - (System.nanoTime() - stageBegunNanos));
+    return Math.max(0, timeoutNanos() - (System.nanoTime() - stageBegunNanos));
   }
 
   /// From now on the node takes no new work.

@@ -2,12 +2,26 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A resource in the hands of its [ResourceHandler]. Thread-safe.
 public final class OwnedResource {
   /// A request does not wait longer for a handler that starts.
   private static final long STARTS_NANOS = 1_000_000_000;
+
+  /// The longest wait for work on a resource that this node has lost, before the interrupt and
+  /// after it: another node may start the resource two seconds after the loss.
+  private static final long LOST_NANOS = 500_000_000;
+
+  /// A wait looks this often whether the resource is lost.
+  private static final long LOOK_NANOS = 100_000_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(OwnedResource.class);
 
   private final Resources resources;
   private final String name;
@@ -15,10 +29,13 @@ public final class OwnedResource {
   private final String owner;
   private final long fencingToken;
 
+  private volatile boolean stopped;
+
   // Guarded by this.
-  private int requests;
+  private final Set<Thread> requests = new HashSet<>();
   private boolean open;
   private boolean ended;
+  private boolean cutShort;
 
   /// The revision of the saved state, or -1 while it is not known. Guarded by [#saving].
   long savedRevision = -1;
@@ -51,9 +68,10 @@ public final class OwnedResource {
     return fencingToken;
   }
 
-  /// Whether no other node can have it yet, as far as this machine's clock runs right.
+  /// Whether no other node can have it yet, as far as this machine's clock runs right. False once
+  /// [ResourceHandler#stop] has returned.
   public boolean held() {
-    return resources.lasts(owner);
+    return !stopped && resources.lasts(owner);
   }
 
   /// Keeps a state for the next owner, in case this node dies.
@@ -87,15 +105,19 @@ public final class OwnedResource {
   /// @return false when it does not run here
   synchronized boolean enter() throws InterruptedException {
     boolean _ = Monitors.await(this, STARTS_NANOS, () -> open || ended);
-    if (open) {
-      requests++;
-    }
-    return open;
+    return open && held() && requests.add(Thread.currentThread());
   }
 
-  synchronized void exit() {
-    requests--;
+  /// Ends the request of the calling thread.
+  ///
+  /// @return whether its answer counts; otherwise the next owner may not know of its effect
+  synchronized boolean exit() {
+    requests.remove(Thread.currentThread());
     notifyAll();
+    if (cutShort) {
+      boolean _ = Thread.interrupted();
+    }
+    return !cutShort && held();
   }
 
   /// Takes no more requests.
@@ -105,13 +127,47 @@ public final class OwnedResource {
     notifyAll();
   }
 
-  /// Takes no more requests, and waits for those that are being handled.
+  /// Takes no more requests, and waits for those that are being handled. After the timeout, or an
+  /// interrupt, it interrupts them and waits as long again.
   ///
   /// @return false when it did not run, or is being stopped already
-  synchronized boolean drain(long millis) throws InterruptedException {
+  synchronized boolean drain(long timeoutNanos) {
     boolean ran = open;
     end();
-    boolean _ = Monitors.await(this, millis * 1_000_000, () -> requests == 0);
+    if (!awaitWhileHeld(this, timeoutNanos, requests::isEmpty)) {
+      cutShort = true;
+      requests.forEach(Thread::interrupt);
+      if (!awaitWhileHeld(this, timeoutNanos, requests::isEmpty)) {
+        LOG.warn("the resource {} stops beside a request that ignores its interrupt", name);
+      }
+    }
     return ran;
+  }
+
+  /// Waits at a monitor until work on this resource has ended.
+  ///
+  /// @return false when the time is over, the resource is lost, or the thread was interrupted; the
+  ///   interrupt is used up
+  boolean awaitWhileHeld(Object monitor, long nanos, BooleanSupplier done) {
+    long begun = System.nanoTime();
+    try {
+      while (held()) {
+        long left = nanos - (System.nanoTime() - begun);
+        if (Monitors.await(monitor, Math.min(left, LOOK_NANOS), done)) {
+          return true;
+        }
+        if (left <= LOOK_NANOS) {
+          return false;
+        }
+      }
+      return Monitors.await(monitor, LOST_NANOS, done);
+    } catch (InterruptedException _) {
+      return false;
+    }
+  }
+
+  /// Another node may have it from now on.
+  void stopped() {
+    stopped = true;
   }
 }

@@ -66,7 +66,7 @@ final class ResourceCalls {
   }
 
   private byte[] ask(ResourceRequest.Call call, Duration timeout)
-      throws KvStoreFailed, InterruptedException, IOException {
+      throws KvStoreFailed, InterruptedException {
     String name = call.resource();
     long began = System.nanoTime();
     long end = began + Messages.nanos(timeout);
@@ -90,7 +90,7 @@ final class ResourceCalls {
         }
         if (answer != null && !answer.away()) {
           if (!answer.failure().isEmpty()) {
-            throw Messages.failed(answer.failure(), false);
+            throw Messages.failed(answer.failure(), !answer.unhandled());
           }
           return answer.body();
         }
@@ -104,8 +104,7 @@ final class ResourceCalls {
   /// sooner than this node hears of it.
   ///
   /// @return null when it certainly was not handled
-  private ResourceRequest.@Nullable Answer askNext(ResourceRequest.Call call, long endNanos)
-      throws IOException {
+  private ResourceRequest.@Nullable Answer askNext(ResourceRequest.Call call, long endNanos) {
     Kept kept = resources.knownNow(call.resource());
     if (kept == null) {
       return null;
@@ -164,7 +163,7 @@ final class ResourceCalls {
     try {
       ResourceRequest.Answer answer = ask(host, ping, nanos);
       return answer != null && !answer.away();
-    } catch (IOException | CompletionException _) {
+    } catch (CompletionException _) {
       return false;
     }
   }
@@ -181,8 +180,7 @@ final class ResourceCalls {
   }
 
   /// @return null when it certainly was not handled
-  private ResourceRequest.@Nullable Answer ask(String host, ResourceRequest.Call call, long nanos)
-      throws IOException {
+  private ResourceRequest.@Nullable Answer ask(String host, ResourceRequest.Call call, long nanos) {
     String owner = Host.nameOf(host);
     if (owner.equals(node.name())) {
       return answer(call);
@@ -203,6 +201,8 @@ final class ResourceCalls {
         return null;
       }
       throw e;
+    } catch (IOException e) {
+      throw Messages.failed("the answer of " + owner + " cannot be read: " + e.getMessage(), true);
     }
   }
 
@@ -232,17 +232,33 @@ final class ResourceCalls {
     if (resource == null) {
       return ResourceRequest.Answer.AWAY;
     }
+    ResourceRequest.Answer answer;
+    boolean counts;
+    try (OrderlyStop.Work _ = node.orderlyStop().track()) {
+      answer = handle(resource, call);
+    } finally {
+      counts = resource.exit();
+    }
+    if (counts || answer.unhandled()) {
+      return answer;
+    }
+    return call.name().equals(ResourceRequest.PING)
+        ? ResourceRequest.Answer.AWAY
+        : ResourceRequest.Answer.failed(
+            node.name() + " stopped " + resource.name() + " before the request had ended", false);
+  }
+
+  private ResourceRequest.Answer handle(OwnedResource resource, ResourceRequest.Call call) {
+    if (call.name().equals(ResourceRequest.PING)) {
+      return ResourceRequest.Answer.of(new byte[0]);
+    }
     try {
-      if (call.name().equals(ResourceRequest.PING)) {
-        return new ResourceRequest.Answer(false, "", new byte[0]);
-      }
       Object answer =
           runs.handlerOf(resource).handle(resource, new ResourceRequest(node.messages(), call));
-      return new ResourceRequest.Answer(false, "", node.messages().encode(answer));
-    } catch (Exception e) {
-      return new ResourceRequest.Answer(false, Deliveries.lineOf(e), new byte[0]);
-    } finally {
-      resource.exit();
+      return ResourceRequest.Answer.of(node.messages().encode(answer));
+    } catch (Throwable e) {
+      return ResourceRequest.Answer.failed(
+          Deliveries.lineOf(e), e instanceof ResourceRequest.Unhandled);
     }
   }
 }

@@ -23,7 +23,9 @@ public interface ResourceHandler {
   void start(OwnedResource resource, byte[] state) throws Exception;
 
   /// Another node gets it, or has it already when this one had lost contact: see
-  /// [OwnedResource#held]. No request is being handled.
+  /// [OwnedResource#held]. Requests have ended: those that outlast [NodeBuilder#stopTimeout] are
+  /// interrupted, and one that ignores that for as long again is not waited for. The next owner
+  /// starts after this returns.
   ///
   /// @return the state for the next owner, up to 512 KiB; null to leave what was saved last
   default byte @Nullable [] stop(OwnedResource resource) throws Exception {

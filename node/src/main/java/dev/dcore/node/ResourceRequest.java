@@ -23,15 +23,34 @@ public final class ResourceRequest {
 
   /// @param away whether the resource does not run there, and nothing was done
   /// @param failure why the handler failed, or empty
-  record Answer(boolean away, String failure, byte[] body) {
+  /// @param unhandled whether it failed before any of the user's code had it
+  record Answer(boolean away, String failure, byte[] body, boolean unhandled) {
     static final RecordCodec<Answer> CODEC =
         RecordCodec.<Answer>of("resource answer")
             .flag(1, Answer::away)
             .text(2, Answer::failure)
             .bytes(3, Answer::body)
-            .build(in -> new Answer(in.flag(1), in.text(2), in.bytes(3)));
+            .flag(4, Answer::unhandled)
+            .build(in -> new Answer(in.flag(1), in.text(2), in.bytes(3), in.flag(4)));
 
-    static final Answer AWAY = new Answer(true, "", new byte[0]);
+    static final Answer AWAY = new Answer(true, "", new byte[0], false);
+
+    static Answer of(byte[] body) {
+      return new Answer(false, "", body, false);
+    }
+
+    static Answer failed(String why, boolean unhandled) {
+      return new Answer(false, why, new byte[0], unhandled);
+    }
+  }
+
+  /// Thrown by a handler of this library that could not pass a request on to the user's code.
+  static final class Unhandled extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Unhandled(String why) {
+      super(why);
+    }
   }
 
   private final Messages messages;

@@ -15,6 +15,7 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,18 +25,19 @@ import org.slf4j.LoggerFactory;
 final class ResourceRuns {
   private static final Logger LOG = LoggerFactory.getLogger(ResourceRuns.class);
 
-  /// Requests that take longer are not waited for when a resource moves.
-  private static final long REQUESTS_MILLIS = 10_000;
-
-  /// The same when this node has lost the resource: another one may start it two seconds later.
-  private static final long LOST_MILLIS = 1_000;
-
   private final Resources resources;
   private final KvStore store;
   private final Map<String, ResourceHandler> handlers = new ConcurrentHashMap<>();
   private final Map<String, OwnedResource> owned = new ConcurrentHashMap<>();
 
-  ResourceRuns(Resources resources, KvStore store) {
+  /// Threads that are in a handler, other than for a request.
+  private final Set<Thread> working = ConcurrentHashMap.newKeySet();
+
+  private final long stopNanos;
+
+  /// @param stopNanos how long a resource that stops waits for its requests
+  ResourceRuns(Resources resources, KvStore store, long stopNanos) {
+    this.stopNanos = stopNanos;
     this.resources = resources;
     this.store = store;
   }
@@ -52,8 +54,9 @@ final class ResourceRuns {
     return owned.get(name);
   }
 
-  Map<String, OwnedResource> all() {
-    return owned;
+  /// Interrupts the handlers that run now.
+  void cutShort() {
+    working.forEach(Thread::interrupt);
   }
 
   ResourceHandler handlerOf(OwnedResource resource) {
@@ -101,6 +104,7 @@ final class ResourceRuns {
                 OwnedResource gone = owned.remove(name);
                 if (gone != null) {
                   gone.end();
+                  gone.stopped();
                   handlerOf(gone).release(gone);
                 }
                 return null;
@@ -122,15 +126,17 @@ final class ResourceRuns {
     return fresh;
   }
 
-  byte @Nullable [] stop(String name) throws Exception {
+  private byte @Nullable [] stop(String name) throws Exception {
     OwnedResource resource = owned.get(name);
     if (resource == null) {
       return null;
     }
-    if (!resource.drain(resource.held() ? REQUESTS_MILLIS : LOST_MILLIS)) {
-      return null;
+    byte[] state;
+    try {
+      state = resource.drain(stopNanos) ? handlerOf(resource).stop(resource) : null;
+    } finally {
+      resource.stopped();
     }
-    byte[] state = handlerOf(resource).stop(resource);
     int most = StoreLimits.DEFAULT.valueBytesMax();
     if (state != null && state.length > most) {
       throw new IllegalStateException(
@@ -183,12 +189,14 @@ final class ResourceRuns {
         () -> {
           String failure = "";
           byte[] state = null;
+          working.add(Thread.currentThread());
           try {
             state = work.run();
           } catch (Throwable e) {
             LOG.warn("a handler failed for the resource {}", name, e);
             failure = Deliveries.lineOf(e);
           }
+          working.remove(Thread.currentThread());
           resources.done(name, failure, state);
         });
   }

@@ -6,6 +6,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory;
@@ -34,10 +35,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -63,13 +62,15 @@ public final class Resources {
 
   private static final long AGAIN_MILLIS = 50;
 
-  /// Time for others to take over what a node owns that leaves.
-  static final Duration HANDOVER = Duration.ofSeconds(15);
+  /// For what no change of a resource announces, and what takes milliseconds.
+  private static final long SOON_MILLIS = 5;
 
-  /// When none was taken for so long, the rest stays.
+  /// A node that stops does not wait longer for another to take its next resource, and a move not
+  /// for a node to offer itself.
   private static final long STUCK_NANOS = 3_000_000_000L;
 
-  private static final Duration STOPS = Duration.ofSeconds(3);
+  /// A move is reported as unfinished before a client of the admin API gives up.
+  private static final Duration MOVE_MAX = Duration.ofSeconds(45);
 
   private final Node node;
   private final LinearizableStore store;
@@ -86,10 +87,16 @@ public final class Resources {
   /// Notified of each change.
   private final Object changes = new Object();
 
+  /// Creations under a quota follow each other: of those at one time only one would succeed.
+  private final ReentrantLock counting = new ReentrantLock();
+
+  /// The revision of the store that the duty has reached.
+  private volatile long reached;
+
   Resources(Node node, LinearizableStore store) {
     this.node = node;
     this.store = store;
-    this.runs = new ResourceRuns(this, store.store());
+    this.runs = new ResourceRuns(this, store.store(), node.orderlyStop().timeoutNanos());
     this.control = store.control(ResourceKeys.ALL, following());
     this.calls = new ResourceCalls(node, this, runs);
   }
@@ -109,6 +116,10 @@ public final class Resources {
       @Override
       public void review(long nowNanos, Writes writes) {
         duty.review(nowNanos, writes);
+        if (reached != writes.revision()) {
+          reached = writes.revision();
+          wake();
+        }
         known.complete(true);
       }
     };
@@ -129,11 +140,14 @@ public final class Resources {
           Deliveries.CALLBACKS.execute(first);
         }
       }
-      synchronized (changes) {
-        changes.notifyAll();
-      }
     } else {
       runs.onEffect(effect);
+    }
+  }
+
+  private void wake() {
+    synchronized (changes) {
+      changes.notifyAll();
     }
   }
 
@@ -173,7 +187,8 @@ public final class Resources {
     boolean _ =
         run(
             () -> {
-              duty.describe(node.name(), tags, node.phase() == Phase.DRAINING);
+              boolean draining = node.phase() == Phase.DRAINING || node.orderlyStop().hasBegun();
+              duty.describe(node.name(), tags, draining);
               duty.offer(type, capacity);
             });
     if (control.takePart()) {
@@ -264,28 +279,42 @@ public final class Resources {
     return decided.succeeded() ? decided.revision() : 0;
   }
 
-  /// Lets others take over what this node owns, and ends. What none takes keeps its state.
+  /// Lets others take over what this node owns, and returns when all its resources have stopped.
+  /// What none takes keeps its state. An interrupt says that the time is over: it is passed on to
+  /// the handlers, and is still set afterwards.
   void close() {
-    try {
-      describe(Metadata.of(node.tags()), true);
-      awaitTakenOver();
-      control.close();
-      CompletableFuture<?>[] stops =
-          runs.all().values().stream()
-              .map(each -> CompletableFuture.runAsync(() -> stop(each), Deliveries.CALLBACKS))
-              .toArray(CompletableFuture[]::new);
-      CompletableFuture.allOf(stops).get(STOPS.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (KvStoreFailed | IllegalStateException | ExecutionException | TimeoutException e) {
-      LOG.warn("the node stops without having given back all resources", e);
+    describe(Metadata.of(node.tags()), true);
+    boolean late = false;
+    boolean stopping = false;
+    // Before this node knows of any resource it runs none.
+    for (boolean done = !known.isDone(); !done; ) {
+      try {
+        if (!stopping && !late) {
+          awaitTakenOver();
+        }
+        stopping = stopping || run(duty::close);
+        awaitReleased();
+        done = true;
+      } catch (InterruptedException _) {
+        LOG.warn("{} has not handed all resources over in time: states may be lost", node.name());
+        late = true;
+        runs.cutShort();
+      } catch (KvStoreFailed | IllegalStateException e) {
+        LOG.debug("the node is gone before it has handed its resources over", e);
+        done = true;
+      }
     }
     control.close();
+    if (late) {
+      Thread.currentThread().interrupt();
+    }
   }
 
+  /// Resources answer requests until their next owners are prepared. Half of the time is kept for
+  /// stopping the rest.
   private void awaitTakenOver() throws KvStoreFailed, InterruptedException {
     long last = System.nanoTime();
-    long end = last + HANDOVER.toNanos();
+    long end = last + node.orderlyStop().nanosLeft() / 2;
     int fewest = Integer.MAX_VALUE;
     while (true) {
       int left = look(_ -> duty.leaving());
@@ -294,28 +323,21 @@ public final class Resources {
         fewest = left;
         last = now;
       }
-      if (left == 0 || now > end || now - last > STUCK_NANOS) {
+      if (left == 0 || now - end > 0 || now - last > STUCK_NANOS) {
         return;
       }
       awaitUntil(() -> false, AGAIN_MILLIS);
     }
   }
 
-  private void stop(OwnedResource resource) {
-    String name = resource.name();
-    try {
-      byte[] state = runs.stop(name);
-      Kept kept = all.get(name);
-      if (state != null && kept != null && kept.fencingToken() == resource.fencingToken()) {
-        KvCompare unchanged = KvCompare.revisionIs(ResourceKeys.resource(name), kept.revision());
-        KvOp put = new KvOp.Put(ResourceKeys.state(name), state);
-        long _ = execute(new KvMutation.Txn(List.of(unchanged), List.of(put), List.of()));
-      }
-      runs.handlerOf(resource).release(resource);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (Exception e) {
-      LOG.warn("the resource {} was not stopped as it should be", name, e);
+  private void awaitReleased() throws KvStoreFailed, InterruptedException {
+    boolean waited = false;
+    while (look(_ -> duty.held()) > 0) {
+      waited = true;
+      awaitUntil(() -> false, SOON_MILLIS);
+    }
+    if (waited && !control.lasts()) {
+      LOG.warn("{} stops without the store: resources go on from their saved states", node.name());
     }
   }
 
@@ -330,66 +352,157 @@ public final class Resources {
   public ResourceView create(String name, ResourceSpec spec)
       throws KvStoreFailed, InterruptedException {
     String _ = Names.require("the name of a resource", name);
-    long quota = look(inventory -> inventory.type(spec.type()).quota());
-    if (quota > 0 && look(inventory -> inventory.ofType(spec.type()).size()) >= quota) {
-      throw new KvStoreFailed("there may be only " + quota + " of type " + spec.type(), false);
-    }
-    if (execute(Orders.create(name, spec.madeBy(node.name()))) == 0) {
-      throw new KvStoreFailed("there is a resource " + name + " already", false);
-    }
-    return await(
+    long revision = insert(name, spec.madeBy(node.name()));
+    awaitReached(revision);
+    // A watch that skips changes tells of it later.
+    awaitUntil(() -> all.containsKey(name), PLACED.toMillis());
+    Kept made =
+        await(
             name,
-            false,
+            PLACED,
             now ->
                 isStarted(name, now)
-                    && !(now.resource().owner().isEmpty() && now.resource().reason().isEmpty()))
-        .orElseThrow(() -> new KvStoreFailed("it was deleted at once", false));
+                    && !(now.resource().owner().isEmpty() && now.resource().reason().isEmpty()));
+    if (made == null) {
+      throw new KvStoreFailed("it was deleted at once", false);
+    }
+    return ResourceView.of(name, made);
+  }
+
+  /// @return the revision
+  private long insert(String name, ResourceSpec spec) throws KvStoreFailed, InterruptedException {
+    while (true) {
+      Inventory.KeptType type = look(inventory -> inventory.keptType(spec.type()));
+      long revision =
+          type.type().quota() > 0
+              ? insertCounted(name, spec)
+              : execute(Orders.create(name, spec, type));
+      if (revision > 0) {
+        return revision;
+      }
+      if (StoreCalls.get(store.store(), ResourceKeys.resource(name)).isPresent()) {
+        throw new KvStoreFailed("there is a resource " + name + " already", false);
+      }
+      Optional<KvItem> now = StoreCalls.get(store.store(), ResourceKeys.type(spec.type()));
+      awaitReached(now.map(KvItem::revision).orElse(0L));
+    }
+  }
+
+  /// @return the revision, or 0 when the name is taken or the type has changed
+  private long insertCounted(String name, ResourceSpec spec)
+      throws KvStoreFailed, InterruptedException {
+    counting.lockInterruptibly();
+    try {
+      Inventory.KeptType type = look(inventory -> inventory.keptType(spec.type()));
+      awaitReached(type.revision()); // Now all that were made up to that write are known.
+      long quota = type.type().quota();
+      if (quota > 0 && count(spec.type()) >= quota) {
+        throw new KvStoreFailed("there may be only " + quota + " of type " + spec.type(), false);
+      }
+      long revision = execute(Orders.create(name, spec, type));
+      awaitReached(revision);
+      return revision;
+    } finally {
+      counting.unlock();
+    }
+  }
+
+  private long count(String type) throws KvStoreFailed, InterruptedException {
+    if (store.store().guarantees().watches() == Guarantees.Watches.EVERY_CHANGE) {
+      return look(inventory -> inventory.ofType(type).size());
+    }
+    // Such a watch tells of a resource that has changed again later than of its type.
+    ResourceDuty fresh = new ResourceDuty(_ -> {});
+    StoreCalls.list(store.store(), ResourceKeys.resource("")).forEach(fresh::onKey);
+    return fresh.inventory().ofType(type).size();
+  }
+
+  /// Waits until this node has heard of a write to the keys of resources, so that it reads its own.
+  private void awaitReached(long revision) throws KvStoreFailed, InterruptedException {
+    if (!Monitors.await(changes, PLACED.toNanos(), () -> reached >= revision)) {
+      throw deaf();
+    }
+  }
+
+  private KvStoreFailed deaf() {
+    return new KvStoreFailed("this node does not hear of changes: " + control.trouble(), true);
   }
 
   /// Deletes a resource, and waits until its owner has stopped it.
   ///
   /// @throws NoSuchElementException when there is none of this name
   public void delete(String name) throws KvStoreFailed, InterruptedException {
-    long _ = change(name, kept -> Orders.delete(name, kept));
-    Optional<ResourceView> left = await(name, true, _ -> false);
-    if (left.isPresent()) {
-      throw new KvStoreFailed(left.get().owner() + " has not stopped it yet", true);
+    long revision = change(name, kept -> Orders.delete(name, kept));
+    Kept left = await(name, stopTime(), now -> now.created() > revision);
+    if (left != null && left.created() < revision) {
+      String owner = Host.nameOf(left.resource().owner());
+      throw new KvStoreFailed(owner + " has not stopped it yet", true);
     }
+  }
+
+  /// Time for an owner to stop a resource, and for the next one to start it.
+  private Duration stopTime() {
+    Duration time = PLACED.plusNanos(node.orderlyStop().timeoutNanos());
+    return time.compareTo(MOVE_MAX) < 0 ? time : MOVE_MAX;
   }
 
   /// Moves a resource to a node, and waits until that has it. It stays there until there is a
   /// reason to move it.
   ///
   /// @throws NoSuchElementException when there is none of this name
-  /// @throws KvStoreFailed when that node cannot have it
+  /// @throws KvStoreFailed when that node cannot have it; an indeterminate one when the move is
+  ///   still in progress
   public ResourceView move(String name, String member) throws KvStoreFailed, InterruptedException {
+    return move(name, member, stopTime());
+  }
+
+  ResourceView move(String name, String member, Duration wait)
+      throws KvStoreFailed, InterruptedException {
     Kept kept = present(name);
     String type = kept.resource().spec().type();
     Host to = awaitHost(type, member);
-    if (kept.resource().owner().equals(to.id())) {
+    if (kept.resource().owner().equals(to.id()) && kept.resource().target().isEmpty()) {
       return ResourceView.of(name, kept);
     }
     for (Planner.Option option : options(name)) {
-      // One that has failed before is to try again.
-      boolean failed = kept.resource().refused().contains(to.id());
-      if (option.host().equals(to) && !option.refusal().isEmpty() && !failed) {
+      // One that has failed before is to try again, and its owner may always keep it.
+      boolean may =
+          kept.resource().refused().contains(to.id()) || kept.resource().owner().equals(to.id());
+      if (option.host().equals(to) && !option.refusal().isEmpty() && !may) {
         throw new KvStoreFailed(option.refusal(), false);
       }
     }
-    long revision = change(name, now -> Orders.move(name, now, to.id(), "it was moved there"));
-    ResourceView moved =
-        await(
-                name,
-                true,
-                now ->
-                    now.revision() >= revision
-                        && now.resource().target().isEmpty()
-                        && isStarted(name, now))
-            .orElseThrow(() -> new KvStoreFailed("it was deleted meanwhile", false));
-    if (!moved.owner().equals(member)) {
-      throw new KvStoreFailed("it stays on " + moved.owner() + ": " + moved.reason(), false);
+    long revision =
+        change(name, now -> Orders.move(name, now, to.id(), "it was moved there", reached));
+    awaitUntil(() -> !isOlder(name, revision), PLACED.toMillis());
+    if (isOlder(name, revision)) {
+      throw deaf();
     }
-    return moved;
+    Kept moved =
+        await(name, wait, now -> now.resource().target().isEmpty() && isStarted(name, now));
+    if (moved == null) {
+      throw new KvStoreFailed("it was deleted meanwhile", false);
+    }
+    return arrived(ResourceView.of(name, moved), member);
+  }
+
+  private boolean isOlder(String name, long revision) {
+    Kept now = all.get(name);
+    return now != null && now.revision() < revision;
+  }
+
+  private static ResourceView arrived(ResourceView now, String member) throws KvStoreFailed {
+    if (now.target().equals(member)) {
+      throw new KvStoreFailed(
+          "it is still moving from %s to %s: a handler or a request has not ended yet"
+              .formatted(now.owner(), member),
+          true);
+    }
+    if (!now.owner().equals(member)) {
+      String place = now.owner().isEmpty() ? "it has no node now" : "it is on " + now.owner();
+      throw new KvStoreFailed(place + ": " + now.reason(), false);
+    }
+    return now;
   }
 
   /// A program that has just begun to take a type is known to all a moment later.
@@ -470,7 +583,9 @@ public final class Resources {
       }
       KvOp put = new KvOp.Put(key, ResourceKeys.TYPES.encode(next));
       KvCompare unchanged = KvCompare.revisionIs(key, now.revision());
-      if (execute(new KvMutation.Txn(List.of(unchanged), List.of(put), List.of())) > 0) {
+      long revision = execute(new KvMutation.Txn(List.of(unchanged), List.of(put), List.of()));
+      if (revision > 0) {
+        awaitReached(revision);
         return next;
       }
       awaitUntil(() -> false, AGAIN_MILLIS);
@@ -543,25 +658,16 @@ public final class Resources {
     return StoreCalls.await(answer, PLACED, control::trouble);
   }
 
-  /// Waits until a resource is so, or for some seconds.
+  /// Waits until a resource is so, or the time is over.
   ///
-  /// @param known whether this node has heard of it
-  /// @return empty when it was deleted
-  private Optional<ResourceView> await(String name, boolean known, Predicate<Kept> wanted)
-      throws KvStoreFailed, InterruptedException {
-    long end = System.nanoTime() + PLACED.toNanos();
-    boolean seen = known;
+  /// @return null when it was deleted
+  private @Nullable Kept await(String name, Duration most, Predicate<Kept> wanted)
+      throws InterruptedException {
+    long end = System.nanoTime() + most.toNanos();
     while (true) {
       Kept now = all.get(name);
-      seen |= now != null;
-      if (now == null && seen) {
-        return Optional.empty();
-      }
-      if (now != null && (wanted.test(now) || System.nanoTime() > end)) {
-        return Optional.of(ResourceView.of(name, now));
-      }
-      if (System.nanoTime() > end) {
-        throw new KvStoreFailed("this node does not hear of changes: " + control.trouble(), true);
+      if (now == null || wanted.test(now) || System.nanoTime() - end > 0) {
+        return now;
       }
       awaitUntil(() -> !Objects.equals(all.get(name), now), AGAIN_MILLIS);
     }

@@ -1,19 +1,24 @@
 package dev.dcore.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.resources.ResourceType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -190,5 +195,47 @@ class ResourcesTest {
     resources.delete("once");
     ResourceView second = resources.create("once", ResourceSpec.of("once"));
     assertTrue(second.fencingToken() > first.fencingToken());
+  }
+
+  @Test
+  void aRequestWhoseHandlerThrowsMayHaveHadItsEffect() throws Exception {
+    Resources resources = cluster.node(1).resources();
+    cluster.node(2).resources().type("throws", new Sums());
+    resources.create("throws", ResourceSpec.of("throws"));
+    var answer = resources.request("throws", "no Add", Integer.class, TIME);
+    Throwable failure = assertThrows(ExecutionException.class, answer::get).getCause();
+    assertTrue(assertInstanceOf(MessageFailed.class, failure).indeterminate());
+  }
+
+  @Test
+  void concurrentCreationsKeepTheQuota() throws Exception {
+    var _ = cluster.node(1).resources().configure("few", _ -> new ResourceType(false, "least", 3));
+    List<CompletableFuture<String>> outcomes = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      Resources resources = nodes().get(i % 3).resources();
+      resources.takeAny();
+      String name = "few-" + i;
+      outcomes.add(
+          Deliveries.supply(() -> resources.create(name, ResourceSpec.of("few")))
+              .handle((_, failure) -> failure == null ? "made" : failure.getCause().getMessage()));
+    }
+    assertEquals(
+        Map.of("made", 3L, "there may be only 3 of type few", 9L),
+        outcomes.stream().collect(groupingBy(CompletableFuture::join, counting())));
+  }
+
+  @Test
+  void aNodeReadsTheQuotaThatItHasSet() throws Exception {
+    Resources resources = cluster.node(2).resources();
+    for (long quota = 1; quota <= 30; quota++) {
+      long wanted = quota;
+      var _ =
+          resources.configure(
+              "counted",
+              now -> {
+                assertEquals(wanted - 1, now.quota());
+                return new ResourceType(false, "least", wanted);
+              });
+    }
   }
 }

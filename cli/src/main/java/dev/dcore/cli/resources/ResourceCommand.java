@@ -173,13 +173,15 @@ public final class ResourceCommand extends CommandGroup {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NODE", "HAS", "OF", "COULD IT BE THERE?"));
       boolean next = true;
+      boolean misplaced = false;
       for (JsonObject each : answer.list("nodes")) {
         String refusal = each.textOrNull("refusal");
         boolean here = each.text("name").equals(owner);
         String could =
             here
-                ? "it is"
+                ? refusal == null ? "it is" : "it is, against a rule: " + refusal
                 : refusal != null ? "no: " + refusal : next ? "yes, the next one" : "yes";
+        misplaced |= here && refusal != null && answer.textOrNull("movesTo") == null;
         next &= here || refusal != null;
         long capacity = each.number("capacity");
         rows.add(
@@ -190,7 +192,9 @@ public final class ResourceCommand extends CommandGroup {
                 could));
       }
       text.append(rows.size() == 1 ? "no node takes its type\n" : "\n" + Output.table(rows));
-      if (owner != null) {
+      if (misplaced) {
+        text.append("\nIt keeps running there, and moves as soon as another node can have it.\n");
+      } else if (owner != null) {
         text.append("\nIt moves when ")
             .append(owner)
             .append(" dies, leaves or drains, and when `dcore rebalance` finds a better place.\n");

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Follows the keys of a range, and writes what its [Duty] asks for.
 ///
 /// It reads the range, then watches it, and reads it again when the watch has missed something. To
-/// the duty no key ever goes back to an earlier revision. Nothing else is promised: the store may
-/// be ahead of what the duty knows.
+/// the duty a key goes back to an earlier revision only when the store was restored. Nothing else
+/// is promised: the store may be ahead of what the duty knows.
 public final class Controller implements Protocol<HolderInput, HolderEffect> {
   private static final int PAGE = 1_000;
 
@@ -203,11 +203,11 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
         duty.onKey(new KvItem(key, new byte[0], 0, lastPage, 0, 0));
       }
     }
-    for (KvItem item : found.values()) {
-      known.put(item.key(), item.revision());
-      if (before.getOrDefault(item.key(), 0L) < item.revision()) {
-        duty.onKey(item);
-      }
+    found.values().forEach(item -> known.put(item.key(), item.revision()));
+    if (!known.equals(before)) {
+      // Also those that are as they were: a restore can bring back a state that needs a key which
+      // the duty has dropped as outdated.
+      found.values().forEach(duty::onKey);
     }
     found = new TreeMap<>(Arrays::compareUnsigned);
   }
@@ -291,6 +291,11 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     @Override
     public long lease() {
       return lease;
+    }
+
+    @Override
+    public long revision() {
+      return position;
     }
 
     @Override

@@ -8,7 +8,8 @@ import dev.dcore.kernel.store.KvMutation;
 /// what it asked for: what failed, or was overtaken by another program, is decided anew from what
 /// the keys are then.
 public interface Duty {
-  /// A key is told for the first time, or has changed.
+  /// A key is told for the first time, or has changed. After a gap in the watch all keys are told
+  /// again, in their order; after a restore of the store their revisions may be lower than before.
   ///
   /// @param item of a key that is gone the version is 0 and the value empty
   void onKey(KvItem item);
@@ -25,6 +26,12 @@ public interface Duty {
   interface Writes {
     /// The number of the lease of this program's session, or 0 while it has none.
     long lease();
+
+    /// A revision that the store has reached. Where a watch has every change, the duty has heard of
+    /// all up to this one.
+    default long revision() {
+      return 0;
+    }
 
     /// Whether more can be written now, and nothing is under way for this subject. Otherwise there
     /// is another review when it is.

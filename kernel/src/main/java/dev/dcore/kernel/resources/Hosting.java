@@ -31,6 +31,15 @@ final class Hosting {
   /// The first write changes the revision, too.
   private static final int SAVINGS_MAX = 2;
 
+  /// The store may refuse a write for a moment. After so many refusals it has no room for a state.
+  private static final int REFUSALS_MAX = 3;
+
+  /// No longer than any reason for a move: a full store takes a write that adds nothing.
+  private static final String NOT_STORED = "not stored";
+
+  /// Begins the subjects of its writes to resources.
+  static final String SUBJECT = "own ";
+
   private enum Stage {
     PREPARING,
     PREPARED,
@@ -56,11 +65,16 @@ final class Hosting {
     /// Why the program wants another member to have it, or empty.
     String givenUp = "";
 
-    /// The revision of the resource when this member last tried to save the state of one that it
-    /// had lost, and how often it did.
+    /// The revision of the resource when this member last tried to keep it, or to save the state of
+    /// one that it had lost, and how often it tried to save.
     long saving;
 
     int savings;
+
+    /// How often the store refused a write since the resource stopped, and why it did last.
+    int refusals;
+
+    String refusal = "";
 
     Tenancy(Stage stage) {
       this.stage = stage;
@@ -77,6 +91,7 @@ final class Hosting {
   private String name = "";
   private Metadata tags = Metadata.EMPTY;
   private boolean draining;
+  private boolean closing;
   private long writes;
 
   /// Capacities by type.
@@ -135,6 +150,26 @@ final class Hosting {
       }
     }
     return all;
+  }
+
+  /// Stops all resources, saves their states, and starts none any more.
+  void close() {
+    closing = true;
+    due.addAll(tenancies.keySet());
+  }
+
+  /// Number of resources that the program has not released yet.
+  int held() {
+    return tenancies.size();
+  }
+
+  /// The store has refused a write, which has no effect.
+  void onRefused(String subject, String reason) {
+    Tenancy tenancy = tenancies.get(subject.substring(SUBJECT.length()));
+    if (tenancy != null && tenancy.stage == Stage.STOPPED && tenancy.state != null) {
+      tenancy.refusals++;
+      tenancy.refusal = reason;
+    }
   }
 
   void onChange(Inventory.Change change) {
@@ -230,7 +265,7 @@ final class Hosting {
       if (kept.resource().owner().equals(self)) {
         return own(resource, kept, tenancy, writes);
       }
-      if (kept.resource().target().equals(self)) {
+      if (kept.resource().target().equals(self) && !closing) {
         return await(resource, kept, tenancy, writes);
       }
     }
@@ -244,7 +279,8 @@ final class Hosting {
       return true;
     }
     byte[] state = tenancy.state;
-    if (state != null && kept != null && kept.fencingToken() == tenancy.token) {
+    boolean cutOff = closing && self.isEmpty();
+    if (state != null && kept != null && kept.fencingToken() == tenancy.token && !cutOff) {
       // This member's session has ended, and no other has it yet: the next owner gets the state.
       if (tenancy.saving != kept.revision()) {
         tenancy.saving = kept.revision();
@@ -254,9 +290,13 @@ final class Hosting {
         return write(resource, kept, kept.resource(), state, writes);
       }
     }
+    release(resource, tenancy);
+    return true;
+  }
+
+  private void release(String resource, Tenancy tenancy) {
     tenancy.stage = Stage.RELEASING;
     effects.add(new ResourceEffect.Release(resource));
-    return true;
   }
 
   private void stop(String resource, Tenancy tenancy) {
@@ -266,12 +306,16 @@ final class Hosting {
 
   private boolean own(String resource, Kept kept, @Nullable Tenancy tenancy, Duty.Writes writes) {
     Resource now = kept.resource();
-    boolean leaves = now.ending() || now.prepared();
+    boolean leaves = closing || now.ending() || now.prepared();
     if (tenancy == null || tenancy.stage == Stage.PREPARED) {
       if (now.ending()) {
         return write(resource, kept, null, null, writes);
       }
-      start(resource, kept, null);
+      if (!closing) {
+        start(resource, kept, null);
+      } else if (tenancy != null) {
+        release(resource, tenancy);
+      }
       return true;
     }
     return switch (tenancy.stage) {
@@ -281,25 +325,57 @@ final class Hosting {
         }
         yield true;
       }
-      case STOPPED -> {
-        boolean same = tenancy.token == kept.fencingToken();
-        if (same && leaves) {
-          Resource next =
-              now.ending() ? null : now.ownedBy(now.target(), true, reason(now, tenancy));
-          yield write(resource, kept, next, tenancy.state, writes);
-        }
-        if (same && !tenancy.givenUp.isEmpty()) {
-          String why = Host.nameOf(self) + " gave it up: " + tenancy.givenUp;
-          yield write(resource, kept, now.refusedByOwner(why), tenancy.state, writes);
-        }
-        start(resource, kept, same ? tenancy.state : null);
-        yield true;
-      }
+      case STOPPED -> handOver(resource, kept, tenancy, writes);
       default -> {
         String why = Host.nameOf(self) + " failed to start it: " + tenancy.failure;
         yield write(resource, kept, now.refusedByOwner(why), tenancy.state, writes);
       }
     };
+  }
+
+  /// It has stopped, and this member still owns it.
+  private boolean handOver(String resource, Kept kept, Tenancy tenancy, Duty.Writes writes) {
+    Resource now = kept.resource();
+    boolean same = tenancy.token == kept.fencingToken();
+    byte[] state = same ? tenancy.state : null;
+    boolean stays = tenancy.refusals >= REFUSALS_MAX && !closing;
+    if (same && now.ending()) {
+      return write(resource, kept, null, null, writes);
+    }
+    if (same && stays && (now.prepared() || !tenancy.givenUp.isEmpty())) {
+      return stay(resource, kept, tenancy, writes);
+    }
+    if (same && now.prepared()) {
+      Resource next = kept.ownedBy(now.target(), true, reason(now, tenancy), writes.revision());
+      return write(resource, kept, next, state, writes);
+    }
+    if (same && !tenancy.givenUp.isEmpty()) {
+      String why = Host.nameOf(self) + " gave it up: " + tenancy.givenUp;
+      return write(resource, kept, now.refusedByOwner(why), state, writes);
+    }
+    if (!closing) {
+      start(resource, kept, state);
+    } else if (state == null) {
+      release(resource, tenancy);
+    } else {
+      Resource next = kept.ownedBy("", false, name + " was stopped", writes.revision());
+      return write(resource, kept, next, state, writes);
+    }
+    return true;
+  }
+
+  /// The store has no room for the state, so the resource runs on here. The write that says so also
+  /// makes earlier attempts to hand it over void.
+  private boolean stay(String resource, Kept kept, Tenancy tenancy, Duty.Writes writes) {
+    if (tenancy.saving != 0 && tenancy.saving != kept.revision() && !kept.resource().prepared()) {
+      start(resource, kept, tenancy.state);
+      return true;
+    }
+    tenancy.saving = kept.revision();
+    // Each second attempt is the short one.
+    boolean brief = (tenancy.refusals - REFUSALS_MAX) % 2 == 1;
+    String why = brief ? NOT_STORED : "its state was " + NOT_STORED + ": " + tenancy.refusal;
+    return write(resource, kept, kept.resource().staying(why), null, writes);
   }
 
   private static String reason(Resource now, Tenancy tenancy) {
@@ -344,7 +420,7 @@ final class Hosting {
       @Nullable Resource next,
       byte @Nullable [] state,
       Duty.Writes writes) {
-    String subject = "own " + resource;
+    String subject = SUBJECT + resource;
     if (!writes.free(subject)) {
       return false;
     }

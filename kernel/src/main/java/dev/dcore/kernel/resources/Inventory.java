@@ -21,6 +21,13 @@ public final class Inventory {
     public long fencingToken() {
       return created + resource.epoch();
     }
+
+    /// With another owner, whose token is above a revision that the store has reached. No token is
+    /// above the revision of its write. So tokens also rise through a restore, which takes the
+    /// epoch back but lets revisions jump ahead.
+    Resource ownedBy(String next, boolean run, String why, long reached) {
+      return resource.ownedBy(next, run, why, Math.max(resource.epoch(), reached - created) + 1);
+    }
   }
 
   record KeptHost(Host host, long created, long revision) {}

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import java.util.ArrayList;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMutation;
@@ -22,6 +23,20 @@ public final class Orders {
         List.of());
   }
 
+  /// As [#create(String, ResourceSpec)], unless its type has changed. For a type with a quota it
+  /// writes the type too, so that of two orders that counted the same resources only one succeeds.
+  public static KvMutation.Txn create(String name, ResourceSpec spec, Inventory.KeptType type) {
+    KvMutation.Txn plain = create(name, spec);
+    byte[] key = ResourceKeys.type(spec.type());
+    List<KvCompare> compares = new ArrayList<>(plain.compares());
+    compares.add(KvCompare.revisionIs(key, type.revision()));
+    List<KvOp> steps = new ArrayList<>(plain.then());
+    if (type.type().quota() > 0) {
+      steps.add(new KvOp.Put(key, ResourceKeys.TYPES.encode(type.type())));
+    }
+    return new KvMutation.Txn(compares, steps, List.of());
+  }
+
   /// Deletes it as soon as its owner has stopped it.
   public static KvMutation.Txn delete(String name, Kept now) {
     return change(name, now, now.resource().endingSoon());
@@ -29,11 +44,21 @@ public final class Orders {
 
   /// Gives it to another member, when its owner has stopped it.
   ///
-  /// @param to the id of a member that can have it
-  public static KvMutation.Txn move(String name, Kept now, String to, String why) {
+  /// @param to the id of a member that can have it; that of its owner ends a move
+  /// @param reached a revision that the store has reached: the next fencing token is above it
+  public static KvMutation.Txn move(String name, Kept now, String to, String why, long reached) {
     Resource resource = now.resource();
     return change(
-        name, now, resource.runs() ? resource.movingTo(to, why) : resource.ownedBy(to, false, why));
+        name,
+        now,
+        resource.runs()
+            ? resource.movingTo(to.equals(resource.owner()) ? "" : to, why)
+            : now.ownedBy(to, false, why, reached));
+  }
+
+  /// As [#move(String, Kept, String, String, long)], for a caller that knows only this resource.
+  public static KvMutation.Txn move(String name, Kept now, String to, String why) {
+    return move(name, now, to, why, now.revision());
   }
 
   private static KvMutation.Txn change(String name, Kept now, Resource next) {

@@ -258,7 +258,7 @@ final class Placing {
       Resource next =
           kept == null || !kept.resource().place().equals(move.from())
               ? null
-              : moved(kept.resource(), move, type);
+              : moved(kept, move, type, writes.revision());
       if (kept == null || next == null) {
         each.remove(); // It has happened, or something else has.
         continue;
@@ -303,16 +303,17 @@ final class Placing {
   }
 
   /// @return null when nothing is to be written
-  private @Nullable Resource moved(Resource now, Planner.Move move, String type) {
+  private @Nullable Resource moved(Kept kept, Planner.Move move, String type, long reached) {
+    Resource now = kept.resource();
     boolean handled = inventory.type(type).handled();
     boolean owned = isOwned(now);
     boolean runs = handled && owned;
     if (now.ending()) {
-      return runs ? null : now.ownedBy("", false, move.reason());
+      return runs ? null : kept.ownedBy("", false, move.reason(), reached);
     }
     if (move.to().isEmpty()) {
       boolean same = now.owner().isEmpty() && now.reason().equals(move.reason());
-      return owned || same ? null : now.ownedBy("", false, move.reason());
+      return owned || same ? null : kept.ownedBy("", false, move.reason(), reached);
     }
     boolean stays = owned && now.owner().equals(move.to());
     if (stays && now.target().isEmpty()) {
@@ -323,6 +324,6 @@ final class Placing {
     }
     boolean newlyRun = handled && !now.runs() && !now.owner().isEmpty();
     String why = newlyRun ? "programs run its type now" : move.reason();
-    return now.ownedBy(move.to(), handled, why);
+    return kept.ownedBy(move.to(), handled, why, reached);
   }
 }

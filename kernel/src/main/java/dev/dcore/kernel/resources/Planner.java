@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Says which member has which resource of one type: a pure function of members, resources and
 /// their constraints. It serves creation, crashes, joins, draining and balancing alike.
 ///
-/// A member's tags and capacity are kept whatever happens. Spreading comes next: a resource gets to
+/// No member gets a resource against its tags or capacity; when these change, a resource stays only
+/// while no other member can have it. Spreading comes next: a resource gets to
 /// the value of its tag that has fewest, of those that have room. The strategy chooses between the
 /// members that are left.
 public final class Planner {
@@ -25,7 +26,7 @@ public final class Planner {
 
   /// What a resource could do on a member.
   ///
-  /// @param refusal why it cannot be there, or empty
+  /// @param refusal why it cannot be there, or empty; of its own member, a rule that it breaks
   /// @param weight that the member has
   public record Option(Host host, String refusal, long weight) {}
 
@@ -89,7 +90,11 @@ public final class Planner {
   public static List<Option> options(
       List<Host> hosts, SortedMap<String, Resource> resources, Strategy strategy, String name) {
     Planner plan = new Planner(hosts, resources, strategy);
-    List<Homeless> _ = plan.keepThoseThatCanStay();
+    for (Homeless each : plan.keepThoseThatCanStay()) {
+      if (each.stays != null) {
+        plan.put(each.stays, each.name, each.resource.spec());
+      }
+    }
     Resource resource = resources.get(name);
     if (resource == null) {
       return List.of();
@@ -99,6 +104,7 @@ public final class Planner {
       plan.count(now, resource.spec(), -1);
     }
     Load next = plan.choose(name, resource, now);
+    String here = now == null ? "" : refusal(now, resource);
     if (now != null) {
       plan.count(now, resource.spec(), 1);
     }
@@ -106,7 +112,7 @@ public final class Planner {
         .sorted(
             Comparator.comparing((Load each) -> each != next)
                 .thenComparing(each -> each.host().name()))
-        .map(each -> new Option(each.host(), refusal(each, resource), each.weight))
+        .map(each -> new Option(each.host(), each == now ? here : refusal(each, resource), each.weight))
         .toList();
   }
 
@@ -238,7 +244,7 @@ public final class Planner {
       case DRAINING -> name + " was draining";
       case TAGS -> name + " had not the tags " + resource.spec().needs().asMap();
       case FULL -> name + " was full";
-      case REFUSED -> name + " failed to start it";
+      case REFUSED -> name + " failed to take it";
     };
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 /// @param prepared whether the target has prepared itself
 /// @param ending whether it is deleted as soon as its owner has stopped it
 /// @param reason why it is where it is, in some words
-/// @param refused members that failed to start it
+/// @param refused members that failed to take it
 public record Resource(
     ResourceSpec spec,
     String owner,
@@ -40,8 +40,8 @@ public record Resource(
     return target.isEmpty() ? owner : target;
   }
 
-  Resource ownedBy(String next, boolean run, String why) {
-    return new Resource(spec, next, epoch + 1, "", run, false, ending, why, refusedWithout(next));
+  Resource ownedBy(String next, boolean run, String why, long nextEpoch) {
+    return new Resource(spec, next, nextEpoch, "", run, false, ending, why, refusedWithout(next));
   }
 
   /// @param next empty when it stays after all
@@ -65,6 +65,11 @@ public record Resource(
   /// The target has failed to prepare itself: it stays.
   Resource refusedByTarget(String why) {
     return new Resource(spec, owner, epoch, "", runs, false, ending, why, refusedWith(target));
+  }
+
+  /// It could not be handed over, to its target if it has one.
+  Resource staying(String why) {
+    return target.isEmpty() ? movingTo("", why) : refusedByTarget(why);
   }
 
   private List<String> refusedWith(String host) {

@@ -75,6 +75,17 @@ public final class ResourceDuty implements Duty {
     return hosting.leaving();
   }
 
+  /// Stops all resources here and saves their states, also of those that no other member takes. It
+  /// is done when [#held] is 0.
+  public void close() {
+    hosting.close();
+  }
+
+  /// Number of resources that the program has not released yet.
+  public int held() {
+    return hosting.held();
+  }
+
   @Override
   public void onKey(KvItem item) {
     Inventory.Change change = inventory.apply(item);
@@ -89,6 +100,8 @@ public final class ResourceDuty implements Duty {
   public void onFailure(String subject, String reason, boolean unknown) {
     if (unknown && subject.startsWith(Placing.SUBJECT)) {
       placing.onLost(subject);
+    } else if (!unknown && subject.startsWith(Hosting.SUBJECT)) {
+      hosting.onRefused(subject, reason);
     }
   }
 

@@ -97,6 +97,23 @@ class PlannerTest {
         options.stream().map(Planner.Option::refusal).filter(text -> !text.isEmpty()).toList());
   }
 
+  @Test
+  void theOptionOfItsOwnMemberNamesOnlyARuleThatItBreaks() {
+    hosts.add(host("n0", "a", 1, false));
+    Metadata needs = Metadata.of(Map.of("zone", "a"));
+    resources(1, new ResourceSpec("room", 1, "", needs, Metadata.EMPTY, "", "", ""));
+    apply(plan(Strategy.LEAST, false));
+    assertEquals(
+        List.of(new Planner.Option(hosts.getFirst(), "", 1)),
+        Planner.options(hosts, resources, Strategy.LEAST, "r0000"));
+
+    hosts.set(0, host("n0", "b", 1, false));
+
+    assertEquals(
+        List.of(new Planner.Option(hosts.getFirst(), "n0 had not the tags {zone=a}", 1)),
+        Planner.options(hosts, resources, Strategy.LEAST, "r0000"));
+  }
+
   // ----------------------------------------------------------------------------------------- parts
 
   private static ResourceSpec spread() {
@@ -127,7 +144,7 @@ class PlannerTest {
   private void apply(List<Planner.Move> moves) {
     for (Planner.Move move : moves) {
       resources.computeIfPresent(
-          move.resource(), (_, now) -> now.ownedBy(move.to(), false, move.reason()));
+          move.resource(), (_, now) -> now.ownedBy(move.to(), false, move.reason(), now.epoch() + 1));
     }
   }
 

@@ -1,0 +1,232 @@
+package dev.dcore.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.StoreLimits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// Resources and shares whose handlers are slow when they have to leave a node.
+class HandOverTest {
+  private static final Duration TIME = Duration.ofSeconds(60);
+
+  private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+  private final Semaphore mayStop = new Semaphore(0);
+  private final Map<String, OwnedResource> started = new ConcurrentHashMap<>();
+
+  /// Counts requests. One that says "hang" waits for an interrupt, and then counts all the same.
+  private final class Counter implements ResourceHandler {
+    private final String node;
+    private final AtomicInteger count = new AtomicInteger();
+
+    Counter(String node) {
+      this.node = node;
+    }
+
+    @Override
+    public void start(OwnedResource resource, byte[] state) {
+      count.set(state.length == 0 ? 0 : Integer.parseInt(new String(state, UTF_8)));
+      started.put(node, resource);
+    }
+
+    @Override
+    public byte[] stop(OwnedResource resource) {
+      said.add("stops");
+      mayStop.acquireUninterruptibly();
+      return String.valueOf(count.get()).getBytes(UTF_8);
+    }
+
+    @Override
+    public Object handle(OwnedResource resource, ResourceRequest request) throws Exception {
+      if (request.as(String.class).equals("hang")) {
+        said.add("hangs");
+        assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+        said.add("request ends");
+      }
+      return count.incrementAndGet();
+    }
+  }
+
+  /// @return the resources of n1, after n2 has counted one request
+  private Resources counterOnSecond(LocalCluster cluster) throws Exception {
+    cluster.node(2).resources().type("t", new Counter("n2"));
+    Resources resources = cluster.node(1).resources();
+    cluster.node(2).resources().create("r", ResourceSpec.of("t"));
+    assertEquals(1, ask(resources, "count").get());
+    resources.type("t", new Counter("n1"));
+    return resources;
+  }
+
+  private static CompletableFuture<Integer> ask(Resources resources, String what) {
+    return resources.request("r", what, Integer.class, TIME);
+  }
+
+  private static LocalCluster start(Duration stopTimeout) throws Exception {
+    return LocalCluster.start(
+        3, node -> node.transport(TransportKind.IN_PROCESS).stopTimeout(stopTimeout));
+  }
+
+  @Test
+  void aRequestThatOutlastsAMoveEndsBeforeTheStopAndIsIndeterminate() throws Exception {
+    try (LocalCluster cluster = start(Duration.ofMillis(500))) {
+      Resources resources = counterOnSecond(cluster);
+      CompletableFuture<Integer> slow = ask(resources, "hang");
+      assertEquals("hangs", said.take());
+
+      KvStoreFailed unfinished =
+          assertThrows(KvStoreFailed.class, () -> resources.move("r", "n1", Duration.ZERO));
+      assertTrue(unfinished.indeterminate(), unfinished.getMessage());
+      assertEquals(List.of("request ends", "stops"), List.of(said.take(), said.take()));
+      Throwable failure = assertThrows(ExecutionException.class, slow::get).getCause();
+      assertTrue(assertInstanceOf(MessageFailed.class, failure).indeterminate());
+
+      mayStop.release();
+      assertEquals(3, ask(resources, "count").get());
+      assertFalse(started.get("n2").held());
+    }
+  }
+
+  @Test
+  void aNodeThatClosesKeepsTheStateOfAStopThatOutlastsItsTime() throws Exception {
+    try (LocalCluster cluster = start(Duration.ofMillis(200))) {
+      CountDownLatch interrupted = new CountDownLatch(1);
+      cluster
+          .node(2)
+          .resources()
+          .type(
+              "t",
+              new ResourceHandler() {
+                @Override
+                public void start(OwnedResource resource, byte[] state) {}
+
+                @Override
+                public byte[] stop(OwnedResource resource) {
+                  assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+                  interrupted.countDown();
+                  return "5".getBytes(UTF_8);
+                }
+              });
+      cluster.node(2).resources().create("r", ResourceSpec.of("t"));
+      Resources resources = cluster.node(1).resources();
+      resources.type("t", new Counter("n1"));
+
+      cluster.node(2).close();
+
+      assertEquals(0, interrupted.getCount());
+      assertEquals(6, ask(resources, "count").get());
+    }
+  }
+
+  @Test
+  void aResourceWhoseStateHasNoRoomRunsOnAtItsOwner() throws Exception {
+    StoreLimits limits = StoreLimits.DEFAULT.withStateBytes(200_000);
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            2,
+            node -> node.transport(TransportKind.IN_PROCESS).stateMachine(new KvMachine(limits)))) {
+      Resources resources = cluster.node(1).resources();
+      resources.type("t", new Large());
+      resources.create("r", ResourceSpec.of("t"));
+      cluster.node(2).resources().type("t", new Large());
+
+      KvStoreFailed refused = assertThrows(KvStoreFailed.class, () -> resources.move("r", "n2"));
+
+      assertFalse(refused.indeterminate());
+      assertTrue(
+          refused
+              .getMessage()
+              .startsWith("it is on n1: its state was not stored: the store is full"),
+          refused.getMessage());
+      assertEquals(Large.BYTES, ask(resources, "size").get());
+    }
+  }
+
+  /// Answers with the size of the state that it started with.
+  private static final class Large implements ResourceHandler {
+    static final int BYTES = 300_000;
+
+    private volatile int size;
+
+    @Override
+    public void start(OwnedResource resource, byte[] state) {
+      size = state.length;
+    }
+
+    @Override
+    public byte[] stop(OwnedResource resource) {
+      return new byte[BYTES];
+    }
+
+    @Override
+    public Object handle(OwnedResource resource, ResourceRequest request) {
+      return size;
+    }
+  }
+
+  /// Has a thread that goes on after its interrupt until the test lets it end.
+  private final class Lingering implements Application {
+    @Override
+    public ApplicationSpec spec() {
+      return ApplicationSpec.of("one").onOneNode();
+    }
+
+    @Override
+    public ApplicationRun start(ApplicationContext context) {
+      context.thread(
+          () -> {
+            said.add("begins");
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            said.add("interrupted");
+            mayStop.acquireUninterruptibly();
+            said.add("ends, held " + context.held());
+          });
+      return () -> {};
+    }
+  }
+
+  @Test
+  void aShareStartsElsewhereOnlyWhenItsThreadsHaveEnded() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            2, node -> node.transport(TransportKind.IN_PROCESS).application(new Lingering()))) {
+      Resources resources = cluster.node(1).resources();
+      String share = new Lingering().spec().resource(0);
+      try {
+        resources.create(share, ResourceSpec.of("one")); // Sooner than the nodes would.
+      } catch (KvStoreFailed made) {
+        assertEquals("there is a resource " + share + " already", made.getMessage());
+      }
+      assertEquals("begins", said.take());
+      String owner =
+          Awaited.value(
+              () -> resources.find(share).map(ResourceView::owner).orElse(""), it -> !it.isEmpty());
+      String other = owner.equals("n1") ? "n2" : "n1";
+
+      assertThrows(KvStoreFailed.class, () -> resources.move(share, other, Duration.ofMillis(300)));
+      assertEquals("interrupted", said.take());
+      mayStop.release(2);
+
+      assertEquals(List.of("ends, held true", "begins"), List.of(said.take(), said.take()));
+    }
+  }
+}
