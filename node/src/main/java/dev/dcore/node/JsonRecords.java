@@ -14,6 +14,14 @@ import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,30 +31,53 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Writes records as JSON objects with the names of their components, and reads them strictly: a
 /// value of another type than the field's is refused, and not taken for 0 or nothing.
+///
+/// Dates and times are texts in ISO 8601. An `Optional` is its value, or null.
 final class JsonRecords implements Codec {
   /// Else decimals would be rounded to a `double` before the field's type is known.
   static final JSON EXACT =
       JSON.std
           .with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .with(JSON.Feature.WRITE_NULL_PROPERTIES)
           .without(JSON.Feature.USE_DEFERRED_MAPS);
 
   /// Values of floating-point types that JSON writes as texts.
   private static final List<String> NO_NUMBERS = List.of("NaN", "Infinity", "-Infinity");
 
-  /// A type, and what the type variables in it stand for.
-  private record Bound(Type type, Map<TypeVariable<?>, Bound> variables) {
-    static Bound of(Type type) {
-      return new Bound(type, Map.of());
-    }
+  /// Types whose values are written by `toString`, each with what reads that.
+  private static final Map<Class<?>, Function<String, Object>> TEXTS =
+      Map.of(
+          UUID.class, UUID::fromString,
+          Duration.class, text -> TypedSpan.duration(text).orElseGet(() -> Duration.parse(text)),
+          Period.class, Period::parse,
+          Instant.class, Instant::parse,
+          LocalDate.class, LocalDate::parse,
+          LocalTime.class, LocalTime::parse,
+          LocalDateTime.class, LocalDateTime::parse,
+          OffsetDateTime.class, OffsetDateTime::parse,
+          ZonedDateTime.class, ZonedDateTime::parse,
+          YearMonth.class, YearMonth::parse);
 
+  private static final Set<Class<?>> OPTIONALS =
+      Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+
+  /// A type, and what the type variables in it stand for.
+  ///
+  /// @param nulls whether null stands for a value of any type, as a missing field always does
+  private record Bound(Type type, Map<TypeVariable<?>, Bound> variables, boolean nulls) {
     Bound with(Type inner) {
-      return new Bound(inner, variables);
+      return new Bound(inner, variables, nulls);
     }
 
     /// A class or a class with arguments.
@@ -89,6 +120,15 @@ final class JsonRecords implements Codec {
         }
       };
 
+  /// Whether values of this type are texts in JSON.
+  static boolean isText(Class<?> type) {
+    return TEXTS.containsKey(type);
+  }
+
+  static boolean isOptional(Class<?> type) {
+    return OPTIONALS.contains(type);
+  }
+
   @Override
   public byte[] encode(@Nullable Object message) throws IOException {
     try {
@@ -104,13 +144,20 @@ final class JsonRecords implements Codec {
       case null -> null;
       case String _, Number _, Boolean _, byte[] _ -> value;
       case Enum<?> constant -> constant.name();
-      case CharSequence _, Character _, UUID _, Duration _ -> value.toString();
+      case CharSequence _, Character _ -> value.toString();
+      case Object text when isText(text.getClass()) -> text.toString();
+      case Optional<?> optional -> write(optional.orElse(null), where);
+      case OptionalInt number -> number.isPresent() ? number.getAsInt() : null;
+      case OptionalLong number -> number.isPresent() ? number.getAsLong() : null;
+      case OptionalDouble number -> number.isPresent() ? number.getAsDouble() : null;
       case Record record -> writeRecord(record, where);
       case Map<?, ?> map -> {
         Map<String, @Nullable Object> written = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
           String key = key(entry.getKey(), where);
-          written.put(key, write(entry.getValue(), key));
+          if (entry.getValue() != null) {
+            written.put(key, write(entry.getValue(), key));
+          }
         }
         yield written;
       }
@@ -135,13 +182,13 @@ final class JsonRecords implements Codec {
   }
 
   private static Object writeRecord(Record record, String where) throws IOException {
-    Map<String, Object> written = new LinkedHashMap<>();
+    Map<String, @Nullable Object> written = new LinkedHashMap<>();
     try {
       for (RecordComponent component : SHAPES.get(record.getClass()).components()) {
         String name = component.getName();
-        Object value = write(component.getAccessor().invoke(record), name);
+        Object value = component.getAccessor().invoke(record);
         if (value != null) {
-          written.put(name, value);
+          written.put(name, write(value, name));
         }
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
@@ -153,7 +200,8 @@ final class JsonRecords implements Codec {
   private static String key(@Nullable Object key, String where) throws IOException {
     return switch (key) {
       case Enum<?> constant -> constant.name();
-      case String _, Number _, Boolean _, Character _, UUID _ -> String.valueOf(key);
+      case String _, Number _, Boolean _, Character _ -> String.valueOf(key);
+      case Object text when isText(text.getClass()) -> text.toString();
       case null, default -> throw unsendable(key, "a key of " + where);
     };
   }
@@ -167,12 +215,27 @@ final class JsonRecords implements Codec {
   // Of a primitive type it is the boxed one. A handler may answer with nothing, which is null.
   @SuppressWarnings({"unchecked", "NullAway"})
   public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
-    return (T) read(EXACT.anyFrom(bytes), Bound.of(type), "it");
+    return (T) read(EXACT.anyFrom(bytes), new Bound(type, Map.of(), true), "it");
+  }
+
+  /// Reads what people wrote, where null is a mistake unless it stands for an empty `Optional`.
+  ///
+  /// @param json as [#EXACT] reads it
+  @SuppressWarnings({"unchecked", "NullAway"}) // As for decode; and null is refused.
+  static <T> T withoutNulls(@Nullable Object json, Class<T> type) throws IOException {
+    return (T) read(json, new Bound(type, Map.of(), false), "it");
   }
 
   private static @Nullable Object read(@Nullable Object json, Bound declared, String where)
       throws IOException {
     Bound bound = declared.resolved();
+    Type erased = bound.type() instanceof ParameterizedType of ? of.getRawType() : bound.type();
+    if (erased instanceof Class<?> raw && isOptional(raw)) {
+      return optional(json, raw, bound, where);
+    }
+    if (json == null && !declared.nulls()) {
+      throw new IOException(where + " is null: give it a value");
+    }
     if (bound.type() instanceof GenericArrayType array && json instanceof List<?> items) {
       return array(items, bound.with(array.getGenericComponentType()), where);
     }
@@ -180,6 +243,29 @@ final class JsonRecords implements Codec {
       return readGeneric(json, bound, generic, where);
     }
     return bound.type() instanceof Class<?> raw ? readRaw(json, raw, bound, where) : json;
+  }
+
+  private static Object optional(@Nullable Object json, Class<?> raw, Bound bound, String where)
+      throws IOException {
+    if (raw == Optional.class) {
+      Type inner =
+          bound.type() instanceof ParameterizedType of
+              ? of.getActualTypeArguments()[0]
+              : Object.class;
+      return Optional.ofNullable(json == null ? null : read(json, bound.with(inner), where));
+    }
+    Class<?> inner =
+        raw == OptionalInt.class
+            ? Integer.class
+            : raw == OptionalLong.class ? Long.class : Double.class;
+    Number number = (Number) readRaw(json, inner, bound, where);
+    if (raw == OptionalInt.class) {
+      return number == null ? OptionalInt.empty() : OptionalInt.of(number.intValue());
+    }
+    if (raw == OptionalLong.class) {
+      return number == null ? OptionalLong.empty() : OptionalLong.of(number.longValue());
+    }
+    return number == null ? OptionalDouble.empty() : OptionalDouble.of(number.doubleValue());
   }
 
   private static @Nullable Object readRaw(
@@ -246,7 +332,7 @@ final class JsonRecords implements Codec {
       for (int i = 0; i < of.length; i++) {
         variables.put(raw.getTypeParameters()[i], bound.with(of[i]));
       }
-      return readRaw(json, raw, new Bound(raw, variables), where);
+      return readRaw(json, raw, new Bound(raw, variables, bound.nulls()), where);
     }
     if (json instanceof List<?> items && of.length == 1) {
       List<@Nullable Object> read = new ArrayList<>();
@@ -307,13 +393,12 @@ final class JsonRecords implements Codec {
   }
 
   private static Object text(String text, Class<?> type, String where) throws IOException {
+    Function<String, Object> parser = TEXTS.get(type);
     try {
       if (type == byte[].class) {
         return Base64.getDecoder().decode(text);
-      } else if (type == UUID.class) {
-        return UUID.fromString(text);
-      } else if (type == Duration.class) {
-        return TypedSpan.duration(text).orElseGet(() -> Duration.parse(text));
+      } else if (parser != null) {
+        return parser.apply(text);
       } else if (NO_NUMBERS.contains(text) && (type == double.class || type == Double.class)) {
         return Double.valueOf(text);
       } else if (NO_NUMBERS.contains(text) && (type == float.class || type == Float.class)) {
@@ -342,7 +427,9 @@ final class JsonRecords implements Codec {
       for (int i = 0; i < values.length; i++) {
         RecordComponent component = shape.components()[i];
         String name = component.getName();
-        values[i] = read(fields.get(name), bound.with(component.getGenericType()), name);
+        boolean nulls = bound.nulls() || !fields.containsKey(name);
+        Bound field = new Bound(component.getGenericType(), bound.variables(), nulls);
+        values[i] = read(fields.get(name), field, name);
       }
       return shape.constructor().newInstance(values);
     } catch (ReflectiveOperationException | RuntimeException e) {

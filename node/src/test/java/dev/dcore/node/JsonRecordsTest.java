@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,7 +37,9 @@ class JsonRecordsTest {
 
   record Anything(Object value) {}
 
-  record At(Instant time) {}
+  record At(Instant time, Duration took, ZonedDateTime there, Map<LocalDate, LocalTime> opens) {}
+
+  record Maybe(Optional<Dot> dot, List<Optional<Instant>> times, OptionalInt count) {}
 
   enum Kind {
     GOOD;
@@ -49,6 +57,13 @@ class JsonRecordsTest {
         new Exact(new BigDecimal("1234567890123456789.10"), BigInteger.ONE, BigInteger.TWO.pow(90)),
         new Boxes(new Box<>(dot, List.of(dot)), new Box<>(List.of(dot), List.of()), List.of(dot)),
         new Keys(Map.of(-5, "five"), Map.of(Kind.GOOD, dot), Map.of(true, 1L)),
+        new At(
+            Instant.ofEpochSecond(1_700_000_000, 1),
+            Duration.ofMillis(1500),
+            ZonedDateTime.parse("2024-03-01T10:00+01:00[Europe/Paris]"),
+            Map.of(LocalDate.EPOCH, LocalTime.NOON)),
+        new Maybe(Optional.of(dot), List.of(Optional.of(Instant.EPOCH)), OptionalInt.of(3)),
+        new Maybe(Optional.empty(), List.of(Optional.empty()), OptionalInt.empty()),
         new Anything(Map.of("half", 0.5, "list", List.of(1, "two"))));
   }
 
@@ -63,11 +78,8 @@ class JsonRecordsTest {
   @Test
   void theSenderRefusesValuesThatNoMessageHas() {
     assertEquals(
-        "time is of type java.time.Instant; use a text, a number or a record",
-        refusal(new At(Instant.EPOCH)));
-    assertEquals(
-        "value is of type java.util.Optional; use a text, a number or a record",
-        refusal(new Anything(Optional.of("x"))));
+        "value is of type java.util.Locale; use a text, a number or a record",
+        refusal(new Anything(Optional.of(Locale.ROOT))));
     List<Object> itself = new ArrayList<>();
     itself.add(itself);
     assertEquals("it is nested too deeply, or contains itself", refusal(itself));

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Values as people type them or save them in files.
@@ -55,5 +58,57 @@ class SettingValuesTest {
     assertThrows(IOException.class, () -> read(Level.class, Level.INFO, "loud"));
     assertThrows(
         IOException.class, () -> read(Inner.class, new Inner("", true), "{\"nmae\": \"b\"}"));
+  }
+
+  record Limits(int rps, Optional<Instant> until, List<Inner> rules) {}
+
+  private static final Limits LIMITS = new Limits(50, Optional.of(Instant.EPOCH), List.of());
+
+  private static String refusal(String typed) {
+    return assertThrows(IOException.class, () -> read(Limits.class, LIMITS, typed)).getMessage();
+  }
+
+  @Test
+  void nullIsTheDefaultOrRefusedAndNeverZero() throws Exception {
+    assertEquals(LIMITS, read(Limits.class, LIMITS, "{\"rps\": null, \"rules\": null}"));
+    assertEquals("it is null: give it a value", refusal("null"));
+    assertEquals("an item of rules is null: give it a value", refusal("{\"rules\": [null]}"));
+    assertEquals("on is null: give it a value", refusal("{\"rules\": [{\"on\": null}]}"));
+    assertThrows(IOException.class, () -> read(Integer.class, 1, "null"));
+  }
+
+  @Test
+  void anEmptyOptionalAndATimeAreValues() throws Exception {
+    SettingValues<Limits> values = new SettingValues<>(Limits.class, LIMITS);
+    Limits open = new Limits(1, Optional.empty(), List.of());
+    assertEquals(open, values.read(values.write(open)));
+    assertEquals(Instant.EPOCH, read(Instant.class, Instant.MAX, "1970-01-01T01:00:00+01:00\n"));
+  }
+
+  @Test
+  void aMistakeInJsonIsNamedWithItsPlace() {
+    String no = "it is no JSON of the type Limits, at line ";
+    assertEquals(
+        no + "4, column 1: a comma or a colon has nothing after it",
+        refusal("\n{\n \"rps\": 1,\n}"));
+    assertEquals(no + "1, column 2: JSON has no comments", refusal("{// more\n}"));
+    assertEquals(no + "1, column 4: something follows the value", refusal("{} {}"));
+    assertEquals(no + "1, column 17: Duplicate field 'rps'", refusal("{\"rps\": 1, \"rps\": 2}"));
+    assertEquals(
+        no + "1, column 10: Unexpected end-of-input: expected close marker for Object",
+        refusal("{\"rps\": 1"));
+    assertEquals("it has the field \"rps\" twice", refusal("{\"rps\": 1, \"RPS\": 2}"));
+  }
+
+  @Test
+  void textIsReadInItsEncodingOrRefused() throws Exception {
+    SettingValues<String> values = new SettingValues<>(String.class, "");
+    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16)));
+    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16LE)));
+    assertEquals("\uFFFD", values.read(values.write("\uFFFD")));
+    byte[] latin = "Bonn\nKöln".getBytes(StandardCharsets.ISO_8859_1);
+    assertEquals(
+        "line 2 is not in UTF-8: save the file as UTF-8",
+        assertThrows(IOException.class, () -> values.read(latin)).getMessage());
   }
 }
