@@ -11,7 +11,14 @@ import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.ConfigurationListener;
 import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.configuration.Proposal;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
@@ -46,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 public final class Configuration implements AutoCloseable {
   /// Longer than a member has to judge a change.
   private static final Duration DECIDED_MAX = Duration.ofSeconds(20);
+
+  /// A restore lets revisions leap further than this.
+  private static final long RESTORE_LEAP = 1L << 31;
 
   private final LinearizableStore store;
   private final String member;
@@ -96,7 +106,7 @@ public final class Configuration implements AutoCloseable {
   }
 
   /// As [#setting(String, Class, Object)], and no value takes effect that the validator refuses. It
-  /// waits for a moment until the present value is known.
+  /// waits for a moment until the present value is [known][Setting#known].
   ///
   /// @param validator returns why a value must not be used, in one sentence, or an empty text
   public <T> Setting<T> setting(
@@ -191,6 +201,34 @@ public final class Configuration implements AutoCloseable {
         .orElse(KeyState.NONE);
   }
 
+  /// The state that the next change follows. A restore takes the numbers of changes back, so they
+  /// first leap to the store's revision, which is above all numbers that were ever given.
+  private KeyState stateToChange(String key) throws KvStoreFailed, InterruptedException {
+    byte[] stored = ConfigurationKeys.state(check(key));
+    KvStore keys = store.store();
+    // ZooKeeper's revisions leap with every leader.
+    boolean steady = keys.guarantees().reads() == Guarantees.Reads.LINEARIZABLE;
+    while (true) {
+      KvAnswer.Found found =
+          StoreCalls.await(
+              keys.ask(new KvQuery.Get(stored, 0), ReadLevel.LINEARIZABLE), KvAnswer.Found.class);
+      Optional<KvItem> item = found.items().stream().findFirst();
+      KeyState state =
+          item.map(it -> decode(KeyState.CODEC, it, KeyState.NONE)).orElse(KeyState.NONE);
+      boolean leaps = steady && found.revision() - state.decided() >= RESTORE_LEAP;
+      if (!leaps || state.proposed().number() != 0) {
+        return state;
+      }
+      KeyState next = new KeyState(found.revision(), state.current(), Change.NONE, state.judges());
+      KvCompare unchanged = KvCompare.revisionIs(stored, item.map(KvItem::revision).orElse(0L));
+      KvOp put = new KvOp.Put(stored, KeyState.CODEC.encode(next));
+      var _ =
+          StoreCalls.await(
+              keys.execute(new KvMutation.Txn(List.of(unchanged), List.of(put), List.of())),
+              KvAnswer.Decided.class);
+    }
+  }
+
   /// @param none for bytes that a user put there
   private static <T> T decode(RecordCodec<T> codec, KvItem item, T none) {
     try {
@@ -205,7 +243,7 @@ public final class Configuration implements AutoCloseable {
   /// Gives a key a value.
   ///
   /// @param value up to 512 KiB
-  /// @return the change, which is in effect
+  /// @return the change, which is in effect, also in the settings of this program
   /// @throws ChangeRefused when a member refuses it, or another change came first
   public Change set(String key, byte[] value) throws KvStoreFailed, InterruptedException {
     return set(key, value, member);
@@ -221,7 +259,7 @@ public final class Configuration implements AutoCloseable {
       throw new KvStoreFailed(
           "the value has " + value.length + " bytes; the limit is " + most, false);
     }
-    return propose(key, state(check(key)), false, 0, value.clone(), by);
+    return propose(key, stateToChange(key), false, 0, value.clone(), by);
   }
 
   /// Takes a key's value away: programs use their defaults.
@@ -230,7 +268,7 @@ public final class Configuration implements AutoCloseable {
   /// @return the change, or empty when there was no value
   /// @throws ChangeRefused when another change came first
   public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
-    KeyState state = state(check(key));
+    KeyState state = stateToChange(key);
     return state.current().hasValue()
         ? Optional.of(propose(key, state, true, 0, new byte[0], by))
         : Optional.empty();
@@ -243,7 +281,7 @@ public final class Configuration implements AutoCloseable {
   /// @throws ChangeRefused as for [#set(String, byte\[\])]
   public Change rollback(String key, long to, String by)
       throws KvStoreFailed, InterruptedException {
-    KeyState state = state(check(key));
+    KeyState state = stateToChange(key);
     Change current = state.current();
     // After a rollback the next one goes further back.
     long before = current.restores() == 0 ? current.number() : current.restores();
@@ -280,7 +318,12 @@ public final class Configuration implements AutoCloseable {
       throw new IllegalStateException("the node is stopped");
     }
     try {
-      return settled(proposal, decided.get(DECIDED_MAX.toNanos(), TimeUnit.NANOSECONDS));
+      Change change = decided.get(DECIDED_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      SettingGroup own = followed.get(key);
+      if (own != null && change.id() == id && !change.isRefused()) {
+        own.awaitApplied(change.number(), DECIDED_MAX);
+      }
+      return settled(proposal, change);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof KvStoreFailed failed
           ? failed
@@ -336,7 +379,7 @@ public final class Configuration implements AutoCloseable {
 
     @Override
     public void changed(String key, Change change, byte[] value) {
-      group(key).apply(change.hasValue() ? value : null);
+      group(key).apply(change.number(), change.hasValue() ? value : null);
     }
 
     @Override

@@ -18,13 +18,17 @@ public final class Setting<T> {
   /// It is kept in the history, and printed on a line. It may cite the value.
   private static final int REFUSAL_CHARS_MAX = 500;
 
+  private static final String UNKNOWN =
+      "its value is not known yet, because the store has not answered: the default is used";
+
   private final Configuration configuration;
   private final String key;
   private final SettingValues<T> values;
   private final Function<T, String> validator;
   private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
   private volatile T value;
-  private volatile String problem = "";
+  private volatile String problem = UNKNOWN;
+  private volatile boolean known;
 
   Setting(
       Configuration configuration,
@@ -47,13 +51,20 @@ public final class Setting<T> {
     return value;
   }
 
-  /// Why this program does not use the value that is in effect, or empty: it was set before this
-  /// program started, which refuses it and goes on with the last good value or the default.
+  /// Whether this program has heard from the store what the key has. Until then, as in a cluster
+  /// without a majority, [#get] returns the default, whatever is stored.
+  public boolean known() {
+    return known;
+  }
+
+  /// Why this program does not use the value that is in effect, or empty. Either the value is not
+  /// [known][#known] yet; or it was set before this program started, which refuses it and goes on
+  /// with the last good value or the default.
   public String problem() {
     return problem;
   }
 
-  /// Changes it for all members.
+  /// Changes it for all members. Afterwards [#get] returns this value, or a later one.
   ///
   /// @throws ChangeRefused when a member refuses it, or another change came first
   public void set(T next) throws KvStoreFailed, InterruptedException {
@@ -99,16 +110,18 @@ public final class Setting<T> {
   }
 
   /// @param bytes null when the key has no value
-  void apply(byte @Nullable [] bytes) {
+  /// @return whether it has taken the value
+  boolean apply(byte @Nullable [] bytes) {
     String refusal = bytes == null ? "" : refusal(bytes);
     if (!refusal.isEmpty()) {
       problem = refusal;
+      known = true;
       LOG.warn(
           "the value of \"{}\" in the configuration is not used, because {}; {} is used instead",
           key,
           refusal,
           value);
-      return;
+      return false;
     }
     try {
       value = bytes == null ? values.initial() : values.read(bytes);
@@ -116,6 +129,12 @@ public final class Setting<T> {
       throw new IllegalStateException("a value that was just read cannot be read", e);
     }
     problem = "";
+    known = true;
+    return true;
+  }
+
+  /// Calls the listeners with the value.
+  void announce() {
     for (Consumer<T> listener : listeners) {
       try {
         listener.accept(value);

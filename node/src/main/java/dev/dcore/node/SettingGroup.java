@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +28,9 @@ final class SettingGroup {
   private boolean known;
   private byte @Nullable [] value;
 
+  /// The number of the change whose value the settings have.
+  private long applied;
+
   SettingGroup(String key) {
     this.key = key;
   }
@@ -34,7 +38,12 @@ final class SettingGroup {
   synchronized void add(Setting<?> setting) {
     settings.add(setting);
     if (known) {
-      run(() -> setting.apply(value()));
+      run(
+          () -> {
+            if (setting.apply(value())) {
+              setting.announce();
+            }
+          });
     }
   }
 
@@ -67,26 +76,41 @@ final class SettingGroup {
                     .orElse("")));
   }
 
+  /// @param change its number
   /// @param next null when the key has no value
-  synchronized void apply(byte @Nullable [] next) {
+  synchronized void apply(long change, byte @Nullable [] next) {
     known = true;
     value = next;
     run(
         () -> {
-          settings.forEach(each -> each.apply(next));
+          List<Setting<?>> changed = settings.stream().filter(each -> each.apply(next)).toList();
+          onApplied(change); // Before the listeners, which may be slow.
+          changed.forEach(Setting::announce);
           first.complete(true);
         });
   }
 
+  private synchronized void onApplied(long change) {
+    applied = change;
+    notifyAll();
+  }
+
+  /// Waits until the settings have the value of a change that is in effect, or a later one.
+  void awaitApplied(long change, Duration most) throws InterruptedException {
+    if (!Monitors.await(this, most.toNanos(), () -> applied >= change)) {
+      LOG.warn("the change {} of \"{}\" is in effect, but not yet in this program", change, key);
+    }
+  }
+
   /// Waits until the present value is known and applied, for a moment.
   void awaitFirst() {
-    CompletableFuture<Void> applied;
+    CompletableFuture<Void> done;
     try {
       boolean _ = first.get(FIRST_MILLIS, TimeUnit.MILLISECONDS);
       synchronized (this) {
-        applied = last;
+        done = last;
       }
-      applied.get(FIRST_MILLIS, TimeUnit.MILLISECONDS);
+      done.get(FIRST_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException _) {
       LOG.warn("the configuration of \"{}\" is not known yet: its default is used", key);
     } catch (InterruptedException _) {

@@ -93,6 +93,40 @@ class ConfigurationTest {
   }
 
   @Test
+  void aProgramReadsItsOwnChanges() throws Exception {
+    // Each call of the validator gives a reader time to come too early.
+    Setting<Integer> count =
+        two.setting(
+            "count",
+            Integer.class,
+            0,
+            _ -> {
+              Thread.yield();
+              return "";
+            });
+    assertTrue(count.known());
+    for (int i = 1; i <= 30; i++) {
+      count.set(count.get() + 1);
+      assertEquals(i, count.get());
+    }
+    var _ = two.delete("count", "ann");
+    assertEquals(0, count.get());
+  }
+
+  @Test
+  void aSettingSaysThatItsValueIsNotKnownUntilTheStoreHasAnswered() {
+    Setting<Integer> limit =
+        new Setting<>(one, "k", new SettingValues<>(Integer.class, 9), _ -> "");
+    assertFalse(limit.known());
+    assertTrue(limit.problem().startsWith("its value is not known yet"), limit.problem());
+
+    assertTrue(limit.apply(null));
+
+    assertTrue(limit.known());
+    assertEquals("", limit.problem());
+  }
+
+  @Test
   void aMemberThatHasLeftIsNotAsked() throws Exception {
     Node third = cluster.node(3);
     Setting<Integer> ports =

@@ -4,7 +4,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 
 /// An attempt to change a key.
 ///
-/// @param number of this key's changes, from 1; 0 for none
+/// @param number of this key's changes, from 1, with a leap after a restore; 0 for none
 /// @param id that no other attempt has
 /// @param by the member that asked for it
 /// @param atMillis of that member's wall clock, for people

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// One key of the configuration, as a program knows it, and what the program does about it.
@@ -48,7 +47,7 @@ final class ConfigurationKey {
   // What the program wants.
   private boolean follows;
   private boolean joined;
-  private long told = -1;
+  private @Nullable Change told;
   private final List<Proposal> proposals = new ArrayList<>();
 
   /// The id of the proposal that was written last, and how often it was.
@@ -205,8 +204,8 @@ final class ConfigurationKey {
   private void tell() {
     Change current = state.current();
     byte[] value = current.hasValue() ? values.get(current.number()) : new byte[0];
-    if (joined && current.number() != told && value != null) {
-      told = current.number();
+    if (joined && !current.equals(told) && value != null) {
+      told = current;
       listener.changed(name, current, value);
     }
   }
@@ -294,15 +293,19 @@ final class ConfigurationKey {
     return decided;
   }
 
-  /// Keeps the newest changes, and the one in effect.
+  /// Keeps the newest changes, of which the one being decided is the last, and the one in effect.
+  /// Numbers have a gap where the store was restored.
   private void forgetOld(KeyState next, List<KvOp> steps) {
-    long old = next.decided() - KEPT;
-    for (long number : new TreeSet<>(List.of(old, Math.min(old, state.current().number())))) {
-      if (number > 0 && number != next.current().number()) {
-        steps.add(KvOp.Delete.of(ConfigurationKeys.past(name, number)));
-        steps.add(KvOp.Delete.of(ConfigurationKeys.value(name, number)));
-      }
-    }
+    past.reversed().keySet().stream()
+        .filter(number -> number < next.decided())
+        .skip(KEPT - 1)
+        .filter(number -> number != next.current().number())
+        .limit(KEPT)
+        .forEach(
+            number -> {
+              steps.add(KvOp.Delete.of(ConfigurationKeys.past(name, number)));
+              steps.add(KvOp.Delete.of(ConfigurationKeys.value(name, number)));
+            });
   }
 
   /// A write of the key's state, if that is as it is known. It also enters new judges, and takes

@@ -1,0 +1,99 @@
+package dev.dcore.kernel.configuration;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.coordinators.Controller;
+import dev.dcore.kernel.coordinators.HolderEffect;
+import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.WatchNotice;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A program that follows a key while its store is restored.
+class RestoredConfigurationTest implements ConfigurationListener {
+  private static final long LEASE = 7;
+  private static final long NEW_ERA = 1L << 32;
+
+  private final List<String> told = new ArrayList<>();
+  private final ConfigurationDuty duty = new ConfigurationDuty("p", this);
+  private final Controller controller = new Controller(ConfigurationKeys.ALL, duty);
+  private int reading;
+  private int watching;
+
+  @BeforeEach
+  void followUntilTheSecondChange() {
+    duty.follow("k");
+    step(new HolderInput.Begin());
+    step(new HolderInput.Joined(LEASE));
+    read(21, state(2, 202, 21), value(1, "good", 10), value(2, "bad", 20));
+    step(new HolderInput.Noticed(watching, List.of(new WatchNotice.Resync(NEW_ERA))));
+  }
+
+  @Test
+  void itGoesBackToTheValueOfTheBackup() {
+    read(NEW_ERA, state(1, 101, 11), value(1, "good", 10));
+    assertEquals(List.of("bad", "good"), told);
+  }
+
+  @Test
+  void itDoesSoAlsoWhenNoRevisionIsLowerThanBefore() {
+    read(NEW_ERA + 1, state(1, 101, NEW_ERA + 1), value(1, "good", 10));
+    assertEquals(List.of("bad", "good"), told);
+  }
+
+  /// An agent of 0.2 gives a number again.
+  @Test
+  void itTakesAnotherChangeOfTheSameNumber() {
+    read(NEW_ERA + 2, state(2, 303, NEW_ERA + 2), value(2, "newer", NEW_ERA + 1));
+    assertEquals(List.of("bad", "newer"), told);
+  }
+
+  private void read(long revision, KvItem... items) {
+    step(new HolderInput.Answered(reading, new KvAnswer.Found(revision, List.of(items), false)));
+  }
+
+  private void step(HolderInput input) {
+    controller.step(
+        0,
+        input,
+        effect -> {
+          if (effect instanceof HolderEffect.Ask ask) {
+            reading = ask.request();
+          } else if (effect instanceof HolderEffect.Watch watch) {
+            watching = watch.request();
+          }
+        });
+  }
+
+  private static KvItem state(long number, long id, long revision) {
+    Change current = new Change(number, id, "ann", 0, false, 0, "", "");
+    KeyState state = new KeyState(number, current, Change.NONE, List.of(new KeyState.Judge(LEASE)));
+    return new KvItem(
+        ConfigurationKeys.state("k"), KeyState.CODEC.encode(state), 1, revision, 1, 0);
+  }
+
+  private static KvItem value(long number, String text, long revision) {
+    byte[] key = ConfigurationKeys.value("k", number);
+    return new KvItem(key, Bytes.utf8(text), revision, revision, 1, 0);
+  }
+
+  @Override
+  public void changed(String key, Change change, byte[] value) {
+    told.add(new String(value, StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public void judge(String key, long change, byte[] value) {}
+
+  @Override
+  public void decided(Proposal proposal, Change change) {}
+
+  @Override
+  public void failed(Proposal proposal, String reason, boolean unknown) {}
+}

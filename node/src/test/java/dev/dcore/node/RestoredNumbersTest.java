@@ -1,0 +1,80 @@
+package dev.dcore.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.resources.Orders;
+import dev.dcore.kernel.resources.ResourceSpec;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Numbers that are stored in the keys of resources and of the configuration.
+class RestoredNumbersTest {
+  @TempDir private Path directory;
+
+  private final BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+
+  private Node start(NodeId voter) throws Exception {
+    Node node =
+        Node.builder()
+            .name("n1")
+            .dataDirectory(directory.resolve("n1"))
+            .transport(TransportKind.IN_PROCESS)
+            .voters(voter.toString())
+            .start();
+    return node.awaitUp(Duration.ofSeconds(60));
+  }
+
+  private void run(Node node) {
+    node.resources().type("t", (resource, _) -> tokens.add(resource.fencingToken()));
+  }
+
+  private static long change(Node node) throws Exception {
+    return node.configuration().set("k", new byte[] {1}).number();
+  }
+
+  @Test
+  void tokensAndNumbersOfChangesRiseThroughARestore() throws Exception {
+    Path backup = directory.resolve("backup");
+    NodeId voter = Node.identity(directory.resolve("n1"));
+    long number;
+    try (Node node = start(voter)) {
+      // Without a program it has no owner yet, and the backup no lease to wait for.
+      var order = Orders.create("r", ResourceSpec.of("t"));
+      var _ = node.sharedKeyValues().store().execute(order).get();
+      assertEquals(1, change(node));
+      try (OutputStream out = Files.newOutputStream(backup)) {
+        node.group().orElseThrow().backup(out);
+      }
+      run(node);
+      number = change(node);
+      assertTrue(tokens.take() > 0);
+      node.resources().delete("r");
+      node.resources().create("r", ResourceSpec.of("t"));
+    }
+    long token = tokens.take();
+
+    Group.restore(backup, List.of(directory.resolve("n1")), List.of(voter));
+
+    try (Node node = start(voter)) {
+      run(node);
+      assertTrue(tokens.take() > token);
+      long next = change(node);
+      assertTrue(next > number, next + " after " + number);
+      for (int i = 1; i < 20; i++) {
+        assertEquals(next + i, change(node));
+      }
+      List<Configuration.Version> history = node.configuration().history("k");
+      assertEquals(next, history.getFirst().change().number(), "older ones are dropped as usual");
+    }
+  }
+}
