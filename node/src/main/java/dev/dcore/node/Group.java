@@ -301,7 +301,17 @@ public final class Group {
   public static void restore(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, String state)
       throws IOException, InterruptedException {
-    OfflineGroup.restore(backup, dataDirectories, voters, state);
+    restore(backup, dataDirectories, voters, state, 0);
+  }
+
+  /// As [#restore(Path, List, List, String)], with revisions that continue at least at a position.
+  /// They continue at the wall clock in microseconds anyway, so this is for a clock that was wrong.
+  ///
+  /// @throws IllegalArgumentException in one sentence, when that position is negative or too high
+  public static void restore(
+      Path backup, List<Path> dataDirectories, List<NodeId> voters, String state, long positionMin)
+      throws IOException, InterruptedException {
+    OfflineGroup.restore(backup, dataDirectories, voters, state, positionMin);
     for (Path directory : dataDirectories) {
       KeyTimes.forget(directory);
     }

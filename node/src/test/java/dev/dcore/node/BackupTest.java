@@ -197,6 +197,30 @@ class BackupTest {
     assertEquals(1, NodeStore.restore(own, directory.resolve("n2"), "dcore"));
   }
 
+  /// Neither the backup nor the new directory knows of the first restore.
+  @Test
+  void aSecondRestoreIntoANewDirectoryGivesNoRevisionAgain() throws Exception {
+    Path backup = directory.resolve("backup");
+    try (OutputStream out = Files.newOutputStream(backup)) {
+      BackupFile.write(new StateStore(new MemoryBytes()).latest(), out);
+    }
+
+    long first = revisionAfterRestore(backup, "n1", 0);
+    long second = revisionAfterRestore(backup, "n2", 0);
+
+    assertTrue(first < second && second < 1L << 53, first + ", then " + second);
+    assertTrue(revisionAfterRestore(backup, "n3", 2 * second) > 2 * second);
+  }
+
+  private long revisionAfterRestore(Path backup, String name, long positionMin) throws Exception {
+    Path home = directory.resolve(name);
+    Group.restore(backup, List.of(home), List.of(), "", positionMin);
+    try (Node node = Node.builder().name(name).dataDirectory(home).start()) {
+      var _ = node.store().put(KEY, KEY).get(10, TimeUnit.SECONDS);
+      return node.store().get(KEY).get(10, TimeUnit.SECONDS).orElseThrow().position();
+    }
+  }
+
   /// Release 0.1 had another layout for it.
   @Test
   void aBackupOfAnEarlierReleasesOwnStoreIsRestored() throws Exception {

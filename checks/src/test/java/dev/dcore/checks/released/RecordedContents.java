@@ -102,7 +102,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
 
     long lease = calls.get("/v1/kv", "key", prefix + "leased").number("lease");
     if (fromBackup) {
-      assertRefused(404, () -> calls.post("/v1/lease/keep-alive", "lease", lease));
+      assertRefused(409, () -> calls.post("/v1/lease/keep-alive", "lease", lease));
     } else {
       JsonObject kept = calls.post("/v1/lease/keep-alive", "lease", lease);
       assertEquals(Calls.MONTH_MILLIS, kept.number("ttlMillis"));

@@ -6,7 +6,10 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
+import dev.dcore.io.runtime.OfflineGroup;
+import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.replica.NewEra;
 import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -62,6 +65,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "LABEL",
       description = "Label of the cluster, for an agent that `up` did not start (default: dcore).")
+  @SuppressWarnings("unused") // Released; a restored store takes the label that it starts with.
   private @Nullable String cluster;
 
   @Option(
@@ -73,8 +77,21 @@ public final class RestoreCommand implements Callable<Integer> {
               + " memory holds (default: as before, at first memory).")
   private String state = "";
 
+  @Option(
+      names = "--min-position",
+      paramLabel = "NUMBER",
+      description =
+          "Revisions and fencing tokens continue at least here (default: the time in microseconds"
+              + " since 1970, or above all that the backup and the directories hold).")
+  private long positionMin;
+
   @Override
   public Integer call() throws CommandFailed {
+    try {
+      NewEra _ = new NewEra(0, positionMin);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
     if (!file.toString().equals("-") && !Files.isReadable(file)) {
       throw new CommandFailed("the backup " + file + " does not exist or cannot be read");
     }
@@ -98,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private int restore(Path whole) throws CommandFailed {
     if (!homes.isEmpty()) {
-      StoredState content = inspect(whole);
+      StoredState.Reader content = inspect(whole);
       replaceAll(whole, homes, ClusterFile.identities(homes), state);
       return say(homes.stream().map(Path::toString).toList(), content);
     }
@@ -111,9 +128,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throw CommandFailed.usage("a store that an agent has for itself is small: leave out --state");
     }
     Path home = recorded.isPresent() ? nodeOf(recorded.get()) : agentAlone();
-    String label = recorded.map(ClusterFile::cluster).orElse(cluster == null ? "dcore" : cluster);
     try {
-      long keys = NodeStore.restore(whole, home, label);
+      Group.restore(whole, List.of(home), List.of(), "", positionMin);
+      long keys = NodeStore.verify(whole);
       return output.line(
           new JsonObject().with("directory", home.toString()).with("keys", keys),
           _ -> "the store in " + home + " holds " + Output.count(keys, "key"));
@@ -153,7 +170,7 @@ public final class RestoreCommand implements Callable<Integer> {
             node.name() + " is running: stop all agents first, with `dcore down`");
       }
     }
-    StoredState content = inspect(whole);
+    StoredState.Reader content = inspect(whole);
     warnOfSize(whole, cluster);
     List<NodeId> voters = cluster.nextVoters(directory.path());
     replaceAll(
@@ -182,18 +199,18 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static StoredState inspect(Path whole) throws CommandFailed {
+  private static StoredState.Reader inspect(Path whole) throws CommandFailed {
     try {
-      return NodeStore.inspect(whole);
+      return OfflineGroup.read(whole);
     } catch (IOException e) {
       throw new CommandFailed("the store was not restored: " + e.getMessage(), e);
     }
   }
 
-  private static void replaceAll(Path whole, List<Path> homes, List<NodeId> voters, String state)
+  private void replaceAll(Path whole, List<Path> homes, List<NodeId> voters, String state)
       throws CommandFailed {
     try {
-      Group.restore(whole, homes, voters, state);
+      Group.restore(whole, homes, voters, state, positionMin);
     } catch (IOException e) {
       throw new CommandFailed("the store was not restored: " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -202,12 +219,15 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private int say(List<String> agents, StoredState content) {
+  private int say(List<String> agents, StoredState.Reader backup) {
+    StoredState content = backup.whole();
+    QuorumPolicy policy = backup.policy();
     return output.line(
         new JsonObject()
             .with("agents", agents)
             .with("keys", content.keys())
-            .with("confirmed", content.confirmed()),
+            .with("confirmed", content.confirmed())
+            .with("policy", policy.toString()),
         _ ->
             "the store of "
                 + String.join(", ", agents)
@@ -215,7 +235,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 + Output.count(content.keys(), "key")
                 + (content.confirmed()
                     ? ""
-                    : ", as one replica had them: the last writes may be missing"));
+                    : ", as one replica had them: the last writes may be missing")
+                + (policy.isNone() ? "" : "; writes need the quorum policy " + policy));
   }
 
   private Path nodeOf(ClusterFile recorded) throws CommandFailed {
