@@ -88,6 +88,17 @@ public final class DiskDamage {
     return done(DiskFault.SECTORS_SWAPPED, name, low, (int) (high - low));
   }
 
+  /// A file loses its end, as after a repair of its file system or an interrupted copy.
+  ///
+  /// @param length of what is left
+  public Done cut(String name, long length) {
+    SimFile file = file(name);
+    int lost = Math.toIntExact(file.length() - length);
+    Invariant.check(length >= 0 && lost > 0, "the cut lies in the file");
+    file.each(bytes -> bytes.resize(length));
+    return done(DiskFault.LENGTH_LOST, name, length, lost);
+  }
+
   /// Reads of this sector fail until it is written over.
   public void breakSector(String name, long sector) {
     file(name).breakSector(sector);

@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -87,6 +88,33 @@ final class DamagedLogsTest {
     assertFalse(group.status(damaged).notes().contains("does not vote"));
   }
 
+  /// The second replica's file is cut between two batches, and the third never had the write.
+  @Test
+  void replicaWhoseLogWasCutShortElectsNoLeaderThatLacksAWrite() {
+    SimulatedGroup group = withoutCheckpoints();
+    group.startAll();
+    group.runFor(5);
+    group.put(group.node(1), "key", "old");
+    group.runFor(1);
+    group.node(3).kill();
+    group.runFor(3);
+    // The log masks the last bytes of a batch.
+    String value = "acknowledged".repeat(2);
+    group.put(group.node(1), "key", value);
+    group.node(1).losePower();
+    group.node(2).losePower();
+    cutBeforeBatchWith(group.node(2), "acknowledged");
+
+    group.node(2).start();
+    group.node(3).start();
+    group.runFor(30);
+
+    assertNull(group.status(group.node(3)).raft().leader());
+    group.node(1).start();
+    group.runFor(10);
+    assertEquals(value, group.get(group.node(3), "key", ReadLevel.LINEARIZABLE));
+  }
+
   /// The next read may work: for instance, the process had too many open files.
   @Test
   void logThatCannotBeReadNowIsNotDamaged() {
@@ -105,6 +133,17 @@ final class DamagedLogsTest {
         assertEquals("", group.status(process).notes());
       }
     }
+  }
+
+  private static void cutBeforeBatchWith(SimProcess process, String value) {
+    for (Map.Entry<String, byte[]> file : process.disk().image().entrySet()) {
+      String bytes = new String(file.getValue(), StandardCharsets.ISO_8859_1);
+      if (bytes.contains(value)) {
+        process.disk().damage().cut(file.getKey(), bytes.lastIndexOf("DCWL", bytes.indexOf(value)));
+        return;
+      }
+    }
+    throw new AssertionError("no file has " + value + ": " + process.disk().image().keySet());
   }
 
   private static SimulatedGroup withoutCheckpoints() {

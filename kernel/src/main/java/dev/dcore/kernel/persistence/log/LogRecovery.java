@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///    torn write, and so is what an attempt read that is not there any more. Unless that lacks a
 ///    sector, it may as well be damage to records that were synced. When the tip has a [Seal], the
 ///    segment after it is lost, and when there is no tip, but a file that was made ahead, the whole
-///    log is.
+///    log is. A tip that is shorter than its header says, and has no zeros after its last batch,
+///    has lost its end.
 final class LogRecovery {
   private enum Stage {
     HEADERS,
@@ -304,7 +305,7 @@ final class LogRecovery {
         fail(incomplete(first));
         return;
       }
-      if (last() < durable) {
+      if (last() < durable || scan().cutShort()) {
         fail(scan().corrupt());
         return;
       }

@@ -214,8 +214,8 @@ final class SegmentScan {
       if (limit - at < BatchHeader.BYTES) {
         if (last) {
           // What is after the last batch of a full segment is never written to.
-          boolean full = limit == at || fileBytes >= capacity;
-          end(full ? "" : "the file ends within a batch", full, full);
+          boolean full = fileBytes >= capacity;
+          end(full ? "" : cutShortReason(), full, full);
         }
         return at;
       }
@@ -230,7 +230,10 @@ final class SegmentScan {
       }
       if (limit - at < header.bytes()) {
         if (last) {
-          end("the file ends within a batch", false, false);
+          end(
+              fileBytes < capacity ? cutShortReason() : "the file ends within a batch",
+              false,
+              false);
         }
         return at;
       }
@@ -249,6 +252,10 @@ final class SegmentScan {
       at += header.bytes();
     }
     return at;
+  }
+
+  private String cutShortReason() {
+    return "the file was cut from " + capacity + " to " + fileBytes + " bytes";
   }
 
   private void pass(BatchHeader header) {
@@ -399,6 +406,12 @@ final class SegmentScan {
   /// Whether there is anything after the last batch that cannot be of an older segment.
   boolean torn() {
     return !endIsBlank || headersBeyond > 0 || (!recycled && bytesBeyond() > 0);
+  }
+
+  /// Whether the file has lost its end, and perhaps batches with it. Its full length is durable
+  /// before its header is written, so no crash explains that.
+  boolean cutShort() {
+    return fileBytes < capacity && !endIsBlank;
   }
 
   /// Whether the batch that is not there was never wholly on the disk. Then no sync of it ended,

@@ -159,6 +159,11 @@ final class TailRewrite {
       case SYNCING_NAME -> reserve();
       case RESERVING -> {
         stage = Stage.SYNCING_ROOM;
+        if (reused != null) {
+          // After a failed sync its length may be only in the system's memory, and a file that is
+          // shorter than its header says counts as damaged.
+          ask(new DiskOperation.Write(file, capacity - 1, memory.apply(1).put((byte) 0).flip()));
+        }
         ask(new DiskOperation.Sync(file));
         ask(new DiskOperation.SyncDirectory(config.directory()));
         if (!config.directory().isEmpty()) {

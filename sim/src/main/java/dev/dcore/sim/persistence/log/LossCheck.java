@@ -6,16 +6,18 @@ import dev.dcore.kernel.persistence.log.Inspection;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogEffect;
 import dev.dcore.sim.crash.CrashMachine;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The reports that a log may give when one whole segment was lost:
+/// The reports that a log may give when one whole segment, or the end of its file, was lost:
 ///
 /// - that it is corrupt; when it was the newest of several, that this one is, or a recovery that
 ///   was interrupted, and that repeats records that are no longer there;
 /// - nothing, when all is there that was known to be synced: a crash came before anything in the
 ///   segment counted;
-/// - anything, when it was the only one, since that may have been all there was.
+/// - anything, when it was the only one and its header is lost, since that may have been all there
+///   was.
 ///
 /// @param history not changed
 /// @param image all files; they are put back
@@ -29,8 +31,13 @@ record LossCheck(
   enum Loss {
     DELETED,
     EMPTIED,
-    ZEROED
+    ZEROED,
+    /// Exactly before the first batch, so that no part of one is left to show it.
+    CUT_AFTER_HEADER,
+    CUT_IN_HALF
   }
+
+  private static final int HEADER_BYTES = 512;
 
   /// Of a disk that is not in use.
   static LossCheck begin(CrashMachine machine, LogConfig config, LogHistory history) {
@@ -53,7 +60,14 @@ record LossCheck(
       case DELETED -> left.remove(file);
       case EMPTIED -> left.put(file, new byte[0]);
       case ZEROED -> left.computeIfPresent(file, (_, bytes) -> new byte[bytes.length]);
+      case CUT_AFTER_HEADER ->
+          left.computeIfPresent(file, (_, bytes) -> Arrays.copyOf(bytes, HEADER_BYTES));
+      case CUT_IN_HALF -> {
+        int half = (int) (HEADER_BYTES + before.segments().get(segment).usedBytes()) / 2;
+        left.computeIfPresent(file, (_, bytes) -> Arrays.copyOf(bytes, half));
+      }
     }
+    boolean cut = loss == Loss.CUT_AFTER_HEADER || loss == Loss.CUT_IN_HALF;
     machine.disk().load(left);
     LogEffect effect = new LogProcess(machine, config, history).open();
     machine.kill();
@@ -66,12 +80,14 @@ record LossCheck(
             before.segments().stream()
                 .map(Inspection.SegmentFacts::file)
                 .anyMatch(each -> each.equals(corrupt.file()) && !each.equals(file));
-        require(!newest || (!other && corrupt.offset() == 0) || interrupted(corrupt), lost);
+        require(
+            !newest || (!other && (cut || corrupt.offset() == 0)) || interrupted(corrupt), lost);
         yield "reported as corrupt";
       }
       case LogEffect.Opened opened -> {
-        require(segments() == 1 || opened.found().lastSequence() >= history.known(), lost);
-        yield segments() == 1 ? "it was all there was" : "nothing missing";
+        boolean traceless = segments() == 1 && !cut;
+        require(traceless || opened.found().lastSequence() >= history.known(), lost);
+        yield traceless ? "it was all there was" : "nothing missing";
       }
       default -> throw new AssertionError(lost);
     };
