@@ -10,6 +10,8 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.persistence.WriteAheadLog;
+import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
@@ -18,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +124,7 @@ public final class CommandLineTest {
     run("kv").is(2, "choose a command: put, get, delete, cas, list or watch; see dcore kv --help");
     run("lease")
         .is(2, "choose a command: grant, keep-alive, revoke or list; see dcore lease --help");
-    run("wal").is(2, "choose a command: inspect or verify; see dcore wal --help");
+    run("wal").is(2, "choose a command: inspect, verify or salvage; see dcore wal --help");
   }
 
   @Test
@@ -141,6 +144,29 @@ public final class CommandLineTest {
       }
     }
     assertEquals(0, run("wal", "verify", directory.toString()).exitCode());
+    run("wal", "salvage", directory.toString(), directory.resolve("copy").toString())
+        .says(1, "this is the log of a node");
+  }
+
+  @Test
+  void aDamagedLogIsSalvaged() throws Exception {
+    Path log = directory.resolve("orders");
+    try (WriteAheadLog orders =
+        WriteAheadLog.open(log, LogConfig.DEFAULT.withSegmentBytes(2 << 20))) {
+      for (String order : List.of("tea", "milk, two bottles", "sugar")) {
+        orders.append(order.getBytes(StandardCharsets.UTF_8)).durable().join();
+      }
+    }
+    Path segment = log.resolve("0000000000000001.log");
+    String bytes = Files.readString(segment, StandardCharsets.ISO_8859_1);
+    Files.writeString(segment, bytes.replace("milk", "silk"), StandardCharsets.ISO_8859_1);
+    String copy = directory.resolve("copy").toString();
+
+    String said = run("wal", "salvage", log.toString(), copy).succeeded().out();
+
+    assertTrue(said.contains("records 1 to 1; records 2 to 3 and any later ones are lost"), said);
+    run("wal", "verify", copy).succeeded();
+    run("wal", "salvage", log.toString(), copy).says(1, "exists already");
   }
 
   @Test

@@ -94,6 +94,10 @@ final class ClusterScenario {
     dcore.run(1, "wal inspect .dcore/n2", ".damage.offset number");
     dcore.run(1, "wal verify .dcore/n2", ".damage.offset number");
     Files.write(segment, whole);
+    // The log of a node is not salvaged; that of a program is the same files elsewhere.
+    Path own = Files.createDirectory(dcore.file("orders"));
+    Files.write(own.resolve(segment.getFileName()), whole);
+    dcore.run("wal salvage orders salvaged");
     dcore.run("restore store.dcb");
   }
 

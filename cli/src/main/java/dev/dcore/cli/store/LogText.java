@@ -117,6 +117,29 @@ record LogText(Path directory, Inspection found) {
     return text.isEmpty() ? sound() : text.toString();
   }
 
+  /// The last record that the files are known to have had; damage may hide later ones.
+  long knownThrough() {
+    return Math.max(found.lastSequence(), found.durableThrough());
+  }
+
+  /// @param kept what the copy holds
+  String salvaged(Path copy, Inspection kept) {
+    String holds = copy + " holds records " + kept.firstSequence() + " to " + kept.lastSequence();
+    if (!damaged()) {
+      return holds + "; the log was not damaged";
+    }
+    long next = kept.lastSequence() + 1;
+    boolean headLost =
+        found.damage() instanceof LogEffect.Corrupt damage
+            && damage.sequence() < kept.firstSequence();
+    return verdict()
+        + holds
+        + (headLost ? "; the earlier ones are lost" : "")
+        + (knownThrough() >= next
+            ? "; records " + next + " to " + knownThrough() + " and any later ones are lost"
+            : "; any later ones are lost");
+  }
+
   /// Names the part that was checked: the space after the records is not in use yet.
   private String sound() {
     long records = found.lastSequence() - found.firstSequence() + 1;

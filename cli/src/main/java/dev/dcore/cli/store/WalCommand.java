@@ -4,7 +4,10 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.persistence.LogInspector;
+import dev.dcore.kernel.persistence.log.Inspection;
 import dev.dcore.kernel.persistence.log.LogConfig;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +20,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "wal",
     description = {
-      "Inspects or verifies a write-ahead log; changes nothing.",
+      "Inspects, verifies or salvages a write-ahead log; never changes it.",
       "Stop the agent or program that writes the log first: a log in use cannot be "
           + "told from a damaged one."
     },
-    subcommands = {WalCommand.Inspect.class, WalCommand.Verify.class})
+    subcommands = {WalCommand.Inspect.class, WalCommand.Verify.class, WalCommand.Salvage.class})
 public final class WalCommand extends CommandGroup {
   WalCommand() {
-    super("choose a command: inspect or verify");
+    super("choose a command: inspect, verify or salvage");
   }
 
   /// Reads the log that a command is about.
@@ -85,6 +88,45 @@ public final class WalCommand extends CommandGroup {
       LogText text = look();
       System.out.print(output.json() ? Output.prettyJson(text.json()) + "\n" : text.verdict());
       return text.intact() ? 0 : 1;
+    }
+  }
+
+  /// `dcore wal salvage DIR TO`.
+  @Command(
+      name = "salvage",
+      description = {
+        "Copies the records before the damage into a new log, and says what is lost.",
+        "For a program's own log. Of an agent, `dcore backup FILE DIR` takes what is intact."
+      })
+  static final class Salvage extends Look {
+    @Parameters(index = "1", paramLabel = "TO", description = "A new directory for the copy.")
+    private Path to = Path.of("");
+
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      LogText text = look();
+      Inspection kept;
+      try {
+        Path home = text.directory().toAbsolutePath().normalize().resolveSibling("");
+        if (text.directory().toRealPath().endsWith(LogConfig.DEFAULT.directory())
+            && Node.findIdentity(home).isPresent()) {
+          throw new CommandFailed(
+              "this is the log of a node, which must not forget what it has acknowledged: start it"
+                  + " beside the other voters, or take what is intact with `dcore backup FILE "
+                  + Output.quoted(home.toString())
+                  + "` and restore that");
+        }
+        kept = LogInspector.salvage(text.directory(), to);
+      } catch (IOException e) {
+        throw new CommandFailed("nothing was salvaged: " + BackupPlace.why(e), e);
+      }
+      JsonObject json =
+          new JsonObject()
+              .with("directory", to.toString())
+              .with("firstSequence", kept.firstSequence())
+              .with("lastSequence", kept.lastSequence())
+              .with("knownThrough", text.knownThrough());
+      return output.line(json, _ -> text.salvaged(to, kept));
     }
   }
 }

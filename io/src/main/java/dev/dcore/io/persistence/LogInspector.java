@@ -28,6 +28,19 @@ public final class LogInspector {
     return inspection;
   }
 
+  /// Copies the records before the damage of a log into a new log, and changes nothing else.
+  ///
+  /// Not for the log of a node: a replica must know that it has lost what it acknowledged.
+  ///
+  /// @param to does not exist; it appears when it is complete and durable
+  /// @return what the new log holds
+  /// @throws IOException in one sentence, also when no record can be kept
+  public static Inspection salvage(Path directory, Path to)
+      throws IOException, InterruptedException {
+    requireUnused(directory);
+    return SalvagedCopy.make(directory, to);
+  }
+
   /// A program that has only a log locks its directory, and a node the one around it.
   private static void requireUnused(Path directory) throws IOException {
     DirectoryLock.requireFree(directory);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.LogRecord;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The log as its users see it, on real files.
@@ -165,6 +167,48 @@ final class WriteAheadLogTest {
 
       assertEquals(SEGMENT_HEADER_BYTES, damaged.where().offset());
       assertEquals("the file ends", damaged.where().reason());
+    }
+  }
+
+  /// The log has dropped its first segments, by a record that is lost with the damage.
+  @ParameterizedTest
+  @CsvSource({"1, bit", "1, header", "1, missing", "1, cut", "-1, bit", "-1, missing", "-1, cut"})
+  void salvagedCopyHasTheRecordsBeforeTheDamageAndGoesOn(int place, String damage)
+      throws Exception {
+    Path from = directory.resolve("from");
+    try (WriteAheadLog log = WriteAheadLog.open(from, SMALL)) {
+      for (int i = 0; i < 280; i++) {
+        Appended _ = log.append(new byte[1_000]);
+      }
+      log.truncatePrefix(0, 70).durable().join();
+    }
+    for (String dropped : LogInspector.inspect(from).others()) {
+      Files.delete(from.resolve(dropped));
+    }
+    List<SegmentFacts> segments = LogInspector.inspect(from).segments();
+    SegmentFacts hit = segments.get(Math.floorMod(place, segments.size()));
+    try (RandomAccessFile file = new RandomAccessFile(from.resolve(hit.file()).toFile(), "rw")) {
+      switch (damage) {
+        case "missing" -> Files.delete(from.resolve(hit.file()));
+        case "cut" -> file.setLength(SEGMENT_HEADER_BYTES);
+        default -> {
+          file.seek(damage.equals("header") ? 20 : hit.usedBytes() / 2);
+          file.writeLong(-1);
+        }
+      }
+    }
+    assertThrows(LogDamaged.class, () -> WriteAheadLog.open(from, SMALL));
+
+    long last = LogInspector.salvage(from, directory.resolve("to")).lastSequence();
+
+    assertTrue(last >= hit.firstSequence() - 1 && last < hit.lastSequence(), last + " of " + hit);
+    assertEquals(damage.equals("bit"), last >= hit.firstSequence());
+    try (WriteAheadLog log = WriteAheadLog.open(directory.resolve("to"), SMALL)) {
+      append(log, 0, 1);
+      List<LogRecord> records = readAll(log);
+      assertEquals(segments.getFirst().firstSequence(), records.getFirst().sequence());
+      assertEquals(last + 1, records.getLast().sequence());
+      assertEquals(last + 1, records.getLast().index());
     }
   }
 

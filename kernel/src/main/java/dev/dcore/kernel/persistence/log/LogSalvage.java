@@ -3,6 +3,7 @@ package dev.dcore.kernel.persistence.log;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.persistence.DiskEvent;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /// Reads what is intact of a damaged log. It changes nothing. Damage to a segment's header, or the
@@ -24,6 +25,15 @@ public final class LogSalvage {
   public LogSalvage(
       LogConfig config, LogIdentity identity, IntFunction<ByteBuffer> memory, Finds finds) {
     this.recovery = new LogRecovery(config, operations, memory, identity, false, new Finder(finds));
+  }
+
+  /// The first sector of a segment's file, changed so that a log can begin with this segment.
+  ///
+  /// @param file begins with an intact header
+  public static byte[] asFirstSegment(byte[] file) {
+    byte[] header = Arrays.copyOf(file, SegmentHeader.BYTES);
+    SegmentHeader.startHere(header);
+    return header;
   }
 
   /// @param effects take the disk's operations, each a [LogEffect.Operation]

@@ -70,6 +70,8 @@ record SegmentHeader(
 
   private static final int VERSION_OFFSET = 4;
   private static final int CHECKSUM_OFFSET = 8;
+  private static final int FIRST_SEQUENCE_OFFSET = 40;
+  private static final int START_OFFSET = 48;
   private static final int CLUSTER_OFFSET = 448;
   private static final int RECYCLED = 1;
 
@@ -169,6 +171,14 @@ record SegmentHeader(
     } catch (Invariant.Violation impossible) {
       return null;
     }
+  }
+
+  /// Changes the bytes of an intact header so that the log needs no earlier segment.
+  static void startHere(byte[] bytes) {
+    Invariant.check(intact(bytes), "only an intact header is changed");
+    ByteBuffer header = ByteBuffer.wrap(bytes);
+    header.putLong(START_OFFSET, header.getLong(FIRST_SEQUENCE_OFFSET));
+    header.putInt(CHECKSUM_OFFSET, checksum(bytes));
   }
 
   /// Whether these are the bytes of an intact header that a newer release wrote.

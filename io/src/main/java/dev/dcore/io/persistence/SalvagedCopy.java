@@ -1,0 +1,147 @@
+package dev.dcore.io.persistence;
+
+import dev.dcore.kernel.persistence.log.Inspection;
+import dev.dcore.kernel.persistence.log.Inspection.SegmentFacts;
+import dev.dcore.kernel.persistence.log.LogEffect;
+import dev.dcore.kernel.persistence.log.LogSalvage;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Makes a copy of a damaged log that opens: it has the records before the damage, with their
+/// sequences and indexes. If the oldest segment is lost, it begins with the next one.
+///
+/// It removes from the copy what an inspection objects to, until one objects to nothing. So the
+/// rules of recovery exist only once.
+final class SalvagedCopy {
+  /// Holds a segment's header; so many zeros after a batch say that none follows.
+  private static final int SECTOR_BYTES = 512;
+
+  private final Path directory;
+
+  /// Places at which a file was cut. If that does not help, the whole file goes.
+  private final Set<String> cuts = new HashSet<>();
+
+  private SalvagedCopy(Path directory) {
+    this.directory = directory;
+  }
+
+  /// As [LogInspector#salvage].
+  static Inspection make(Path from, Path to) throws IOException, InterruptedException {
+    if (Files.exists(to)) {
+      throw new IOException(to + " exists already: name a new directory");
+    }
+    Path parent = to.toAbsolutePath().resolveSibling("");
+    if (!Files.isDirectory(parent)) {
+      throw new IOException("there is no directory " + parent);
+    }
+    Path fresh = Files.createTempDirectory(parent, ".salvage");
+    try {
+      for (Path file : segments(from)) {
+        Files.copy(file, fresh.resolve(file.getFileName()));
+      }
+      Inspection kept = new SalvagedCopy(fresh).repair();
+      Files.move(fresh, to, StandardCopyOption.ATOMIC_MOVE);
+      FileDisk.syncDirectory(parent);
+      return kept;
+    } finally {
+      if (Files.exists(fresh)) {
+        PrivateFiles.deleteTree(fresh);
+      }
+    }
+  }
+
+  private Inspection repair() throws IOException, InterruptedException {
+    Inspection found = LogInspector.inspect(directory);
+    while (found.damage() instanceof LogEffect.Corrupt damage) {
+      Path file = directory.resolve(damage.file());
+      if (Files.exists(file)) {
+        onDamaged(file, damage.offset());
+      } else {
+        onMissing(file, found.segments());
+      }
+      found = LogInspector.inspect(directory);
+    }
+    if (found.damage() instanceof LogEffect.Refused(String reason)) {
+      throw new IOException(reason);
+    }
+    if (found.lastSequence() < found.firstSequence()) {
+      throw new IOException("no record before the damage is intact");
+    }
+    for (Path file : segments(directory)) {
+      try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+        open.getFD().sync();
+      }
+    }
+    FileDisk.syncDirectory(directory);
+    return found;
+  }
+
+  private void onDamaged(Path file, long offset) throws IOException {
+    if (offset > 0 && cuts.add(file + ":" + offset)) {
+      deleteAfter(file);
+      resize(file, offset);
+      resize(file, offset + SECTOR_BYTES);
+    } else {
+      // The next inspection finds it missing, if the log needs it.
+      Files.delete(file);
+    }
+  }
+
+  /// @param log the segments that the inspection reached, from the newest back
+  private void onMissing(Path file, List<SegmentFacts> log) throws IOException {
+    List<Path> files = segments(directory);
+    boolean before = !log.isEmpty() && file.compareTo(path(log.getFirst())) < 0;
+    if (before && (file.compareTo(files.getFirst()) < 0 || !cuts.isEmpty())) {
+      // It was the oldest, or the record that dropped it was cut off.
+      beginWith(path(log.getFirst()));
+    } else if (file.compareTo(files.getLast()) < 0) {
+      deleteAfter(file);
+    } else if (log.isEmpty()) {
+      Files.delete(files.getLast());
+    } else {
+      // The last batch is the seal that names the missing file. Broken, it is cut off next.
+      resize(path(log.getLast()), log.getLast().usedBytes() - 1);
+    }
+  }
+
+  private Path path(SegmentFacts segment) {
+    return directory.resolve(segment.file());
+  }
+
+  private static void beginWith(Path segment) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      byte[] header = new byte[SECTOR_BYTES];
+      file.readFully(header);
+      file.seek(0);
+      file.write(LogSalvage.asFirstSegment(header));
+    }
+  }
+
+  private static void resize(Path segment, long bytes) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.setLength(bytes);
+    }
+  }
+
+  private void deleteAfter(Path segment) throws IOException {
+    for (Path file : segments(directory)) {
+      if (file.compareTo(segment) > 0) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /// Oldest first.
+  private static List<Path> segments(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+    }
+  }
+}
