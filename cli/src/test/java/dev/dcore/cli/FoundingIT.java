@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.monitoring.Health;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -45,12 +46,36 @@ class FoundingIT {
     assertEquals(3, Pattern.compile("\"votes\" : true").matcher(voters).results().count(), voters);
   }
 
+  @Test
+  void aClusterWithTwoStoresSaysSo() throws Exception {
+    Dcore dcore = new Dcore(directory);
+    start("n1", Node.builder().expect(1));
+    start("n2", Node.builder().expect(1));
+    dcore.look(stored -> stored.exitCode() == 0, "kv", "put", "a", "b", "--data-dir=n1");
+    dcore.look(stored -> stored.exitCode() == 0, "kv", "put", "a", "b", "--data-dir=n2");
+    dcore.run("join", agents.getFirst().facts().address(), "--data-dir=n2").succeeded();
+
+    String two = "the cluster has two replicated stores";
+    dcore.look(status -> status.out().contains(two), "status", "--data-dir=n1");
+    dcore.look(
+        doctor -> doctor.exitCode() == 1 && doctor.out().contains(two), "doctor", "--data-dir=n2");
+    dcore.look(
+        _ -> Health.ready(agents.getFirst().node()).toString().contains(two),
+        "members",
+        "--data-dir=n1");
+  }
+
+  /// The seeds are named otherwise than the agents advertise themselves.
   private void startAgent(String name) throws Exception {
-    NodeBuilder builder = Node.builder().name(name).expect(3);
+    NodeBuilder builder = Node.builder().expect(3);
     if (!agents.isEmpty()) {
-      builder.seeds(agents.getFirst().facts().address());
+      builder.seeds("localhost:" + agents.getFirst().node().address().port());
     }
+    start(name, builder);
+  }
+
+  private void start(String name, NodeBuilder builder) throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    agents.add(Agent.start(builder, directory.resolve(name), any));
+    agents.add(Agent.start(builder.name(name), directory.resolve(name), any));
   }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,19 @@ final class ExpectTest {
       awaitPut(node);
     }
     try (Node node = builder().start()) {
+      awaitPut(node);
+      assertEquals("value", node.keyValues().get("key").orElseThrow());
+    }
+  }
+
+  @Test
+  void aNodeThatIsItsOwnSeedUnderAnotherNameBegins() throws Exception {
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    try (Node node =
+        builder().bind("127.0.0.1:" + port).seeds("localhost:" + port).expect(1).start()) {
       awaitPut(node);
       assertEquals("value", node.keyValues().get("key").orElseThrow());
     }

@@ -43,6 +43,10 @@ final class StoreChecks {
     } else if (notes != null) {
       found.add(Finding.note(check, "the store of " + who + ": " + notes));
     }
+    String conflict = group.textOrNull("conflict");
+    if (conflict != null) {
+      found.add(Finding.wrong(check, who + " sees that " + conflict));
+    }
     led |= stopped == null && group.textOrNull("leader") != null;
     JsonObject known = newest;
     if (stopped == null && (known == null || group.number("commit") > known.number("commit"))) {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param heldBytesMax with which it is full, or null likewise
 /// @param replicas of all agents that answer, and those that the leader knows
 /// @param votes or null when the leader does not answer
+/// @param conflict what an agent says about a second store in the cluster, or null
 public record StoreView(
     @Nullable String leader,
     long term,
@@ -31,7 +32,8 @@ public record StoreView(
     @Nullable Long heldBytes,
     @Nullable Long heldBytesMax,
     List<Replica> replicas,
-    @Nullable Votes votes) {
+    @Nullable Votes votes,
+    @Nullable String conflict) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// A leader that is idle hears each follower several times a second. It is not known what a
@@ -170,10 +172,20 @@ public record StoreView(
         leader == null ? null : leader.numberOrNull("heldBytes"),
         leader == null ? null : leader.numberOrNull("heldBytesMax"),
         List.copyOf(replicas.values()),
-        votes);
+        votes,
+        conflict(groups));
   }
 
-  /// One line.
+  private static @Nullable String conflict(List<JsonObject> groups) throws IOException {
+    for (JsonObject group : groups) {
+      if (group.textOrNull("conflict") != null) {
+        return group.text("name") + " sees that " + group.text("conflict");
+      }
+    }
+    return null;
+  }
+
+  /// One line, and another for a conflict.
   public String text() {
     return "store: "
         + (leader == null ? "no leader" : leader + " leads")
@@ -186,7 +198,8 @@ public record StoreView(
             ? ""
             : ", " + fullness(heldBytes, heldBytesMax))
         + (votes == null ? "" : "; " + votes.text())
-        + "\n";
+        + "\n"
+        + (conflict == null ? "" : "DANGER: " + conflict + "\n");
   }
 
   /// As `3 % of 256 MiB in use`.
@@ -224,9 +237,9 @@ public record StoreView(
     return Output.table(rows) + troubles;
   }
 
-  /// `{leader, term, commit, keys, heldBytes, heldBytesMax, voters, survives, lag: {NAME: entries},
-  /// replicas: [{name, lag, durable, checkpoint, state, notes, stopped}]}`; `lag` has those that
-  /// follow the leader.
+  /// `{leader, term, commit, keys, heldBytes, heldBytesMax, voters, survives, conflict, lag: {NAME:
+  /// entries}, replicas: [{name, lag, durable, checkpoint, state, notes, stopped}]}`; `lag` has
+  /// those that follow the leader.
   public JsonObject json() {
     JsonObject json =
         new JsonObject()
@@ -237,7 +250,8 @@ public record StoreView(
             .with("heldBytes", heldBytes)
             .with("heldBytesMax", heldBytesMax)
             .with("voters", votes == null ? null : votes.voters())
-            .with("survives", votes == null ? null : votes.spare());
+            .with("survives", votes == null ? null : votes.spare())
+            .with("conflict", conflict);
     Map<String, @Nullable Object> lags = new LinkedHashMap<>();
     for (Replica each : replicas) {
       if (each.lag() != null && !each.name().equals(leader)) {

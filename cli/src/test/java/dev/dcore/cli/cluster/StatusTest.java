@@ -27,6 +27,7 @@ class StatusTest {
             "heldBytesMax" : 268435456,
             "voters" : 5,
             "survives" : 1,
+            "conflict" : null,
             "lag" : {
               "n2" : 5
             },
@@ -152,7 +153,8 @@ class StatusTest {
                 new StoreView.Replica("n1", 0L, 41L, 30L, "memory", null, null),
                 new StoreView.Replica(
                     "n2", 5L, 36L, 0L, "rocksdb", "its last checkpoint failed", null)),
-            new StoreView.Votes(5, 4)),
+            new StoreView.Votes(5, 4),
+            null),
         List.of(
             new ClusterStatus.NodeStatus("n2", null, "dead", "127.0.0.1:7102", "127.0.0.1:7202"),
             new ClusterStatus.NodeStatus(

@@ -1,7 +1,9 @@
 package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.founding.Proposal.Step;
 import dev.dcore.kernel.identity.NodeId;
@@ -16,9 +18,9 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +41,20 @@ import org.jspecify.annotations.Nullable;
 /// a later proposal takes over what all may have agreed to, unless one has not and never will, or a
 /// majority has not begun and never will, without which that store can decide nothing.
 ///
+/// Silence is never taken for absence: a node that does not answer may hold a store. So a proposal
+/// needs the promise of *every* member that has not left, and each node that waits must know the
+/// same members, with all its seeds among them. Two proposals in one cluster therefore always meet.
+/// An operator gives up a member that is lost for good ([Surroundings#isDismissed]).
+///
 /// What a node says of itself is on its disk before.
 public final class Founding implements Service {
   /// Asks for the first voters of a store that chooses them itself; answered when this node belongs
   /// to it.
   public record AskVoters() implements Question<List<NodeId>> {}
+
+  /// Asks whether the cluster has another store than this node's. The answer says what is wrong and
+  /// what to do, or is empty.
+  public record AskConflict() implements Question<String> {}
 
   /// File in the data directory of a node that has taken part in a founding.
   public static final String FILE = "service-founding.0";
@@ -58,6 +69,9 @@ public final class Founding implements Service {
   /// Of a larger cluster it asks some at a time: any of them knows the store that there is.
   private static final int ASKED_MAX = 64;
 
+  /// Names in one message; the others are counted.
+  private static final int NAMED_MAX = 5;
+
   private final Host host;
   private final Timers<Step> timers;
   private final @Nullable DurableValue disk;
@@ -71,12 +85,21 @@ public final class Founding implements Service {
   private Standing saved;
 
   /// Nodes that wait for another number, each told once.
-  private final TreeSet<NodeId> differing = new TreeSet<>();
+  private final Set<NodeId> differing = new TreeSet<>();
 
   private boolean proposing;
   private int found;
 
-  /// When all that this node has agreed with last answered, or it was said that they do not.
+  private @Nullable Surroundings surroundings;
+  private @Nullable OtherStores otherStores;
+
+  /// Of the members, as of the last look or promise.
+  private long digest = Census.INCOMPLETE;
+
+  /// Why no store can begin, or empty.
+  private String obstacle = "";
+
+  /// When there last was no obstacle, or a warning about it.
   private long completeNanos;
 
   private Founding(Host host, Standing own, boolean keeps, boolean answers) {
@@ -88,6 +111,10 @@ public final class Founding implements Service {
     this.pace = host.choices().choice("pace");
     this.leftOut = host.choices().choice("left-out");
     host.serve(SUBJECT, (_, body, answer) -> serve(body, answer));
+    host.answer(Surroundings.Attach.class, (attach, _) -> onAttached(attach.surroundings()));
+    host.answer(
+        AskConflict.class,
+        (_, answer) -> answer.accept(otherStores == null ? "" : otherStores.conflict()));
     if (answers) {
       host.answer(AskVoters.class, (_, answer) -> onAsked(answer));
     }
@@ -114,7 +141,23 @@ public final class Founding implements Service {
     }
     completeNanos = host.nowNanos();
     end();
+  }
+
+  @Override
+  public void onMember(MemberEvent event) {
+    if (otherStores != null) {
+      otherStores.onMember(event);
+    }
+  }
+
+  private void onAttached(Surroundings node) {
+    surroundings = node;
+    otherStores = new OtherStores(host, node);
     look();
+  }
+
+  private Surroundings node() {
+    return Invariant.present(surroundings, "a founding is attached when its node starts");
   }
 
   private void onAsked(Consumer<List<NodeId>> answer) {
@@ -134,9 +177,11 @@ public final class Founding implements Service {
 
   private void serve(byte[] body, Consumer<Outcome> answer) {
     try {
-      become(
-          own.on(Proposal.CODEC.decode(body)),
-          () -> answer.accept(new Outcome.Ok(Standing.CODEC.encode(saved))));
+      Proposal proposal = Proposal.CODEC.decode(body);
+      if (proposal.step() == Step.PREPARE && !saved.settled()) {
+        digest = digestNow();
+      }
+      become(own.on(proposal), () -> answer.accept(new Outcome.Ok(Census.answer(saved, digest))));
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(e.reason()));
     }
@@ -166,8 +211,23 @@ public final class Founding implements Service {
     }
     timers.set(Step.LOOK, pace.between(PERIOD_NANOS, 2 * PERIOD_NANOS));
     if (!proposing) {
-      ask(someMembers(), new Proposal(Step.LOOK, Round.NONE, List.of()), this::onLooked);
+      digest = digestNow();
+      List<NodeId> asked = someMembers();
+      ask(asked, new Proposal(Step.LOOK, Round.NONE, List.of()), all -> onLooked(asked, all));
     }
+  }
+
+  private long digestNow() {
+    return node().unheard().isEmpty() ? Census.digest(members()) : Census.INCOMPLETE;
+  }
+
+  /// All that may hold a store, this node included.
+  private Set<NodeId> members() {
+    Set<NodeId> members = new TreeSet<>();
+    host.members().stream()
+        .filter(member -> member.state() != MemberState.LEFT)
+        .forEach(member -> members.add(member.id()));
+    return members;
   }
 
   private List<NodeId> someMembers() {
@@ -184,11 +244,16 @@ public final class Founding implements Service {
     return members;
   }
 
-  private void onLooked(Map<NodeId, Standing> all) {
-    if (settles(all.values())) {
+  private void onLooked(List<NodeId> asked, Census census) {
+    Map<NodeId, Standing> all = census.standings();
+    if (own.settled() || settles(all.values())) {
       return;
     }
-    warnOfSilence(all);
+    if (isGivenUp(own.voters())) {
+      become(own.withdraw(), () -> {});
+      return;
+    }
+    report(obstacle(asked, census));
     Standing begun = null;
     for (Standing each : all.values()) {
       begun = each.begun() ? each : begun;
@@ -205,36 +270,105 @@ public final class Founding implements Service {
         proposeIfFirst(begun.voters(), all);
       }
     } else {
-      TreeSet<NodeId> candidates = new TreeSet<>();
-      all.forEach(
-          (id, standing) -> {
-            if (standing.expected() == own.expected()) {
-              candidates.add(id);
-            } else if (standing.expected() > 0 && differing.add(id)) {
-              Member member = host.member(id);
-              String name = member == null ? id.toString() : member.name();
-              host.trace(new FoundingTrace.Differs(name, standing.expected(), own.expected()));
-            }
-          });
-      if (candidates.size() != found) {
-        found = candidates.size();
-        host.trace(new FoundingTrace.Waits(found, own.expected()));
-      }
+      Set<NodeId> candidates = candidates(all);
       if (candidates.size() >= own.expected()) {
         proposeIfFirst(candidates.stream().limit(own.expected()).toList(), all);
       }
     }
   }
 
-  private void warnOfSilence(Map<NodeId, Standing> all) {
-    List<NodeId> silent = own.voters().stream().filter(id -> !all.containsKey(id)).toList();
+  /// The nodes that wait for as many as this one does.
+  private Set<NodeId> candidates(Map<NodeId, Standing> all) {
+    Set<NodeId> candidates = new TreeSet<>();
+    all.forEach(
+        (id, standing) -> {
+          if (standing.expected() == own.expected()) {
+            candidates.add(id);
+          } else if (standing.expected() > 0 && differing.add(id)) {
+            host.trace(new FoundingTrace.Differs(name(id), standing.expected(), own.expected()));
+          }
+        });
+    if (candidates.size() != found) {
+      found = candidates.size();
+      host.trace(new FoundingTrace.Waits(found, own.expected()));
+    }
+    return candidates;
+  }
+
+  /// Whether so many of these voters are dismissed that the rest can never be a majority.
+  private boolean isGivenUp(List<NodeId> voters) {
+    long rest = voters.stream().filter(id -> !node().isDismissed(id)).count();
+    return !voters.isEmpty() && rest <= voters.size() / 2;
+  }
+
+  /// Why this node proposes nothing, as a clause that says what to do, or empty.
+  private String obstacle(List<NodeId> asked, Census census) {
+    List<String> unheard = node().unheard();
+    if (!unheard.isEmpty()) {
+      return "this node has not heard from "
+          + some(unheard)
+          + ", which may hold one: start each, or restart this node without a seed that is gone"
+          + " for good";
+    }
+    List<String> silent =
+        host.members().stream()
+            .filter(each -> each.state() != MemberState.LEFT && !census.hasAnswered(each.id()))
+            .filter(each -> !each.alive() || asked.contains(each.id()))
+            .map(Member::name)
+            .toList();
+    if (!silent.isEmpty()) {
+      return "no answer from "
+          + some(silent)
+          + ", which may hold one: start each, or run `dcore force-leave NODE` if it is lost for"
+          + " good";
+    }
+    List<NodeId> others = census.differingFrom(digest);
+    return others.isEmpty()
+        ? ""
+        : "not all seeds and members are known to "
+            + some(others.stream().map(this::name).toList())
+            + ": if this lasts, see the log there";
+  }
+
+  /// A proposal that this node has agreed to may have begun among voters that are no members now.
+  private String absentVoters() {
+    Set<NodeId> members = members();
+    List<String> absent =
+        own.voters().stream()
+            .filter(id -> !members.contains(id) && !node().isDismissed(id))
+            .map(this::name)
+            .toList();
+    return absent.isEmpty()
+        ? ""
+        : "it may have begun with "
+            + some(absent)
+            + ": start each, or restart this node with an empty directory if they are lost for"
+            + " good";
+  }
+
+  private void report(String now) {
+    obstacle = now;
+    String reason = now.isEmpty() ? absentVoters() : now;
+    node().blocked(reason);
     boolean hangs = host.nowNanos() - completeNanos > SILENCE_NANOS;
-    if (silent.isEmpty() || hangs) {
+    if (reason.isEmpty() || hangs) {
       completeNanos = host.nowNanos();
     }
-    if (!silent.isEmpty() && hangs) {
-      host.trace(new FoundingTrace.Hangs(silent.toString()));
+    if (!reason.isEmpty() && hangs) {
+      host.trace(new FoundingTrace.Hangs(reason));
     }
+  }
+
+  private String name(NodeId id) {
+    Member member = host.member(id);
+    return member == null ? id.toString() : member.name();
+  }
+
+  private static String some(List<String> names) {
+    int more = names.size() - NAMED_MAX;
+    return more <= 0
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, NAMED_MAX)) + " and " + more + " more";
   }
 
   /// Whether one of them knows the store that there is, and this node belongs to it from now on.
@@ -257,7 +391,7 @@ public final class Founding implements Service {
     for (NodeId id : voters) {
       Standing standing = all.get(id);
       if (standing != null && !standing.begun()) {
-        if (id.equals(self) && !proposing) {
+        if (id.equals(self) && !proposing && obstacle.isEmpty()) {
           propose(voters, all.values());
         }
         return;
@@ -269,32 +403,44 @@ public final class Founding implements Service {
     proposing = true;
     long last = known.stream().mapToLong(each -> each.promised().number()).max().orElse(0);
     Round round = new Round(last + 1, self);
-    TreeSet<NodeId> asked = new TreeSet<>(voters);
-    known.forEach(each -> asked.addAll(each.voters()));
-    ask(asked, new Proposal(Step.PREPARE, round, List.of()), all -> onPrepared(round, voters, all));
+    Proposal prepare = new Proposal(Step.PREPARE, round, List.of());
+    ask(members(), prepare, census -> onPrepared(round, voters, census));
   }
 
-  private void onPrepared(Round round, List<NodeId> voters, Map<NodeId, Standing> all) {
+  private void onPrepared(Round round, List<NodeId> voters, Census census) {
+    Map<NodeId, Standing> all = census.standings();
     List<Standing> binding =
         all.values().stream().filter(each -> each.begun() || mayHaveBegun(each, all)).toList();
     List<NodeId> chosen = binding.isEmpty() ? voters : newest(binding).voters();
-    // One that has not answered may have agreed to something else since.
+    // A store that has begun with these voters is completed without those that are dismissed. Any
+    // other that has not answered may have agreed to something else since.
+    boolean begun = binding.stream().anyMatch(each -> each.begun() && each.voters().equals(chosen));
+    List<NodeId> acceptors =
+        chosen.stream().filter(id -> !begun || !node().isDismissed(id)).toList();
     if (settles(all.values())
-        || !all.keySet().containsAll(chosen)
+        || !isComplete(census)
+        || acceptors.size() <= chosen.size() / 2
+        || !all.keySet().containsAll(acceptors)
         || all.values().stream().anyMatch(each -> !each.promised().equals(round))) {
       proposing = false;
       return;
     }
-    ask(
-        chosen,
-        new Proposal(Step.ACCEPT, round, chosen),
-        accepted -> onAccepted(round, chosen, accepted));
+    Proposal accept = new Proposal(Step.ACCEPT, round, chosen);
+    ask(acceptors, accept, accepted -> onAccepted(accept, acceptors, accepted.standings()));
   }
 
-  private void onAccepted(Round round, List<NodeId> voters, Map<NodeId, Standing> all) {
+  /// Whether all members have answered, and none of them knows a node that was not asked.
+  private boolean isComplete(Census census) {
+    long now = digestNow();
+    return now != Census.INCOMPLETE
+        && members().stream().allMatch(census::hasAnswered)
+        && census.differingFrom(now).isEmpty();
+  }
+
+  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, Standing> all) {
     proposing = false;
-    if (voters.stream().allMatch(id -> hasAccepted(all.get(id), round))) {
-      ask(voters, new Proposal(Step.BEGIN, round, voters), _ -> look());
+    if (acceptors.stream().allMatch(id -> hasAccepted(all.get(id), accept.round()))) {
+      ask(acceptors, new Proposal(Step.BEGIN, accept.round(), accept.voters()), _ -> look());
     }
   }
 
@@ -321,11 +467,9 @@ public final class Founding implements Service {
     return !voters.isEmpty() && !oneRefuses && promised.size() <= voters.size() / 2;
   }
 
-  /// @param then gets the standing of those that have answered
-  private void ask(
-      Collection<NodeId> nodes, Proposal proposal, Consumer<Map<NodeId, Standing>> then) {
+  private void ask(Collection<NodeId> nodes, Proposal proposal, Consumer<Census> then) {
     byte[] body = Proposal.CODEC.encode(proposal);
-    Map<NodeId, Standing> answers = new LinkedHashMap<>();
+    Census census = new Census();
     int[] missing = {nodes.size()};
     for (NodeId node : nodes) {
       host.call(
@@ -334,15 +478,9 @@ public final class Founding implements Service {
           body,
           TIMEOUT_NANOS,
           outcome -> {
-            if (outcome instanceof Outcome.Ok(byte[] answer)) {
-              try {
-                answers.put(node, Standing.CODEC.decode(answer));
-              } catch (MalformedFrame _) {
-                // As no answer: a later release may say more than this one knows.
-              }
-            }
+            census.add(node, outcome);
             if (--missing[0] == 0) {
-              then.accept(answers);
+              then.accept(census);
             }
           });
     }

@@ -13,10 +13,15 @@ sealed interface FoundingTrace extends TraceRecord {
   @TraceName("founding-differs")
   record Differs(String node, int itsNumber, int expected) implements FoundingTrace, Warning {}
 
-  /// Nodes that this one has agreed with have been silent for long. The store cannot begin without
-  /// them, and has not: when they are lost for good, the others need empty directories.
+  /// Nodes that may hold a store have been silent for long, and none begins without their answer.
+  ///
+  /// @param silent who they are, and what to do
   @TraceName("founding-hangs")
   record Hangs(String silent) implements FoundingTrace, Warning {}
+
+  /// The leader of another store is a member of this node's cluster.
+  @TraceName("two-stores")
+  record TwoStores(String detail) implements FoundingTrace, Warning {}
 
   /// This node belongs to the replicated store that began with these voters.
   @TraceName("founding-ended")

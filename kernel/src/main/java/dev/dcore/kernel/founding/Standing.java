@@ -80,6 +80,11 @@ record Standing(
     };
   }
 
+  /// It belongs to no proposal any more, and keeps its promise.
+  Standing withdraw() {
+    return new Standing(expected, promised, Round.NONE, List.of(), false, false);
+  }
+
   Standing settle(List<NodeId> known) {
     return new Standing(expected, promised, accepted, known, true, true);
   }

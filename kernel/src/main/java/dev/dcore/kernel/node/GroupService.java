@@ -11,6 +11,7 @@ import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.founding.VotePolicy;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -102,6 +103,10 @@ final class GroupService implements Part, GroupReplica.Outputs {
 
   private @Nullable Address sharedReplyTo;
   private boolean closed;
+  private boolean leads;
+
+  /// Why the store does not begin, or empty.
+  private String blocked = "";
 
   /// Of a group that chooses its voters itself.
   private @Nullable VotePolicy votes;
@@ -160,6 +165,36 @@ final class GroupService implements Part, GroupReplica.Outputs {
     }
     votes = new VotePolicy();
     votesNanos = now();
+  }
+
+  /// This node, as its founding sees it.
+  Surroundings surroundings(SeedCheck seeds) {
+    return new Surroundings() {
+      @Override
+      public List<String> unheard() {
+        return seeds.unheard();
+      }
+
+      @Override
+      public boolean isDismissed(NodeId member) {
+        return seeds.isDismissed(member);
+      }
+
+      @Override
+      public void blocked(String reason) {
+        blocked = reason;
+      }
+
+      @Override
+      public long store() {
+        return replica == null || own() ? GroupOrigin.UNKNOWN : replica.group();
+      }
+
+      @Override
+      public boolean leads() {
+        return leads;
+      }
+    };
   }
 
   private void meet(GroupConfig group, List<NodeId> voters) {
@@ -257,6 +292,9 @@ final class GroupService implements Part, GroupReplica.Outputs {
     }
     if (group == null) {
       return "this node belongs to no group";
+    }
+    if (isAwaited() && !blocked.isEmpty()) {
+      return "the replicated store has not begun: " + blocked;
     }
     return isAwaited()
         ? "the replicated store has not begun: it waits until as many nodes have found each other "
@@ -583,6 +621,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
 
   @Override
   public void roleChanged(RaftEffect.RoleChanged role) {
+    leads = role.role() == Role.LEADER;
     if (!own()) {
       loop.deliver(new Delivery.LeaderChanged(role.role(), role.term(), role.leader()));
     }

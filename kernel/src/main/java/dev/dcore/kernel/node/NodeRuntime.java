@@ -12,8 +12,11 @@ import dev.dcore.kernel.cluster.swim.DecodedClaim;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimInput;
 import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.founding.Surroundings;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.identity.SavedIdentity;
+import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
@@ -47,6 +50,7 @@ public final class NodeRuntime implements Loop {
   private final Swim swim;
   private final Boot boot;
   private final Remembering remembering;
+  private final SeedCheck seeds;
   private final EventService events;
   private final GroupService group;
   private final EffectQueue<Runnable> queue = new EffectQueue<>(this::run);
@@ -111,6 +115,7 @@ public final class NodeRuntime implements Loop {
     this.swim = membership.swim();
     this.wire = membership.wire();
     this.remembering = new Remembering(this, disk, swim::snapshot, this::onRemembered);
+    this.seeds = new SeedCheck(this, swim, wire, config.settings().address());
     this.events = new EventService(this, swim, wire);
     this.group =
         new GroupService(this, config, disk, ports.state(), swim, wire, choices.of("raft"), steps);
@@ -126,7 +131,7 @@ public final class NodeRuntime implements Loop {
             RequestMessages.TABLE,
             _ -> false,
             _ -> true,
-            (frame, _, message) -> requests.onMessage(frame.sender(), message)));
+            (frame, _, message) -> onRequest(frame.sender(), message)));
     this.services =
         new Services(
             this,
@@ -223,6 +228,13 @@ public final class NodeRuntime implements Loop {
     }
   }
 
+  private void onRequest(NodeId sender, RequestMessage message) {
+    seeds.onMessage(sender, message);
+    if (!swim.isSelf(sender)) {
+      requests.onMessage(sender, message);
+    }
+  }
+
   private void onCommand(Command command) {
     switch (command) {
       case Command.Leave _ -> {
@@ -296,6 +308,8 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(own));
       membership.start(found, snapshot);
       services.startAll(own);
+      seeds.remember(snapshot);
+      services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
       services.ask(new Founding.AskVoters(), group::useVoters);
       wire.open(() -> halted);
     }

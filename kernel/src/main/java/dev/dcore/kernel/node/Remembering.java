@@ -75,10 +75,12 @@ final class Remembering implements Part {
       return;
     }
     saveAtNanos = NEVER;
-    changed = false;
+    MembersSnapshot snapshot = take.get();
+    // No event tells when a node stops looking for its seeds.
+    changed = !snapshot.unmet().isEmpty();
     matters = false;
     earliestNanos = nowNanos + SAVE_PERIOD_NANOS;
-    files.step(nowNanos, new SlotPairInput.Store(take.get().encode()));
+    files.step(nowNanos, new SlotPairInput.Store(snapshot.encode()));
   }
 
   private void onResult(long nowNanos, SlotPairEffect result) {

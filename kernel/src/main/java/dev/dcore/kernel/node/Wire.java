@@ -9,6 +9,7 @@ import dev.dcore.kernel.cluster.swim.SwimMessage;
 import dev.dcore.kernel.cluster.swim.SwimMessages;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.replica.GroupOrigin;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.transport.Address;
@@ -156,6 +157,11 @@ final class Wire {
     sendDatagram(to, table.typeOf(message), body);
   }
 
+  /// Whether this node belongs to a cluster; before that, members drop its requests.
+  boolean hasCluster() {
+    return !belonging.isNone();
+  }
+
   /// A number for a request to another node, unlike all before, also those of earlier boots.
   long nextRequest() {
     return ++lastRequest;
@@ -277,7 +283,7 @@ final class Wire {
       if (frame.label() != labelCode) {
         dropped.dropped(from, "it is for a cluster with another label");
         turnAway(frame, datagram, "its cluster has the label " + label + ": use the same label");
-      } else if (frame.sender().equals(sender) && !SwimMessages.isForTwins(frame.type())) {
+      } else if (frame.sender().equals(sender) && !mayReturn(frame.type())) {
         dropped.dropped(from, "it carries this node's own identity");
       } else if (frame.sender().equals(sender) || belonging.takes(frame)) {
         sort(frame, from, datagram);
@@ -288,6 +294,12 @@ final class Wire {
     } catch (MalformedFrame e) {
       dropped.dropped(from, e.reason());
     }
+  }
+
+  /// Whether a node reads such a frame when it carries its own identity: it may have a twin, or be
+  /// its own seed ([SeedCheck]).
+  private static boolean mayReturn(int type) {
+    return SwimMessages.isForTwins(type) || RequestMessages.TABLE.knows(type);
   }
 
   /// A node that asks another cluster is told so, with the label and the id that it has: it reads

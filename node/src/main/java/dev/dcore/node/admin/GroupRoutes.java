@@ -8,6 +8,7 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.node.Group;
@@ -75,6 +76,7 @@ final class GroupRoutes {
         .with("heldBytes", usage.heldBytes())
         .with("heldBytesMax", usage.heldBytesMax())
         .withText("notes", status.notes())
+        .withText("conflict", node.ask(new Founding.AskConflict()).exceptionally(_ -> "").join())
         .withText("failing", status.failing())
         .withText("stopped", status.stopped());
   }

@@ -1,6 +1,7 @@
 package dev.dcore.node.monitoring;
 
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -58,7 +59,8 @@ public record Health(List<String> reasons) {
   }
 
   /// Whether the node is to get work: it has joined, does not drain or leave, its replica of a
-  /// shared store has all that was acknowledged before the question, and its applications run.
+  /// shared store has all that was acknowledged before the question, its cluster has no second
+  /// store, and its applications run.
   public static Health ready(Node node) {
     Health live = live(node);
     if (!live.ok()) {
@@ -69,6 +71,14 @@ public record Health(List<String> reasons) {
       return started.ok()
           ? no(node.name() + " is " + Readings.label(node.phase()) + " and takes no new work")
           : started;
+    }
+    String conflict =
+        node.ask(new Founding.AskConflict())
+            .completeOnTimeout("", PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(_ -> "")
+            .join();
+    if (!conflict.isEmpty()) {
+      return no(conflict);
     }
     Health replica = node.replica().map(Health::caughtUp).orElseGet(() -> new Health(List.of()));
     return replica.ok() ? serves(node) : replica;

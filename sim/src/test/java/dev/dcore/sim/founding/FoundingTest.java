@@ -3,12 +3,17 @@ package dev.dcore.sim.founding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.service.Handler;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -45,7 +50,7 @@ final class FoundingTest {
     begin(seed, 5, -1);
   }
 
-  /// A fourth takes its place, unless the store has begun before.
+  /// A fourth takes its place when an operator gives it up, unless the store has begun before.
   @Seeds(SEEDS)
   void nodeMayBeLostOnTheWay(long seed) {
     begin(seed, 4, (int) (seed % EXPECTED));
@@ -94,6 +99,30 @@ final class FoundingTest {
     cluster.runFor(Duration.ofSeconds(90));
 
     assertTrue(warnings.contains("n3"));
+  }
+
+  /// The third has agreed to a store that the other two may have begun.
+  @Test
+  void survivorBeginsWithOthersWhenTheLostOnesAreForcedToLeave() {
+    SimulatedCluster cluster = stopped(1, 5);
+    List<SimProcess> lost = cluster.nodes().subList(0, 2);
+    Runnable loss = () -> cluster.simulation().queue().in(0, () -> lost.forEach(SimProcess::kill));
+    SimProcess survivor = cluster.nodes().get(2);
+    survivor.services(List.of(host -> Founding.of(EXPECTED).create(deaf(host, loss))));
+    cluster.nodes().subList(0, EXPECTED).forEach(SimProcess::start);
+    cluster.runFor(Duration.ofSeconds(30));
+    for (SimProcess later : cluster.nodes().subList(EXPECTED, 5)) {
+      later.start();
+      cluster.runFor(Duration.ofSeconds(1));
+      later.command(new Command.Join(survivor.address()));
+    }
+    cluster.runFor(Duration.ofSeconds(20));
+    assertEquals(Map.of(), cluster.askAll(new Founding.AskVoters()));
+
+    lost.forEach(each -> dismiss(cluster, each));
+    cluster.runFor(Duration.ofSeconds(10));
+
+    assertEquals(EXPECTED, cluster.askAll(new Founding.AskVoters()).size());
   }
 
   /// That host without the first message to begin, and what happens in its place.
@@ -161,11 +190,36 @@ final class FoundingTest {
     int all = cluster.nodes().size() - (lost < 0 ? 0 : 1);
     for (int i = 0; i < ROUNDS && voters.size() < all; i++) {
       cluster.nodes().forEach(node -> settle(node, node.index() != lost));
+      if (lost >= 0 && i > 0) {
+        dismiss(cluster, cluster.nodes().get(lost));
+      }
+      if (lost >= 0 && i == ROUNDS / 2) {
+        restartWithLivingSeeds(cluster);
+      }
       cluster.runFor(Duration.ofSeconds(5));
       voters = cluster.askAll(new Founding.AskVoters());
     }
     assertEquals(all, voters.size());
     assertEquals(EXPECTED, voters.values().iterator().next().size());
+  }
+
+  private static void dismiss(SimulatedCluster cluster, SimProcess lost) {
+    List<SimProcess> others = cluster.nodes().stream().filter(SimProcess::running).toList();
+    for (SimProcess node : others) {
+      node.ask(ticket -> new Command.ForceLeave(ticket, lost.name()), _ -> {});
+    }
+  }
+
+  private static void restartWithLivingSeeds(SimulatedCluster cluster) {
+    List<SimProcess> living = cluster.nodes().stream().filter(SimProcess::running).toList();
+    List<Address> seeds = living.stream().map(SimProcess::address).toList();
+    for (SimProcess node : living) {
+      Swim.Settings settings =
+          new Swim.Settings(node.name(), node.address(), Metadata.EMPTY, seeds);
+      node.kill();
+      node.configure(new NodeConfig(node.config().cluster(), node.config().swim(), settings));
+      node.start();
+    }
   }
 
   private static void settle(SimProcess node, boolean runs) {

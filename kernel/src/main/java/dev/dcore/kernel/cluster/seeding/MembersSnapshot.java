@@ -26,7 +26,10 @@ import java.util.List;
 /// @param living members that took part, at most [#LIVING_MAX]
 /// @param tombstones members that are dead or have left, at most [#TOMBSTONES_MAX]
 /// @param own what this node said of itself
-public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, Described own) {
+/// @param unmet seeds that a node of a new cluster has not met yet; after a restart it still merges
+///   with the cluster that they have begun
+public record MembersSnapshot(
+    List<Living> living, List<Tombstone> tombstones, Described own, List<Address> unmet) {
   /// One that answers is enough to join; that all of so many have moved away is another cluster.
   public static final int LIVING_MAX = 256;
 
@@ -151,6 +154,7 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
           .list(2, TOMBSTONE, MembersSnapshot::tombstones)
           .list(3, TagCodec.CODEC, snapshot -> snapshot.own().given().tags())
           .list(4, TagCodec.CODEC, snapshot -> snapshot.own().changed().tags())
+          .list(5, AddressCodec.KEPT, MembersSnapshot::unmet)
           .build(
               in ->
                   new MembersSnapshot(
@@ -158,16 +162,23 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
                       in.list(2, TOMBSTONE),
                       new Described(
                           Metadata.ofTags(in.list(3, TagCodec.CODEC)),
-                          Metadata.ofTags(in.list(4, TagCodec.CODEC)))));
+                          Metadata.ofTags(in.list(4, TagCodec.CODEC))),
+                      in.list(5, AddressCodec.KEPT)));
 
   /// @throws IllegalArgumentException when there is more than fits
   public MembersSnapshot {
     living = List.copyOf(living);
     tombstones = List.copyOf(tombstones);
+    unmet = unmet.stream().limit(LIVING_MAX).toList();
     if (living.size() > LIVING_MAX || tombstones.size() > TOMBSTONES_MAX) {
       throw new IllegalArgumentException(
           living.size() + " members and " + tombstones.size() + " tombstones are too many");
     }
+  }
+
+  /// Of a node that has met all its seeds.
+  public MembersSnapshot(List<Living> living, List<Tombstone> tombstones, Described own) {
+    this(living, tombstones, own, List.of());
   }
 
   public byte[] encode() {

@@ -77,6 +77,11 @@ public final class SeedList {
     return all;
   }
 
+  /// Whether a file or a name server has yet to name its seeds.
+  public boolean isAwaited() {
+    return awaited;
+  }
+
   /// Whether there is no address to ask and none will be named: this node begins a cluster.
   public boolean isEmpty() {
     return all.isEmpty() && !awaited;

@@ -56,6 +56,13 @@ final class Reconciliation {
   private boolean settled;
   private final Set<Address> foreign = new LinkedHashSet<>();
   private long beganNanos;
+
+  /// Whether [#BEGINS_NANOS] have not passed since this node started.
+  private boolean young = true;
+
+  /// See [dev.dcore.kernel.cluster.seeding.MembersSnapshot#unmet].
+  private List<Address> unmetBefore = List.of();
+
   private final Admission admission;
 
   /// Since when an answer is awaited of each.
@@ -214,7 +221,9 @@ final class Reconciliation {
   /// Begins the tries of the dead, each node at its own random time within the period.
   ///
   /// @param settledBefore whether this node belonged to a cluster before it started
-  void begin(Step step, boolean settledBefore) {
+  /// @param unmet the seeds that it was still looking for when it stopped
+  void begin(Step step, boolean settledBefore, List<Address> unmet) {
+    unmetBefore = unmet;
     settled = settledBefore;
     beganNanos = step.nowNanos();
     step.timerIn(
@@ -362,18 +371,17 @@ final class Reconciliation {
     if (self.phase() != Phase.JOINING) {
       promised.clear();
     }
+    young = step.nowNanos() - beganNanos < BEGINS_NANOS;
     if (whole && view.table().digest() == wholeDigest) {
       return;
     }
-    boolean begins = begins(step);
-    List<Address> lost = lost(begins);
+    List<Address> lost = lost();
     whole = lost.isEmpty();
     if (whole) {
       wholeDigest = view.table().digest();
     } else {
       Address target = lost.get(deadChoice.below(lost.size()));
-      boolean met = isListed(target) && !foreign.contains(target);
-      if (begins && seeds.wanted().contains(target) && !met) {
+      if (isUnmet(target)) {
         join(step, target);
       } else {
         asked.putIfAbsent(target, step.nowNanos());
@@ -382,12 +390,21 @@ final class Reconciliation {
     }
   }
 
-  private boolean begins(Step step) {
-    return !settled && step.nowNanos() - beganNanos < BEGINS_NANOS;
+  /// The seeds that this node has never met, and whose cluster it would still merge with.
+  List<Address> unmet() {
+    return seeds.wanted().stream().filter(this::isUnmet).toList();
   }
 
-  /// @param begins whether seeds that belong to another cluster may still come together with this
-  private List<Address> lost(boolean begins) {
+  private boolean isUnmet(Address seed) {
+    return mayMergeWith(seed) && (foreign.contains(seed) || !isListed(seed));
+  }
+
+  /// Whether a seed that belongs to another cluster may be the other half of this new one.
+  private boolean mayMergeWith(Address seed) {
+    return young && (!settled || unmetBefore.contains(seed)) && seeds.wanted().contains(seed);
+  }
+
+  private List<Address> lost() {
     List<Address> lost = new ArrayList<>();
     MemberTable table = view.table();
     if (table.dead() > 0) {
@@ -403,7 +420,7 @@ final class Reconciliation {
         lost.add(seed);
       }
     }
-    lost.removeIf(each -> foreign.contains(each) && !(begins && seeds.wanted().contains(each)));
+    lost.removeIf(each -> foreign.contains(each) && !mayMergeWith(each));
     return lost;
   }
 

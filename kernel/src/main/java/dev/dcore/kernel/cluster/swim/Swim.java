@@ -173,6 +173,16 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return view.aliveAt(address) != MemberTable.NONE;
   }
 
+  /// The seeds that this node is configured with now, without its own address.
+  public List<Address> seeds() {
+    return seeds.wanted();
+  }
+
+  /// Whether a file or a name server has yet to name further seeds.
+  public boolean awaitsSeeds() {
+    return seeds.isAwaited();
+  }
+
   /// This node's own lifecycle.
   public Phase phase() {
     return self.phase();
@@ -181,7 +191,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// What to remember of the members over a restart.
   public MembersSnapshot snapshot() {
     return self.started()
-        ? SnapshotBuilder.of(view, settings.metadata(), remembered)
+        ? SnapshotBuilder.of(view, settings.metadata(), remembered, reconciliation.unmet())
         : MembersSnapshot.EMPTY;
   }
 
@@ -233,7 +243,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     view.publish(step, MemberEvent.Kind.JOINED);
     step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
     step.timerIn(new SwimTimer.ProbePeriod(), firstProbe.between(1, config.probe().periodNanos()));
-    reconciliation.begin(step, settled);
+    reconciliation.begin(step, settled, snapshot.unmet());
     if (seeds.isEmpty()) {
       enter(step, Phase.UP);
       return;

@@ -1,0 +1,30 @@
+package dev.dcore.kernel.founding;
+
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.service.Question;
+import java.util.List;
+
+/// What a [Founding] needs from its node beyond a service's host. The node implements it; programs
+/// do not. Confined to the node's loop.
+public interface Surroundings {
+  /// Starts the founding; never answered.
+  record Attach(Surroundings surroundings) implements Question<Void> {}
+
+  /// The seeds and remembered members that this node has not heard from, as people name them.
+  List<String> unheard();
+
+  /// Whether an operator has given that member up: it was forced to leave, or another node has
+  /// taken its name. A member that left by itself may come back with its data.
+  boolean isDismissed(NodeId member);
+
+  /// Reports why the store does not begin although enough nodes may be there.
+  ///
+  /// @param reason a clause for error messages, or empty
+  void blocked(String reason);
+
+  /// The number that identifies the store of this node's replica; 0 while it is not known.
+  long store();
+
+  /// Whether this node leads its store.
+  boolean leads();
+}

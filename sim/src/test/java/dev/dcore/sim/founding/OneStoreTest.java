@@ -1,0 +1,199 @@
+package dev.dcore.sim.founding;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Seeds and members that are silent may hold a store, so no other one begins.
+final class OneStoreTest {
+  private static final int SEEDS = 3;
+  private static final String[] SIX = {"n1", "n2", "n3", "n4", "n5", "n6"};
+  private static final BitSet FIRST_THREE = BitSet.valueOf(new long[] {0b111});
+
+  @Seeds(SEEDS)
+  void aLaterNodeWaitsForItsSeed(long seed) {
+    Nodes nodes = new Nodes(seed);
+    SimProcess first = nodes.start(1);
+    nodes.runFor(2);
+    first.pause();
+    SimProcess later = nodes.start(1, "n1");
+    nodes.runFor(10);
+    nodes.assertRefuses(later, "has not heard from the seed " + first.address());
+
+    first.resume();
+    nodes.runFor(5);
+    nodes.assertOneStore(2);
+  }
+
+  @Seeds(SEEDS)
+  void laterNodesWaitForSilentMembers(long seed) {
+    Nodes nodes = new Nodes(seed);
+    SimProcess first = nodes.start(1);
+    SimProcess plain = nodes.simulation.add("simulated", "n2", List.of("n1"));
+    plain.start();
+    nodes.runFor(5);
+    first.pause();
+    SimProcess later = nodes.start(1, "n2");
+    nodes.runFor(30);
+    nodes.assertRefuses(later, "no answer from n1");
+
+    first.resume();
+    nodes.runFor(15);
+    nodes.assertOneStore(2);
+  }
+
+  @Test
+  void aNodeWaitsForTheMembersThatItRemembers() {
+    Nodes nodes = new Nodes(1);
+    SimProcess plain = nodes.simulation.add("simulated", "n1", List.of());
+    plain.start();
+    SimProcess holder = nodes.start(1, "n1");
+    nodes.runFor(10);
+    holder.pause();
+    plain.kill();
+    nodes.expect(plain, 1).start();
+    nodes.runFor(20);
+    nodes.assertRefuses(plain, "has not heard from the former member n2");
+
+    holder.resume();
+    nodes.runFor(15);
+    nodes.assertOneStore(2);
+  }
+
+  @Test
+  void aSeedThatWasStoppedInOrderMayHaveTheStore() {
+    Nodes nodes = new Nodes(1);
+    SimProcess first = nodes.start(1);
+    nodes.simulation.add("simulated", "n2", List.of("n1")).start();
+    nodes.runFor(5);
+    first.command(new Command.Leave());
+    nodes.runFor(5);
+    SimProcess later = nodes.start(1, "n1", "n2");
+    nodes.runFor(10);
+
+    nodes.assertRefuses(later, "has not heard from the seed " + first.address());
+  }
+
+  @Seeds(SEEDS)
+  void sixThatExpectThreeAndAreCutInHalfBeginOneStore(long seed) {
+    Nodes nodes = new Nodes(seed);
+    nodes.startInHalves();
+    nodes.simulation.network().rejoin(FIRST_THREE);
+    nodes.runFor(40);
+
+    nodes.assertOneStore(6);
+  }
+
+  @Seeds(SEEDS)
+  void halvesThatAreRestartedBeforeTheyMeetBecomeOneCluster(long seed) {
+    Nodes nodes = new Nodes(seed);
+    nodes.startInHalves();
+    nodes.simulation.processes().forEach(SimProcess::kill);
+    nodes.simulation.processes().forEach(SimProcess::start);
+    nodes.runFor(10);
+    nodes.simulation.network().rejoin(FIRST_THREE);
+    nodes.runFor(60);
+
+    nodes.assertOneStore(6);
+  }
+
+  @Test
+  void joinedClustersSayThatTheyHaveTwoStoresUntilOneIsGone() {
+    Nodes nodes = new Nodes(1);
+    SimProcess first = nodes.start(1);
+    nodes.start(1, "n1");
+    SimProcess other = nodes.start(1);
+    nodes.runFor(5);
+    assertEquals(List.of("", "", ""), nodes.askAll(new Founding.AskConflict()));
+
+    other.command(new Command.Join(first.address()));
+    nodes.runFor(30);
+    List<String> conflicts = nodes.askAll(new Founding.AskConflict());
+    assertEquals(3, conflicts.stream().filter(each -> each.contains("two replicated")).count());
+
+    other.command(new Command.Leave());
+    nodes.runFor(5);
+    assertEquals(List.of("", ""), nodes.askAll(new Founding.AskConflict()));
+  }
+
+  private static final class Nodes {
+    final Simulation simulation;
+
+    Nodes(long seed) {
+      simulation = new Simulation(seed, RunChoices.plain(), false);
+    }
+
+    void startInHalves() {
+      IntStream.range(0, SIX.length).forEach(_ -> add(3, SIX));
+      simulation.network().split(FIRST_THREE);
+      simulation.processes().forEach(SimProcess::start);
+      runFor(20);
+      assertEquals(List.of(), askAll(new Founding.AskVoters()));
+    }
+
+    SimProcess start(int expected, String... seeds) {
+      SimProcess node = add(expected, seeds);
+      node.start();
+      return node;
+    }
+
+    SimProcess add(int expected, String... seeds) {
+      String name = "n" + (simulation.processes().size() + 1);
+      return expect(simulation.add("simulated", name, List.of(seeds)), expected);
+    }
+
+    SimProcess expect(SimProcess node, int expected) {
+      node.configure(node.config().withGroup(GroupConfig.of(List.of()).awaitingVoters()));
+      node.services(List.of(Founding.of(expected)));
+      return node;
+    }
+
+    void assertRefuses(SimProcess node, String why) {
+      List<Outcome> outcomes = new ArrayList<>();
+      node.ask(
+          ticket -> new Command.Ask(ticket, new byte[1], ReadLevel.LINEARIZABLE, 1),
+          ended -> outcomes.add(((Delivery.Completed) ended).outcome()));
+      runFor(1);
+      assertTrue(
+          outcomes.getFirst() instanceof Outcome.Rejected(String reason) && reason.contains(why),
+          outcomes.toString());
+    }
+
+    void assertOneStore(int replicas) {
+      List<List<NodeId>> voters = askAll(new Founding.AskVoters());
+      assertEquals(replicas, voters.size());
+      assertEquals(1, voters.stream().distinct().count());
+    }
+
+    <A> List<A> askAll(Question<A> question) {
+      List<A> answers = new ArrayList<>();
+      simulation.processes().stream()
+          .filter(node -> node.running() && node.config().group() != null)
+          .forEach(node -> node.ask(question, answers::add));
+      runFor(1);
+      return List.copyOf(answers);
+    }
+
+    void runFor(long seconds) {
+      simulation.runFor(Duration.ofSeconds(seconds).toNanos());
+    }
+  }
+}
