@@ -19,8 +19,10 @@ import dev.dcore.node.admin.Trust;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -133,6 +135,19 @@ class AccessTest {
     try (Node node = late.joinToken(first.node().security().createToken(SOON)).start()) {
       assertTrue(node.awaitUp(SOON).members().size() > 1);
     }
+  }
+
+  @Test
+  void refusalNamesTheSchemeAndItsLetterCaseIsFree() throws Exception {
+    assertEquals("Bearer realm=\"dcore\"", asked("wrong").getHeaderField("WWW-Authenticate"));
+    assertEquals(200, asked("bEARER " + at(first, null).token()).getResponseCode());
+  }
+
+  private static HttpURLConnection asked(String authorization) throws IOException {
+    URI status = URI.create("http://" + first.facts().admin() + "/v1/status");
+    HttpURLConnection connection = (HttpURLConnection) status.toURL().openConnection();
+    connection.setRequestProperty("Authorization", authorization);
+    return connection;
   }
 
   @Test

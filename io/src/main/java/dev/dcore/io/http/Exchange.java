@@ -200,6 +200,7 @@ final class Exchange implements Runnable {
             ? new DefaultFullHttpResponse(VERSION, status(answer), Unpooled.wrappedBuffer(bytes))
             : new DefaultHttpResponse(VERSION, status(answer));
     describe(response, answer, keep);
+    challenge(response);
     write(response);
     if (first < bytes.length) {
       for (int at = 0; first > 0 && at < bytes.length; at += CHUNK_BYTES) {
@@ -217,6 +218,7 @@ final class Exchange implements Runnable {
     boolean keep = chunked && isKept();
     HttpResponse response = new DefaultHttpResponse(VERSION, status(answer));
     describe(response, answer, keep);
+    challenge(response);
     HttpUtil.setTransferEncodingChunked(response, chunked);
     if (written.endless()) {
       Thread thread = Thread.currentThread();
@@ -254,6 +256,13 @@ final class Exchange implements Runnable {
         .set(
             HttpHeaderNames.CONNECTION,
             keep ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+  }
+
+  private void challenge(HttpResponse response) {
+    String challenge = port.handler().challenge();
+    if (response.status().equals(HttpResponseStatus.UNAUTHORIZED) && !challenge.isEmpty()) {
+      response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, challenge);
+    }
   }
 
   /// Waits until the system has taken it.

@@ -10,4 +10,10 @@ public interface RequestHandler {
   /// The answer for an error. Called for requests that [#answer] refuses, and for input that is no
   /// request at all.
   Answer refusal(int status, String sentence);
+
+  /// The header `WWW-Authenticate` of an answer with the status 401 (RFC 9110, 11.6.1), or empty
+  /// for none.
+  default String challenge() {
+    return "";
+  }
 }

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class Access {
   /// Holder of the agent's own token.
   static final String OWNER = "owner";
+
+  /// Begins every granted token, so that a client knows that only HTTPS may carry it.
+  static final String GRANTED = "access-";
 
   /// Each wrong token is compared with all of them.
   private static final int GRANTS_MAX = 1_000;
@@ -93,8 +97,8 @@ final class Access {
   Holder holder(Request request) throws RequestRefused {
     requirePrivate(request);
     String authorization = request.header("Authorization");
-    if (authorization != null && authorization.startsWith(SCHEME)) {
-      String token = authorization.substring(SCHEME.length());
+    if (authorization != null && authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      String token = authorization.substring(SCHEME.length()).strip();
       if (isSame(token, own)) {
         return new Holder(OWNER, Role.ADMINISTER);
       }
@@ -152,26 +156,32 @@ final class Access {
 
   /// Grants what the holder has from now on, in place of what it had.
   void add(Grant grant) throws RequestRefused {
-    List<Grant> before = grants();
-    boolean more = before.stream().noneMatch(each -> each.name().equals(grant.name()));
-    if (more && before.size() >= GRANTS_MAX) {
+    List<Grant> others =
+        grants().stream().filter(each -> !each.name().equals(grant.name())).toList();
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    if (others.size() >= GRANTS_MAX) {
+      // Until now they stayed, so that their holders learn why they are refused.
+      others.stream()
+          .filter(Grant::hasEnded)
+          .forEach(each -> changes.put(ABOUT + each.name(), new byte[0]));
+    }
+    if (others.size() - changes.size() >= GRANTS_MAX) {
       throw new RequestRefused(
           409, GRANTS_MAX + " names have access, which is the most: revoke some");
     }
-    change(grant.name(), grant.value());
+    changes.put(ABOUT + grant.name(), grant.value());
+    change(changes);
   }
 
   void remove(String name) throws RequestRefused {
     if (grants().stream().noneMatch(each -> each.name().equals(name))) {
       throw new RequestRefused(404, "no access was granted to \"" + Routes.cut(name) + "\"");
     }
-    change(name, new byte[0]);
+    change(new TreeMap<>(Map.of(ABOUT + name, new byte[0])));
   }
 
-  private void change(String name, byte[] value) throws RequestRefused {
-    String refusal =
-        Routes.await(
-            node.ask(new SecretSharing.Change(new TreeMap<>(Map.of(ABOUT + name, value)))));
+  private void change(SortedMap<String, byte[]> changes) throws RequestRefused {
+    String refusal = Routes.await(node.ask(new SecretSharing.Change(changes)));
     if (!refusal.isEmpty()) {
       throw new RequestRefused(409, refusal);
     }

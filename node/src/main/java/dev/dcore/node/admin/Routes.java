@@ -200,6 +200,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
     }
   }
 
+  @Override
+  public String challenge() {
+    return "Bearer realm=\"dcore\"";
+  }
+
   /// The path as a route has it, or empty for none.
   private String registered(String path) {
     String parent = path.substring(0, path.lastIndexOf('/') + 1);
