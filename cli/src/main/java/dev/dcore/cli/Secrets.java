@@ -32,7 +32,7 @@ final class Secrets {
           Pattern.compile("(?i)(bearer\\s+)[\\w.~+/=-]+"),
           Pattern.compile(
               "(?i)((?:password|passwd|secret|token)[\"']?\\s*[:=]\\s*[\"']?)[^\\s\"',;]+"),
-          Pattern.compile("()\\b(start-[0-9a-f]{32}|join-[0-9a-f]{8}-[0-9a-f-]{90,})"),
+          Pattern.compile("()\\b((?:start|access)-[0-9a-f]{32}|join-[0-9a-f]{8}-[0-9a-f-]{90,})"),
           // Lines of keys: no name is so long.
           Pattern.compile("()[A-Za-z0-9+/]{40,}={0,2}"),
           Pattern.compile("(://)[^/\\s:@]+:[^/\\s@]+(?=@)"));

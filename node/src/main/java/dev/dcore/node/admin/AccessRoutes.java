@@ -45,7 +45,7 @@ final class AccessRoutes {
     long millis = request.numberOr("expires", 0, 1, LASTS_MAX.toMillis(), refusal);
     Instant ends =
         millis == 0 ? null : Instant.now().plusMillis(millis).truncatedTo(ChronoUnit.MILLIS);
-    String token = AdminServer.randomToken();
+    String token = Access.GRANTED + AdminServer.randomToken();
     Access.Grant grant =
         Routes.legal(() -> new Access.Grant(name, Role.parse(role), Access.hash(token), ends));
     access.add(grant);

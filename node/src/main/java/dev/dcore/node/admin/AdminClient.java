@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -18,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A client of an agent's admin API: one connection a request, in HTTP/1.0, where a body ends with
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// @param name the agent in messages
 /// @param timeout for each part of an answer
 /// @param trust for HTTPS; null for plain HTTP, which agents with credentials answer on their own
-///   machine only
+///   machine only: the token is not sent to such an agent elsewhere
 public record AdminClient(
     String name, Address address, String token, Duration timeout, @Nullable Trust trust) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -45,6 +48,13 @@ public record AdminClient(
 
   private static final byte[] NO_BODY = new byte[0];
   private static final int HEADER_BYTES_MAX = 8 << 10;
+  private static final int BAD_REQUEST = 400;
+
+  /// When agents of other machines were last found to run without credentials.
+  private static final Map<Address, Long> INSECURE = new ConcurrentHashMap<>();
+
+  /// How long that counts: less than an agent takes to restart with credentials.
+  private static final long INSECURE_NANOS = Duration.ofMillis(500).toNanos();
 
   public AdminClient(String name, Address address, String token) {
     this(name, address, token, null);
@@ -231,20 +241,64 @@ public record AdminClient(
   }
 
   private Socket connect() throws IOException {
-    Socket socket = new Socket();
+    Socket socket = open();
     try {
-      socket.connect(
-          new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
       Trust trusted = trust;
-      if (trusted == null) {
-        return socket;
+      if (trusted != null) {
+        return trusted.encrypt(socket, address);
       }
-      socket.setSoTimeout((int) timeout.toMillis());
-      return trusted.encrypt(socket, address);
+      InetAddress agent = socket.getInetAddress();
+      if (!agent.isLoopbackAddress() && !agent.equals(socket.getLocalAddress())) {
+        requireInsecure();
+      }
+      return socket;
     } catch (IOException e) {
       socket.close();
       throw e;
     }
+  }
+
+  private Socket open() throws IOException {
+    Socket socket = new Socket();
+    try {
+      socket.connect(
+          new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
+      socket.setSoTimeout((int) timeout.toMillis());
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /// A token crosses the network in the clear only to an agent that runs with `--insecure`. One
+  /// with credentials answers a plain request with 400, so a request without the token tells.
+  void requireInsecure() throws IOException {
+    if (token.startsWith(Access.GRANTED)) {
+      throw needsAuthority();
+    }
+    long now = System.nanoTime();
+    INSECURE.values().removeIf(since -> now - since > INSECURE_NANOS);
+    if (INSECURE.containsKey(address)) {
+      return;
+    }
+    try (Socket probe = open()) {
+      String head = "GET /dashboard HTTP/1.0\r\nHost: " + address + "\r\n\r\n";
+      probe.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+      if (status(line(new BufferedInputStream(probe.getInputStream()))) == BAD_REQUEST) {
+        throw needsAuthority();
+      }
+    }
+    INSECURE.put(address, now);
+  }
+
+  private static Refused needsAuthority() {
+    return new Refused(
+        BAD_REQUEST,
+        "it answers other machines over https:// only, so the token was not sent: name the"
+            + " cluster's "
+            + Trust.FILE
+            + ", with --authority or in DcoreClient.connect");
   }
 
   /// @return the body, after the header

@@ -1,0 +1,61 @@
+package dev.dcore.node.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.HttpLimits;
+import dev.dcore.io.http.HttpPort;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestHandler;
+import dev.dcore.kernel.transport.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+/// What a client without an authority does before it sends its token to another machine.
+final class ClearTokenTest {
+  private final List<String> received = new CopyOnWriteArrayList<>();
+
+  @Test
+  void agentWithCredentialsIsFoundOutWithoutTheToken() {
+    IOException refused = assertThrows(IOException.class, () -> check(400, "start-1"));
+
+    assertTrue(refused.getMessage().contains("the token was not sent"), refused::getMessage);
+    assertEquals(List.of("null"), received);
+  }
+
+  @Test
+  void insecureAgentGetsItsOwnTokenButNeverAGrantedOne() throws IOException {
+    check(200, "start-1");
+
+    assertThrows(IOException.class, () -> check(200, Access.GRANTED + "1"));
+    assertEquals(List.of("null"), received);
+  }
+
+  private void check(int status, String token) throws IOException {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (HttpPort port = HttpPort.take("agent", any, HttpLimits.DEFAULT)) {
+      port.serve(
+          new RequestHandler() {
+            @Override
+            public Answer answer(Request request) {
+              received.add(String.valueOf(request.header("Authorization")));
+              return refusal(status, "");
+            }
+
+            @Override
+            public Answer refusal(int code, String sentence) {
+              return Answer.of(code, "text/plain", new byte[0]);
+            }
+          },
+          null);
+      Address address = new Address("127.0.0.1", port.address().getPort());
+      new AdminClient("agent", address, token).requireInsecure();
+    }
+  }
+}
