@@ -50,6 +50,21 @@ class CompactedLogTest {
   }
 
   @Test
+  void aCallersMistakeSaysWhatToChangeAndLeavesTheLogUsable() throws Exception {
+    try (CompactedLog log = CompactedLog.open(directory.resolve("p"), KeyedLogConfig.DEFAULT)) {
+      assertEquals(
+          "no record may have a sequence above last",
+          assertThrows(IllegalStateException.class, () -> log.add(records(0), 1)).getMessage());
+      log.add(records(0), KEYS);
+      assertEquals(
+          "the log has all sequences through 3000: add only higher ones",
+          assertThrows(IllegalStateException.class, () -> log.add(records(0), 2 * KEYS))
+              .getMessage());
+      log.add(records(KEYS), 2 * KEYS);
+    }
+  }
+
+  @Test
   void aClosedLogSaysSo() throws Exception {
     CompactedLog log = CompactedLog.open(directory.resolve("prices"), KeyedLogConfig.DEFAULT);
     log.close();

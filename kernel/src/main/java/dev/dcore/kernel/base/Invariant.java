@@ -5,12 +5,23 @@ import org.jspecify.annotations.Nullable;
 /// Checks that hold in production too: a node that finds itself in an impossible state stops rather
 /// than spreads it.
 public final class Invariant {
+  private static final String BROKEN = "invariant broken: ";
+
   private Invariant() {}
 
   /// @throws Violation when `holds` is false
   public static void check(boolean holds, String broken) {
     if (!holds) {
-      throw new Violation(broken);
+      throw new Violation(BROKEN + broken);
+    }
+  }
+
+  /// As [#check], for what a caller has to get right: the message does not blame the library.
+  ///
+  /// @param mistake says what the caller has to change
+  public static void require(boolean holds, String mistake) {
+    if (!holds) {
+      throw new Violation(mistake);
     }
   }
 
@@ -18,7 +29,7 @@ public final class Invariant {
   /// @throws Violation when it is null
   public static <T> T present(@Nullable T value, String broken) {
     if (value == null) {
-      throw new Violation(broken);
+      throw new Violation(BROKEN + broken);
     }
     return value;
   }
@@ -27,8 +38,8 @@ public final class Invariant {
   public static final class Violation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    Violation(String broken) {
-      super("invariant broken: " + broken);
+    Violation(String message) {
+      super(message);
     }
   }
 }

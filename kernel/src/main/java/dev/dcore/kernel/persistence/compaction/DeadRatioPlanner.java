@@ -17,9 +17,9 @@ import java.util.List;
 public record DeadRatioPlanner(double deadShareMin, long workBytesMax)
     implements CompactionPlanner {
   public DeadRatioPlanner {
-    Invariant.check(
+    Invariant.require(
         deadShareMin > 0 && deadShareMin <= 1, "deadShareMin must be above 0 and at most 1");
-    Invariant.check(workBytesMax > 0, "workBytesMax must be positive");
+    Invariant.require(workBytesMax > 0, "workBytesMax must be positive");
   }
 
   @Override

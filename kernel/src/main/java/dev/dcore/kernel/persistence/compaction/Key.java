@@ -10,7 +10,7 @@ public record Key(byte[] bytes) implements Comparable<Key> {
   public static final int BYTES_MAX = 0xFFFF;
 
   public Key {
-    Invariant.check(bytes.length <= BYTES_MAX, "a key fits its length field");
+    Invariant.require(bytes.length <= BYTES_MAX, "a key must have at most " + BYTES_MAX + " bytes");
   }
 
   @Override

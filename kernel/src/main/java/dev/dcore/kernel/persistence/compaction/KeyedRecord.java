@@ -18,8 +18,9 @@ public record KeyedRecord(Key key, long sequence, long nanos, Kind kind, byte[] 
   }
 
   public KeyedRecord {
-    Invariant.check(sequence >= 0, "a place in the log");
-    Invariant.check(kind != Kind.TOMBSTONE || value.length == 0, "a tombstone has no value");
+    Invariant.require(sequence >= 0, "sequence must be at least 0");
+    Invariant.require(
+        kind != Kind.TOMBSTONE || value.length == 0, "a tombstone must have an empty value");
   }
 
   /// Whether nothing before it matters any more.

@@ -26,10 +26,10 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
   private static final int LAST = SegmentStats.LEVELS_MAX - 1;
 
   public LeveledPlanner {
-    Invariant.check(
+    Invariant.require(
         newestMax >= 1 && baseBytes > 0 && fanout >= 2,
         "newestMax must be at least 1, baseBytes positive and fanout at least 2");
-    Invariant.check(workBytesMax > baseBytes, "workBytesMax must be above baseBytes");
+    Invariant.require(workBytesMax > baseBytes, "workBytesMax must be above baseBytes");
   }
 
   @Override

@@ -18,8 +18,9 @@ import java.util.List;
 public record SizeTieredPlanner(int inputsMin, double sizeRatio, long workBytesMax)
     implements CompactionPlanner {
   public SizeTieredPlanner {
-    Invariant.check(inputsMin >= 2 && inputsMin <= INPUTS_MAX, "a merge takes two or more");
-    Invariant.check(
+    Invariant.require(
+        inputsMin >= 2 && inputsMin <= INPUTS_MAX, "inputsMin must be 2 to " + INPUTS_MAX);
+    Invariant.require(
         sizeRatio >= 1 && workBytesMax > 0,
         "sizeRatio must be at least 1, and workBytesMax positive");
   }

@@ -14,7 +14,7 @@ import java.util.List;
 public record TimeWindowPlanner(long windowNanos, long workBytesMax, SizeTieredPlanner current)
     implements CompactionPlanner {
   public TimeWindowPlanner {
-    Invariant.check(
+    Invariant.require(
         windowNanos > 0 && workBytesMax > 0, "windowNanos and workBytesMax must be positive");
   }
 

@@ -160,15 +160,11 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   private void onAdd(List<KeyedRecord> records, long through) {
     Invariant.check(stage == Stage.OPEN && addition.job() == null, "one addition at a time");
     long before = manifest.durable().through();
-    Invariant.check(through > before, "an addition comes after what was added");
+    Invariant.require(
+        through > before && records.stream().allMatch(each -> each.sequence() > before),
+        "the log has all sequences through " + before + ": add only higher ones");
     SegmentWriting writing = writing(0, CompactionPlan.NOTHING);
-    records.stream()
-        .sorted(KeyedRecord::compareInSegment)
-        .forEach(
-            record -> {
-              Invariant.check(record.sequence() > before, "a record comes after what was added");
-              writing.add(record);
-            });
+    records.stream().sorted(KeyedRecord::compareInSegment).forEach(writing::add);
     writing.end();
     addition.start(writing);
     addingThrough = through;

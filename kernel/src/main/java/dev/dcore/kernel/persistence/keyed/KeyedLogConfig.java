@@ -15,7 +15,7 @@ public record KeyedLogConfig(
   public static final KeyedLogConfig DEFAULT = new KeyedLogConfig(4 << 20, 32 << 20, null);
 
   public KeyedLogConfig {
-    Invariant.check(segmentBytesMax > 0, "segmentBytesMax must be positive");
-    Invariant.check(compactionBytesPerSecond > 0, "compactionBytesPerSecond must be positive");
+    Invariant.require(segmentBytesMax > 0, "segmentBytesMax must be positive");
+    Invariant.require(compactionBytesPerSecond > 0, "compactionBytesPerSecond must be positive");
   }
 }

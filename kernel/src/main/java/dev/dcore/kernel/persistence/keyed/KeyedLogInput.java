@@ -21,8 +21,9 @@ public sealed interface KeyedLogInput {
     public Add {
       records = List.copyOf(records);
       long last = through;
-      Invariant.check(
-          records.stream().allMatch(each -> each.sequence() <= last), "it covers its records");
+      Invariant.require(
+          records.stream().allMatch(each -> each.sequence() <= last),
+          "no record may have a sequence above last");
     }
   }
 

@@ -69,7 +69,8 @@ final class SegmentLayout {
   static int encode(KeyedRecord record, int previous, byte[] into, int offset) {
     byte[] key = record.key().bytes();
     byte[] value = record.value();
-    Invariant.check(value.length <= VALUE_BYTES_MAX, "a value fits a record");
+    Invariant.require(
+        value.length <= VALUE_BYTES_MAX, "a value must have at most " + VALUE_BYTES_MAX + " bytes");
     int length = RECORD_BYTES + key.length + value.length;
     ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
     buffer

@@ -16,12 +16,12 @@ public record LogConfig(
       new LogConfig("wal", 64 << 20, 256 << 10, 1 << 20, SyncPolicy.EVERY_APPEND);
 
   public LogConfig {
-    Invariant.check(batchBytes >= 512, "batchBytes must be at least 512");
-    Invariant.check(recordBytesMax >= 0, "recordBytesMax must be at least 0");
-    Invariant.check(
+    Invariant.require(batchBytes >= 512, "batchBytes must be at least 512");
+    Invariant.require(recordBytesMax >= 0, "recordBytesMax must be at least 0");
+    Invariant.require(
         recordBytesMax <= (1 << 30) - BatchHeader.BYTES - RecordFormat.HEADER_BYTES,
         "recordBytesMax must be less than 1 GiB");
-    Invariant.check(
+    Invariant.require(
         segmentBytes
             >= SegmentHeader.BYTES + batchBytesMax(batchBytes, recordBytesMax) + BatchHeader.BYTES,
         "segmentBytes must have room for the largest batch and the seal");
