@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateHistory;
@@ -239,7 +240,7 @@ class UserCodeTest {
   }
 
   @Test
-  void valueThatNoMessageTakesEndsNoLeader() throws Exception {
+  void valueThatNoMessageTakesReachesANewReplica() throws Exception {
     List<Node> nodes = start(3, new Growing());
     try {
       Group group = nodes.getFirst().group().orElseThrow();
@@ -266,18 +267,14 @@ class UserCodeTest {
               .seeds(nodes.getFirst().address().toString())
               .start());
 
-      String notes =
+      GroupAnswer.Status leader = group.status().get(20, TimeUnit.SECONDS);
+      Group joined = nodes.getLast().group().orElseThrow();
+      GroupAnswer.Status caughtUp =
           Awaited.value(
-              () -> {
-                String all = "";
-                for (Node each : nodes.subList(0, 2)) {
-                  all += each.group().orElseThrow().status().get(20, TimeUnit.SECONDS).notes();
-                }
-                return all;
-              },
-              all -> !all.isEmpty());
+              () -> joined.status().get(20, TimeUnit.SECONDS),
+              status -> status.state() >= leader.state());
 
-      assertTrue(notes.contains("a value in the store is too large to send"), notes);
+      assertTrue(caughtUp.bytes() > Transport.STREAM_FRAME_BYTES_MAX, caughtUp::toString);
       await(group.submit(new byte[1]));
     } finally {
       nodes.forEach(Node::halt);

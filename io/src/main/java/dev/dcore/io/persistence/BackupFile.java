@@ -33,7 +33,7 @@ public final class BackupFile {
   private static final int VERSION = 1;
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /// An entry of the largest key and value, and more.
+  /// A longer chunk, as of one very large value, is believed only if the file has that much left.
   private static final int CHUNK_BYTES_MAX = 64 << 20;
 
   private static final int HEADER_BYTES = 24;
@@ -128,7 +128,7 @@ public final class BackupFile {
   private static ByteWrites chunk(
       DataInputStream in, int chunk, int length, int entries, int checksum) throws IOException {
     ByteWrites writes = null;
-    if (length > 0 && length <= CHUNK_BYTES_MAX) {
+    if (length > 0 && (length <= CHUNK_BYTES_MAX || length <= in.available())) {
       byte[] bytes = new byte[length];
       in.readFully(bytes);
       boolean whole = checksum == ChunkFormat.checksum(chunk, entries, ByteBuffer.wrap(bytes));

@@ -44,7 +44,7 @@ final class GroupSnapshots {
     }
   }
 
-  /// Whether another node can get it: a state machine may have let one value grow past that.
+  /// Whether another node can get it: a key cannot be sent in pieces.
   static boolean fits(RaftMessage.Chunk chunk) {
     long bytes = (long) chunk.content().length + chunk.after().length + chunk.last().length;
     return bytes <= Frame.STREAM_BODY_BYTES_MAX - NUMBERS_BYTES;
@@ -56,17 +56,30 @@ final class GroupSnapshots {
     if (view == null || view.position() != asked.index()) {
       return null;
     }
-    byte[] after = asked.after();
+    if (PartPieces.isPlace(asked.after())) {
+      return piece(view, term, asked);
+    }
+    RaftMessage.Chunk part =
+        part(view, term, asked.after(), smallParts.fires() ? SMALL_PART_BYTES : PART_BYTES);
+    return fits(part) ? part : piece(view, term, asked);
+  }
+
+  /// The part is made again for each piece, so always with the same size.
+  private static RaftMessage.Chunk piece(StateView view, long term, RaftMessage.AskChunk asked) {
+    byte[] after = PartPieces.partAfter(asked.after());
+    return PartPieces.piece(part(view, term, after, PART_BYTES), asked.after());
+  }
+
+  private static RaftMessage.Chunk part(StateView view, long term, byte[] after, int partBytes) {
     byte[] from = after.length == 0 ? after : KeyRange.ALL.after(after).from();
-    int partBytes = smallParts.fires() ? SMALL_PART_BYTES : PART_BYTES;
     try (OrderedView.Cursor cursor = view.bytes().cursor(from, null, OrderedView.Order.ASCENDING)) {
       if (!cursor.next()) {
-        return new RaftMessage.Chunk(term, asked.index(), after, after, new byte[0], true);
+        return new RaftMessage.Chunk(term, view.position(), after, after, new byte[0], true);
       }
       ChunkFormat.Filled part = ChunkFormat.fill(cursor, partBytes);
       byte[] content = Arrays.copyOf(part.bytes().array(), part.bytes().limit());
       return new RaftMessage.Chunk(
-          term, asked.index(), after, ChunkFormat.lastKey(part), content, !part.more());
+          term, view.position(), after, ChunkFormat.lastKey(part), content, !part.more());
     }
   }
 }

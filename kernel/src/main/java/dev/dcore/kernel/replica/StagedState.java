@@ -46,6 +46,11 @@ final class StagedState {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
   private int unwritten;
   private int placed;
+  private PartPieces pieces = new PartPieces();
+
+  /// Whether the old state is gone.
+  private boolean cleared;
+
   private boolean filling;
   private long unflushed;
   private long flushTicket;
@@ -98,6 +103,8 @@ final class StagedState {
     end = 0;
     unwritten = 0;
     placed = 0;
+    pieces = new PartPieces();
+    cleared = false;
     filling = false;
     progress = null;
     failure = "";
@@ -120,7 +127,7 @@ final class StagedState {
 
   /// Whether the backend holds neither the old state nor all of the new one.
   boolean broken() {
-    return placed > 0 && placed < parts.size();
+    return cleared && placed < parts.size();
   }
 
   /// The reason why the state cannot be taken, or empty.
@@ -164,19 +171,31 @@ final class StagedState {
       failure = FILE + " does not read back as it was written, at byte " + part.offset();
       return;
     }
-    ByteWrites writes = ChunkFormat.parse(ByteBuffer.wrap(content));
-    if (writes == null) {
+    byte[] whole = pieces.join(content);
+    if (whole == null && placed + 1 < parts.size()) {
+      placed++;
+      read();
+    } else {
+      place(whole);
+    }
+  }
+
+  /// @param content null when its last piece is missing
+  private void place(byte @Nullable [] content) {
+    ByteWrites writes = content == null ? null : ChunkFormat.parse(ByteBuffer.wrap(content));
+    if (content == null || writes == null) {
       failure = "part " + (placed + 1) + " is malformed";
       return;
     }
-    if (placed == 0) {
+    if (!cleared) {
+      cleared = true;
       bytes.clear();
     }
     // The progress comes last: a state that is not whole must not say that it is.
     progress = StateStore.takeProgress(writes, progress);
     bytes.write(writes);
     placed++;
-    unflushed += length;
+    unflushed += content.length;
     if (placed < parts.size()
         && bytes.durable()
         && (unflushed >= FLUSHED_BYTES || flushesSoon.fires())) {
