@@ -23,6 +23,7 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.rocksdb.util.Environment;
@@ -35,15 +36,20 @@ import org.rocksdb.util.Environment;
 /// the position in the last of them says which.
 public final class RocksBytes implements OrderedBytes {
   /// What is in memory before RocksDB writes it to a file by itself: as long a replay after a
-  /// crash. Agents flush sooner.
-  private static final long WRITE_BUFFER_BYTES = 32L << 20;
+  /// crash. It follows the heap, so that all buffers and the cache fit into the fifth of a
+  /// process's memory that is not heap.
+  private static final long WRITE_BUFFER_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4L << 20, 32L << 20);
 
   /// Writes stop when so many of them wait for the disk, and are slowed down at one less.
   private static final int WRITE_BUFFERS_MAX = 4;
 
   /// Blocks that were read, with indexes and filters: the same however much there is. The operating
   /// system keeps more.
-  private static final long CACHE_BYTES = 32L << 20;
+  private static final long CACHE_BYTES = Math.max(8L << 20, WRITE_BUFFER_BYTES);
+
+  /// Tables that stay open, well within the usual limit of 1,024 files for a process.
+  private static final int OPEN_FILES_MAX = 256;
 
   /// Four parts, each much larger than a value: else one value would push out the indexes.
   private static final int CACHE_PARTS_BITS = 2;
@@ -71,13 +77,15 @@ public final class RocksBytes implements OrderedBytes {
   /// Snapshots that are read by other threads: none of them may use RocksDB after its end.
   private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
 
+  private final Path directory;
   private final Options options;
   private final RocksDB db;
   private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
   private final ReadOptions reads = new ReadOptions();
   private boolean closed;
 
-  private RocksBytes(Options options, RocksDB db) {
+  private RocksBytes(Path directory, Options options, RocksDB db) {
+    this.directory = directory;
     this.options = options;
     this.db = db;
   }
@@ -92,14 +100,30 @@ public final class RocksBytes implements OrderedBytes {
     }
     Files.createDirectories(directory);
     load(directory);
+    String damaged = ManifestCheck.damaged(directory);
+    if (!damaged.isEmpty()) {
+      String why = damaged + ", its list of tables, is damaged";
+      throw new IOException(
+          "RocksDB cannot open " + directory + ": " + why,
+          new RocksDBException(why, new Status(Status.Code.Corruption, Status.SubCode.None, why)));
+    }
     // A new database would delete the tables of one that has only lost its file CURRENT.
     Options options = options().setCreateIfMissing(!hasTables(directory));
+    RocksBytes opened;
     try {
-      return new RocksBytes(options, RocksDB.open(options, directory.toString()));
+      opened = new RocksBytes(directory, options, RocksDB.open(options, directory.toString()));
     } catch (RocksDBException e) {
       options.close();
       throw new IOException("RocksDB cannot open " + directory + ": " + e.getMessage(), e);
     }
+    try {
+      // Each start begins another manifest.
+      ManifestCheck.record(directory);
+    } catch (IOException e) {
+      opened.close();
+      throw e;
+    }
+    return opened;
   }
 
   static boolean isTable(Path file) {
@@ -118,6 +142,7 @@ public final class RocksBytes implements OrderedBytes {
       return new Options()
           .setWriteBufferSize(WRITE_BUFFER_BYTES)
           .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
+          .setMaxOpenFiles(OPEN_FILES_MAX)
           .setBytesPerSync(SYNC_BYTES)
           .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
           .setMaxLogFileSize(DIARY_BYTES_MAX)
@@ -193,6 +218,20 @@ public final class RocksBytes implements OrderedBytes {
   public void flush() {
     try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
       db().flush(wait);
+      ManifestCheck.record(directory);
+    } catch (RocksDBException e) {
+      throw failed(e);
+    } catch (IOException e) {
+      throw new StateFailed("a flush of RocksDB cannot be recorded: " + e.getMessage(), e);
+    }
+  }
+
+  /// RocksDB slows writes down before it stops them.
+  @Override
+  public boolean congested() {
+    try {
+      return db().getLongProperty("rocksdb.actual-delayed-write-rate") > 0
+          || db().getLongProperty("rocksdb.is-write-stopped") > 0;
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -225,7 +264,7 @@ public final class RocksBytes implements OrderedBytes {
   }
 
   /// A call of a closed RocksDB would end the JVM.
-  private RocksDB db() {
+  RocksDB db() {
     if (closed) {
       throw new StateFailed("the state is closed");
     }

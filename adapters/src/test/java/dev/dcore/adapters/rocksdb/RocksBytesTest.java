@@ -1,6 +1,7 @@
 package dev.dcore.adapters.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,11 +22,14 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
 
 class RocksBytesTest extends StateStoreContract {
   @TempDir private Path directory;
@@ -86,6 +90,48 @@ class RocksBytesTest extends StateStoreContract {
     try (OrderedBytes again = RocksBytes.open(state)) {
       assertEquals(List.of("01=01"), dump(again));
     }
+  }
+
+  /// RocksDB itself takes it for a crash, opens an earlier state and deletes the later table.
+  @Test
+  void tablesOutliveAManifestThatHasLostItsEnd() throws IOException {
+    Path state = directory.resolve("state");
+    for (int key = 1; key <= 2; key++) {
+      bytes.write(one(key));
+      bytes.flush();
+    }
+    bytes.close();
+    Path manifest = state.resolve(Files.readString(state.resolve("CURRENT")).strip());
+    byte[] whole = Files.readAllBytes(manifest);
+    Files.write(manifest, Arrays.copyOf(whole, whole.length - 10));
+
+    StateFailed damage = assertThrows(StateFailed.class, () -> new RocksBackend().open(state));
+
+    assertTrue(damage.getMessage().contains(manifest.getFileName() + ", its"), damage::getMessage);
+    Files.write(manifest, whole);
+    try (OrderedBytes again = RocksBytes.open(state)) {
+      assertEquals(List.of("01=01", "02=02"), dump(again));
+    }
+  }
+
+  /// Without the warning, a write would wait for the disk for ever.
+  @Test
+  void saysThatItIsCongestedBeforeAWriteBlocks() throws Exception {
+    RocksDB db = ((RocksBytes) bytes).db();
+    db.setOptions(MutableColumnFamilyOptions.builder().setWriteBufferSize(1 << 20).build());
+    db.pauseBackgroundWork();
+    ByteWrites large = new ByteWrites();
+    large.put(new byte[1], new byte[64 << 10]);
+    assertFalse(bytes.congested());
+
+    while (!bytes.congested()) {
+      bytes.write(large);
+    }
+
+    assertEquals(0, db.getLongProperty("rocksdb.is-write-stopped"));
+    db.continueBackgroundWork();
+    bytes.flush();
+    assertFalse(bytes.congested());
   }
 
   @Test

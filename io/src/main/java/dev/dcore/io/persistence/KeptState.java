@@ -186,6 +186,11 @@ public final class KeptState implements OrderedBytes {
   }
 
   @Override
+  public boolean congested() {
+    return current.congested();
+  }
+
+  @Override
   public void flush() {
     OrderedBytes ended = former;
     boolean whole = ended != null && current.get(StateStore.progressKey()) != null;

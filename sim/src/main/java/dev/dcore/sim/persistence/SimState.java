@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 final class SimState implements OrderedBytes {
   private static final double FULL = 0.1;
 
+  /// So many batches without a flush are rare, and stand for a disk that lags.
+  private static final int CONGESTED_BATCHES = 30;
+
   private final Choice full;
   private MemoryBytes current = new MemoryBytes();
   private MemoryBytes flushed = new MemoryBytes();
   private boolean replaces;
+  private int unflushed;
 
   SimState(Choice full) {
     this.full = full;
@@ -42,6 +46,7 @@ final class SimState implements OrderedBytes {
   @Override
   public void write(ByteWrites writes) {
     current.write(writes);
+    unflushed++;
     if (!replaces && full.chance(FULL)) {
       flush();
     }
@@ -58,7 +63,13 @@ final class SimState implements OrderedBytes {
   }
 
   @Override
+  public boolean congested() {
+    return unflushed >= CONGESTED_BATCHES;
+  }
+
+  @Override
   public void flush() {
+    unflushed = 0;
     if (!replaces || current.get(StateStore.progressKey()) != null) {
       flushed = current.fork();
       replaces = false;

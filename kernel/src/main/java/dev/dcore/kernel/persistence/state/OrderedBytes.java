@@ -29,6 +29,12 @@ public interface OrderedBytes extends OrderedView {
     return false;
   }
 
+  /// Whether its disk lags so far that more writes would block the caller. A [#flush] returns when
+  /// the disk has caught up.
+  default boolean congested() {
+    return false;
+  }
+
   /// Goes on from these bytes as they are now, in memory: neither sees what the other writes from
   /// now on. Closed by its [#close] or by that of a snapshot of it.
   default OrderedBytes fork() {

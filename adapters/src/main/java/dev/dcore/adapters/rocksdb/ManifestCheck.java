@@ -1,0 +1,83 @@
+package dev.dcore.adapters.rocksdb;
+
+import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.persistence.PrivateFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/// Notices damage to RocksDB's manifest, its list of tables, before RocksDB reads it. RocksDB takes
+/// a shortened manifest, and some damaged ones, for the torn end of a crash: it opens an earlier
+/// state and deletes the later tables.
+///
+/// After each flush the file `FLUSHED` records how much of the manifest is durable:
+///
+/// ```text
+/// MANIFEST-000005 1234 3735928559       name, length, CRC32C of so many bytes
+/// ```
+///
+/// It says nothing about another manifest, which RocksDB or an earlier release has begun since.
+final class ManifestCheck {
+  private static final String FILE = "FLUSHED";
+  private static final Pattern RECORD = Pattern.compile("(MANIFEST-\\d+) (\\d{1,9}) (\\d{1,10})");
+
+  private ManifestCheck() {}
+
+  /// Records the manifest as it is now; RocksDB may append to it meanwhile.
+  static void record(Path directory) throws IOException {
+    String name = current(directory);
+    byte[] manifest;
+    try (FileChannel file = FileChannel.open(directory.resolve(name))) {
+      manifest = Files.readAllBytes(directory.resolve(name));
+      file.force(true);
+    } catch (NoSuchFileException e) {
+      if (name.equals(current(directory))) {
+        throw e;
+      }
+      record(directory);
+      return;
+    }
+    PrivateFiles.replace(
+        directory.resolve(FILE),
+        name + " " + manifest.length + " " + checksum(manifest, manifest.length));
+    FileDisk.syncDirectory(directory);
+  }
+
+  /// The name of the manifest if it is damaged, or empty. RocksDB reports missing files itself.
+  static String damaged(Path directory) throws IOException {
+    try {
+      Matcher recorded = RECORD.matcher(text(directory.resolve(FILE)));
+      if (!recorded.matches() || !recorded.group(1).equals(current(directory))) {
+        return "";
+      }
+      byte[] manifest = Files.readAllBytes(directory.resolve(recorded.group(1)));
+      int length = Integer.parseInt(recorded.group(2));
+      boolean intact =
+          manifest.length >= length
+              && checksum(manifest, length) == Long.parseLong(recorded.group(3));
+      return intact ? "" : recorded.group(1);
+    } catch (NoSuchFileException _) {
+      return "";
+    }
+  }
+
+  private static String current(Path directory) throws IOException {
+    return text(directory.resolve("CURRENT"));
+  }
+
+  private static String text(Path file) throws IOException {
+    return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+  }
+
+  private static long checksum(byte[] bytes, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return crc.getValue();
+  }
+}
