@@ -1,19 +1,28 @@
 package dev.dcore.adapters.telemetry;
 
+import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Messages on their way to a collector, in their order. While it does not answer they wait, and
 /// the oldest are dropped when they become too many. Thread-safe.
@@ -21,8 +30,18 @@ final class Outbox implements AutoCloseable {
   /// Compressed: the metrics of an agent for some hours.
   static final int BYTES_MAX = 8 << 20;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+
+  /// A collector that asks for more is asked again after this.
+  private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
+
+  /// Between two warnings about refusals of one destination. Each warning is a line of the log,
+  /// which may be refused in turn.
+  private static final Duration QUIET = Duration.ofDays(1);
+
+  /// Of an answer, which has a number and a sentence.
+  private static final int ANSWER_BYTES_MAX = 4 << 10;
 
   /// For what waits when the program ends.
   private static final Duration LAST_WORDS = Duration.ofSeconds(2);
@@ -30,15 +49,29 @@ final class Outbox implements AutoCloseable {
   /// As OTLP has it; all other errors mean that the message itself is refused.
   private static final Set<Integer> AGAIN = Set.of(429, 502, 503, 504);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+  private record Message(Destination to, byte[] body) {}
 
-  private record Message(String path, byte[] body) {}
+  /// @param after the time for which the collector wants no request, or zero
+  private record Retry(String why, Duration after) {}
 
-  private final URI collector;
+  /// Waits between two attempts.
+  interface Pause {
+    void sleep(Duration time) throws InterruptedException;
+  }
+
   private final int bytesMax;
   private final Duration shortestPause;
+  private final Pause pause;
+  private final Consumer<String> warnings;
   private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(CONNECT_TIMEOUT)
+          .build();
+
+  /// Confined to the sender.
+  private final Map<Destination, Long> warnedNanos = new HashMap<>();
+
   private final Thread sender;
   // Guarded by this.
   private final Deque<Message> waiting = new ArrayDeque<>();
@@ -46,28 +79,26 @@ final class Outbox implements AutoCloseable {
   private long dropped;
   private boolean closed;
 
-  /// @param collector as `http://127.0.0.1:4318`
   /// @param shortestPause before a message is sent again; each further one is twice as long
-  Outbox(URI collector, int bytesMax, Duration shortestPause) {
-    this.collector = collector;
+  Outbox(int bytesMax, Duration shortestPause, Pause pause, Consumer<String> warnings) {
     this.bytesMax = bytesMax;
     this.shortestPause = shortestPause;
+    this.pause = pause;
+    this.warnings = warnings;
     this.sender = Thread.ofVirtual().name("dcore-telemetry").start(this::run);
   }
 
-  /// @param path as `/v1/metrics`
-  void add(String path, byte[] body) {
-    Message message = new Message(path, compressed(body));
+  void add(Destination to, byte[] body) {
+    Message message = new Message(to, to.gzip() ? compressed(body) : body);
     synchronized (this) {
       waiting.addLast(message);
       bytes += message.body().length;
       while (bytes > bytesMax && waiting.size() > 1) {
         bytes -= waiting.removeFirst().body().length;
         if (dropped++ == 0) {
-          LOG.warn(
-              "More metrics, logs and spans wait for {} than memory is set aside for: the oldest"
-                  + " are dropped",
-              collector);
+          warnings.accept(
+              "More metrics, logs and spans wait for the collector than memory is set aside for:"
+                  + " the oldest are dropped");
         }
       }
       notifyAll();
@@ -85,26 +116,29 @@ final class Outbox implements AutoCloseable {
   }
 
   private void run() {
-    Duration pause = shortestPause;
+    Duration backoff = shortestPause;
     boolean away = false;
     try {
       for (Message next = first(); next != null; next = first()) {
-        String failure = send(next);
-        if (failure.isEmpty()) {
+        Retry retry = send(next);
+        if (retry == null) {
           done(next);
           if (away) {
-            LOG.warn("The collector {} answers again; {}", collector, lost());
+            warnings.accept("The collector " + next.to() + " answers again; " + lost());
           }
           away = false;
-          pause = shortestPause;
+          backoff = shortestPause;
         } else {
           if (!away) {
-            LOG.warn("The collector {} takes nothing, which waits: {}", collector, failure);
+            warnings.accept(
+                "The collector " + next.to() + " takes nothing, which waits: " + retry.why());
           }
           away = true;
-          Thread.sleep(pause);
-          pause = pause.multipliedBy(2);
-          pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
+          // The jitter keeps the agents of a cluster from returning at the same moment.
+          long nanos = backoff.toNanos();
+          pause.sleep(
+              retry.after().plusNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos)));
+          backoff = Duration.ofNanos(Math.min(2 * nanos, LONGEST_PAUSE.toNanos()));
         }
       }
     } catch (InterruptedException _) {
@@ -135,26 +169,77 @@ final class Outbox implements AutoCloseable {
     }
   }
 
-  /// @return why it has to be sent again, or empty
-  private String send(Message message) throws InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(collector.resolve(collector.getPath() + message.path()))
-            .timeout(TIMEOUT)
-            .header("Content-Type", "application/x-protobuf")
-            .header("Content-Encoding", "gzip")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(message.body()))
-            .build();
+  /// @return null unless it has to be sent again
+  private @Nullable Retry send(Message message) throws InterruptedException {
+    Destination to = message.to();
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(to.address())
+            .timeout(to.timeout())
+            .POST(HttpRequest.BodyPublishers.ofByteArray(message.body()));
+    to.headers().forEach(request::header);
+    request.setHeader("Content-Type", "application/x-protobuf");
+    if (to.gzip()) {
+      request.setHeader("Content-Encoding", "gzip");
+    }
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
-      int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+      HttpResponse<Void> answer =
+          client.send(
+              request.build(),
+              HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                  part -> part.ifPresent(bytes -> keep(bytes, body))));
+      int status = answer.statusCode();
       if (AGAIN.contains(status)) {
-        return "its status is " + status;
+        String after = answer.headers().firstValue("Retry-After").orElse("");
+        return new Retry("its status is " + status, retryAfter(after, Instant.now()));
       }
-      if (status / 100 != 2) {
-        LOG.warn("The collector {} refused a message to {}: {}", collector, message.path(), status);
-      }
-      return "";
+      onAnswer(to, status / 100 == 2 ? rejected(body.toByteArray()) : "status " + status);
+      return null;
     } catch (IOException e) {
-      return e.toString();
+      return new Retry(e.toString(), Duration.ZERO);
+    }
+  }
+
+  private static void keep(byte[] part, ByteArrayOutputStream body) {
+    body.write(part, 0, Math.min(part.length, ANSWER_BYTES_MAX - body.size()));
+  }
+
+  /// The time that a header asks for, as seconds or as a date; zero when it has neither.
+  static Duration retryAfter(String header, Instant now) {
+    Duration asked;
+    try {
+      asked =
+          header.matches("\\d{1,18}")
+              ? Duration.ofSeconds(Long.parseLong(header))
+              : Duration.between(now, RFC_1123_DATE_TIME.parse(header, Instant::from));
+    } catch (DateTimeException _) {
+      return Duration.ZERO;
+    }
+    return Duration.ofSeconds(Math.clamp(asked.toSeconds(), 0, RETRY_AFTER_MAX.toSeconds()));
+  }
+
+  /// What a partial success says, or empty. The answers of all signals have the same fields.
+  private static String rejected(byte[] answer) {
+    try {
+      ExportLogsPartialSuccess part =
+          ExportLogsServiceResponse.parseFrom(answer).getPartialSuccess();
+      return part.getRejectedLogRecords() == 0
+          ? ""
+          : "%d of a message's items (%s)"
+              .formatted(
+                  part.getRejectedLogRecords(), part.getErrorMessage().replaceAll("\\p{Cc}", " "));
+    } catch (InvalidProtocolBufferException _) {
+      return ""; // The status has said that it was taken.
+    }
+  }
+
+  private void onAnswer(Destination to, String refusal) {
+    Long warned = warnedNanos.get(to);
+    if (!refusal.isEmpty() && (warned == null || System.nanoTime() - warned > QUIET.toNanos())) {
+      warnedNanos.put(to, System.nanoTime());
+      warnings.accept(
+          "The collector %s refused data, which is dropped: %s. Further refusals are logged once a day"
+              .formatted(to, refusal));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.telemetry;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -13,14 +14,23 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends metrics, logs and spans to a collector by OpenTelemetry's protocol, OTLP over HTTP with
 /// protobuf. What a collector misses while it is away it gets later, as far as there is room.
 /// Thread-safe.
 public final class Telemetry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Telemetry.class);
+
+  private final Map<String, Destination> destinations;
   private final Resource resource;
   private final Outbox outbox;
   private final long startNanos = nanos(Instant.now());
@@ -29,17 +39,42 @@ public final class Telemetry implements AutoCloseable {
   /// @param attributes of the source, such as `service.name`
   /// @throws IllegalArgumentException in one sentence, when it is no address for HTTP
   public Telemetry(URI collector, Map<String, String> attributes) {
-    this(collector, attributes, Outbox.BYTES_MAX, Duration.ofSeconds(1));
+    this(new Environment(Map.of(), LOG::warn).destinations(collector), attributes, outbox());
   }
 
-  Telemetry(URI collector, Map<String, String> attributes, int bytesMax, Duration shortestPause) {
-    if (!List.of("http", "https").contains(String.valueOf(collector.getScheme()))
-        || collector.getHost() == null) {
-      throw new IllegalArgumentException(
-          "a collector has an address like http://127.0.0.1:4318, not \"" + collector + "\"");
-    }
+  Telemetry(Map<String, Destination> destinations, Map<String, String> attributes, Outbox outbox) {
+    this.destinations = destinations;
     this.resource = Resources.of(attributes);
-    this.outbox = new Outbox(collector, bytesMax, shortestPause);
+    this.outbox = outbox;
+  }
+
+  /// As the constructor, and follows OpenTelemetry's variables, which begin with `OTEL_`.
+  ///
+  /// @param collector null for the one that the variables name
+  /// @return empty when nothing is to be sent
+  public static Optional<Telemetry> of(
+      @Nullable URI collector, Map<String, String> attributes, Map<String, String> variables) {
+    Set<String> warnings = new LinkedHashSet<>();
+    Environment environment = new Environment(variables, warnings::add);
+    Map<String, Destination> destinations = environment.destinations(collector);
+    Optional<Telemetry> made =
+        destinations.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new Telemetry(destinations, environment.attributes(attributes), outbox()));
+    warnings.forEach(LOG::warn);
+    return made;
+  }
+
+  private static Outbox outbox() {
+    return new Outbox(Outbox.BYTES_MAX, Duration.ofSeconds(1), Thread::sleep, LOG::warn);
+  }
+
+  private void send(String signal, MessageLite request) {
+    Destination to = destinations.get(signal);
+    if (to != null) {
+      outbox.add(to, request.toByteArray());
+    }
   }
 
   /// Sends all meters as they are now.
@@ -50,7 +85,7 @@ public final class Telemetry implements AutoCloseable {
         .setResource(resource)
         .addScopeMetricsBuilder()
         .addAllMetrics(MetricMessages.of(registry.getMeters(), startNanos, nanos(Instant.now())));
-    outbox.add("/v1/metrics", request.build().toByteArray());
+    send(Environment.METRICS, request.build());
   }
 
   public void logs(List<LogLine> lines) {
@@ -65,7 +100,7 @@ public final class Telemetry implements AutoCloseable {
               .setSeverityText(each.severity().name())
               .setBody(AnyValue.newBuilder().setStringValue(each.text())));
     }
-    outbox.add("/v1/logs", request.build().toByteArray());
+    send(Environment.LOGS, request.build());
   }
 
   public void spans(List<Span> spans) {
@@ -85,7 +120,7 @@ public final class Telemetry implements AutoCloseable {
       each.attributes()
           .forEach((key, value) -> span.addAttributes(Resources.attribute(key, value)));
     }
-    outbox.add("/v1/traces", request.build().toByteArray());
+    send(Environment.TRACES, request.build());
   }
 
   private static ByteString bytes(String digits) {

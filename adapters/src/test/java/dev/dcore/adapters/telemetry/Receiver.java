@@ -22,6 +22,14 @@ final class Receiver implements AutoCloseable {
   /// Of its answers; it keeps nothing unless this is 200.
   volatile int status = 200;
 
+  /// Of its answers.
+  volatile byte[] answerBody = {};
+
+  volatile String retryAfter = "";
+
+  /// The header `Authorization` of each request, refused ones included.
+  final List<String> authorizations = new CopyOnWriteArrayList<>();
+
   private final HttpServer server;
 
   /// @param port 0 takes any that is free
@@ -48,7 +56,13 @@ final class Receiver implements AutoCloseable {
           default -> throw new IOException("unknown path " + exchange.getRequestURI());
         }
       }
-      exchange.sendResponseHeaders(answer, -1);
+      authorizations.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+      if (!retryAfter.isEmpty()) {
+        exchange.getResponseHeaders().add("Retry-After", retryAfter);
+      }
+      byte[] said = answerBody;
+      exchange.sendResponseHeaders(answer, said.length == 0 ? -1 : said.length);
+      exchange.getResponseBody().write(said);
     }
   }
 

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import java.io.IOException;
@@ -16,10 +17,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TelemetryTest {
   private static final Map<String, String> SOURCE = Map.of("service.name", "dcore");
@@ -27,8 +31,15 @@ class TelemetryTest {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-  private static Telemetry to(URI collector, int bytesMax) {
-    return new Telemetry(collector, SOURCE, bytesMax, PAUSE);
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+
+  private Telemetry to(URI collector, int bytesMax) {
+    return to(collector, Map.of(), new Outbox(bytesMax, PAUSE, Thread::sleep, warnings::add));
+  }
+
+  private Telemetry to(URI collector, Map<String, String> variables, Outbox outbox) {
+    return new Telemetry(
+        new Environment(variables, warnings::add).destinations(collector), SOURCE, outbox);
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {
@@ -152,6 +163,93 @@ class TelemetryTest {
       assertEquals(16, span.getTraceId().size());
       assertEquals(1_000_000, span.getEndTimeUnixNano());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://h:4318, http://h:4318/v1/logs",
+    "http://h:4318/, http://h:4318/v1/logs",
+    "https://h/otlp//, https://h/otlp/v1/logs",
+    "http://[::1]/a%20b?k=v, http://[::1]/a%20b/v1/logs?k=v"
+  })
+  void thePathOfASignalIsAppendedToAnAddress(URI collector, URI expected) {
+    assertEquals(expected, Destination.below(collector, "logs"));
+  }
+
+  @Test
+  void refusalsAndPartialSuccessesAreLoggedOnceAndNotRetried() throws Exception {
+    try (Receiver receiver = new Receiver(0);
+        Telemetry telemetry = to(receiver.address(), Outbox.BYTES_MAX)) {
+      receiver.status = 404;
+      IntStream.range(0, 3).forEach(_ -> telemetry.logs(List.of()));
+      await(() -> receiver.authorizations.size() == 3);
+      var partial = ExportMetricsServiceResponse.newBuilder();
+      partial.getPartialSuccessBuilder().setRejectedDataPoints(7).setErrorMessage("too old");
+      receiver.answerBody = partial.build().toByteArray();
+      receiver.status = 200;
+      IntStream.range(0, 3).forEach(_ -> telemetry.metrics(registry));
+      await(() -> receiver.metrics.size() == 3);
+
+      assertEquals(List.of(), receiver.logs);
+      assertEquals(2, warnings.size(), warnings::toString);
+      assertTrue(warnings.getFirst().matches(".*/v1/logs refused.*404.*"), warnings::toString);
+      assertTrue(warnings.getLast().matches(".* 7 of .*too old.*"), warnings::toString);
+    }
+  }
+
+  @Test
+  void retriesWaitAsLongAsTheCollectorAsksWithJitter() throws Exception {
+    List<Duration> pauses = new CopyOnWriteArrayList<>();
+    try (Receiver receiver = new Receiver(0)) {
+      receiver.status = 429;
+      receiver.retryAfter = "60";
+      Outbox.Pause pause =
+          time -> {
+            pauses.add(time);
+            receiver.status = pauses.size() < 3 ? 429 : 200;
+          };
+      Outbox outbox = new Outbox(Outbox.BYTES_MAX, Duration.ofSeconds(10), pause, warnings::add);
+      var header = Map.of("OTEL_EXPORTER_OTLP_HEADERS", "Authorization=Basic%20a+b==");
+      try (Telemetry telemetry = to(receiver.address(), header, outbox)) {
+        telemetry.metrics(registry);
+        await(() -> !receiver.metrics.isEmpty());
+      }
+      assertEquals("Basic a+b==", receiver.authorizations.getFirst());
+    }
+    assertEquals(3, pauses.stream().distinct().count(), pauses::toString);
+    assertTrue(pauses.stream().allMatch(each -> each.toSeconds() >= 60), pauses::toString);
+    assertEquals(
+        Duration.ofSeconds(90), Outbox.retryAfter("Thu, 01 Jan 1970 00:01:30 GMT", Instant.EPOCH));
+    assertEquals(Duration.ZERO, Outbox.retryAfter("soon", Instant.EPOCH));
+  }
+
+  @Test
+  void theEnvironmentNamesDestinationsAndAttributes() {
+    Environment environment =
+        new Environment(
+            Map.of(
+                "OTEL_EXPORTER_OTLP_ENDPOINT", "http://all:4318/",
+                "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "http://spans/in",
+                "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "secret",
+                "OTEL_EXPORTER_OTLP_METRICS_COMPRESSION", "none",
+                "OTEL_EXPORTER_OTLP_TIMEOUT", "500",
+                "OTEL_LOGS_EXPORTER", "none",
+                "OTEL_SERVICE_NAME", "shop",
+                "OTEL_RESOURCE_ATTRIBUTES", "service.name=other, zone = a%2Cb,"),
+            warnings::add);
+
+    Duration timeout = Duration.ofMillis(500);
+    assertEquals(
+        Map.of(
+            "metrics",
+            new Destination(URI.create("http://all:4318/v1/metrics"), Map.of(), timeout, false),
+            "traces",
+            new Destination(URI.create("http://spans/in"), Map.of(), timeout, true)),
+        environment.destinations(null));
+    assertEquals(Map.of("service.name", "shop", "zone", "a,b"), environment.attributes(SOURCE));
+    assertEquals(1, warnings.size());
+    assertTrue(warnings.getFirst().startsWith("OTEL_EXPORTER_OTLP_TRACES_HEADERS is ignored"));
+    assertTrue(Telemetry.of(null, SOURCE, Map.of("OTEL_SERVICE_NAME", "shop")).isEmpty());
   }
 
   @Test

@@ -36,14 +36,10 @@ final class TelemetryOptions {
       throw CommandFailed.usage("--trace-share has to be from 0 to 1");
     }
     URI to = collector;
-    if (to != null) {
-      telemetry(to, Map.of()).close();
-    }
-  }
-
-  private static Telemetry telemetry(URI to, Map<String, String> source) throws CommandFailed {
     try {
-      return new Telemetry(to, source);
+      if (to != null) {
+        new Telemetry(to, Map.of()).close();
+      }
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage("--otlp: " + e.getMessage());
     }
@@ -51,9 +47,10 @@ final class TelemetryOptions {
 
   /// @param directory the agent's own, with its log
   /// @return null when nothing is to be sent
-  @Nullable AgentTelemetry start(Agent agent, Path directory) throws CommandFailed {
-    URI to = collector;
-    if (to == null) {
+  @Nullable AgentTelemetry start(Agent agent, Path directory) {
+    Map<String, String> variables = System.getenv();
+    // Most agents export nothing, and do not load the exporter's classes.
+    if (collector == null && variables.keySet().stream().noneMatch(it -> it.startsWith("OTEL_"))) {
       return null;
     }
     Map<String, String> source =
@@ -61,6 +58,8 @@ final class TelemetryOptions {
             "service.name", "dcore",
             "service.namespace", agent.facts().cluster(),
             "service.instance.id", agent.facts().name());
-    return new AgentTelemetry(agent, directory, telemetry(to, source), traceShare);
+    return Telemetry.of(collector, source, variables)
+        .map(telemetry -> new AgentTelemetry(agent, directory, telemetry, traceShare))
+        .orElse(null);
   }
 }

@@ -1,0 +1,49 @@
+package dev.dcore.adapters.telemetry;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// Where and how one kind of data is sent.
+///
+/// @param address with the path, as `http://127.0.0.1:4318/v1/logs`
+/// @param headers often with a secret
+record Destination(URI address, Map<String, String> headers, Duration timeout, boolean gzip) {
+  Destination {
+    requireHttp(address);
+    headers = Map.copyOf(headers);
+  }
+
+  /// @throws IllegalArgumentException in one sentence
+  static void requireHttp(URI address) {
+    if (!List.of("http", "https").contains(String.valueOf(address.getScheme()))
+        || address.getHost() == null) {
+      throw new IllegalArgumentException(
+          "a collector has an address like http://127.0.0.1:4318, not \"" + address + "\"");
+    }
+  }
+
+  /// The address of a signal at a collector, whose own address may end with a slash.
+  ///
+  /// @param signal `metrics`, `logs` or `traces`
+  static URI below(URI collector, String signal) {
+    requireHttp(collector);
+    String query = collector.getRawQuery();
+    return URI.create(
+        collector.getScheme()
+            + "://"
+            + collector.getRawAuthority()
+            + collector.getRawPath().replaceFirst("/+$", "")
+            + "/v1/"
+            + signal
+            + (query == null ? "" : "?" + query));
+  }
+
+  /// Without the headers, the user and the query, which may be secret.
+  @Override
+  public String toString() {
+    String port = address.getPort() < 0 ? "" : ":" + address.getPort();
+    return address.getScheme() + "://" + address.getHost() + port + address.getRawPath();
+  }
+}
