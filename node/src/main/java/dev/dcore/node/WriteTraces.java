@@ -34,9 +34,12 @@ public final class WriteTraces {
   /// A write that is only slow is left out when so many wait: a stalled store makes all slow.
   private static final int SLOW_WAITING_MAX = 256;
 
-  /// See the W3C's recommendation "Trace Context".
+  /// See the W3C's recommendation "Trace Context", section 3.2. Only later versions than 00 have
+  /// more fields, there is no version ff, and no id is all zeros.
   private static final Pattern TRACEPARENT =
-      Pattern.compile("[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?");
+      Pattern.compile(
+          "(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})"
+              + "-([0-9a-f]{2})(-.*)?");
 
   private static final ThreadLocal<@Nullable Caller> CALLER = new ThreadLocal<>();
 

@@ -147,7 +147,22 @@ class LocalClusterTest {
 
   @Test
   void aCallerWithoutALegalHeaderHasNoTrace() {
-    for (String header : new String[] {null, "", "00-4bf9-00f067aa0ba902b7-01"}) {
+    String trace = "4bf92f3577b34da6a3ce929d0e0e4736";
+    String legal = "-" + trace + "-00f067aa0ba902b7-01";
+    try (WriteTraces.Caller later = WriteTraces.callBy("01" + legal + "-more")) {
+      assertEquals(trace, later.traceId());
+    }
+    String[] illegal = {
+      null,
+      "",
+      "00-4bf9-00f067aa0ba902b7-01",
+      "ff" + legal,
+      "00" + legal + "-more",
+      "00" + legal + "-",
+      "00-" + "0".repeat(32) + "-00f067aa0ba902b7-01",
+      "00-" + trace + "-" + "0".repeat(16) + "-01"
+    };
+    for (String header : illegal) {
       try (WriteTraces.Caller caller = WriteTraces.callBy(header)) {
         assertEquals("", caller.traceId(), header);
       }
