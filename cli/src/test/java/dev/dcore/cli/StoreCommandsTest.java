@@ -66,6 +66,8 @@ class StoreCommandsTest {
     String lease = succeeds("lease", "grant", "--ttl", "1h").strip();
     succeeds("kv", "put", "leased", "1", "--lease", lease);
     succeeds("kv", "cas", "leased", "1", "2");
+    assertEquals(
+        lease, JsonObject.parse(succeeds("kv", "get", "leased", "--json")).text("leaseText"));
     assertEquals(Long.parseLong(lease), leaseOf("leased"));
     succeeds("kv", "cas", "leased", "2", "3", "--ttl", "1d");
     assertTrue(leaseOf("leased") > Long.parseLong(lease));

@@ -31,6 +31,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,9 @@ final class EtcdStore implements KvStore {
 
   private static final int OLDEST_SECONDS = 5;
 
+  /// JSON parsers that read numbers as doubles round larger ones, such as those that etcd chooses.
+  private static final long LEASE_NUMBER_LIMIT = 1L << 53;
+
   /// Steps that etcd allows a transaction, unless it is told otherwise.
   private static final int STEPS_MAX = 128;
 
@@ -75,6 +79,7 @@ final class EtcdStore implements KvStore {
   /// An empty store, which knows the limits that all stores have.
   private final MemoryKeys limits = new MemoryKeys(StoreLimits.DEFAULT, 0);
 
+  private final SecureRandom numbers = new SecureRandom();
   private final RangeRequest all;
   private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
 
@@ -201,7 +206,7 @@ final class EtcdStore implements KvStore {
       throws KvStoreFailed, StatusException, InterruptedException {
     LeaseGrantRequest request =
         LeaseGrantRequest.newBuilder()
-            .setID(lease)
+            .setID(lease != 0 ? lease : numbers.nextLong(1, LEASE_NUMBER_LIMIT))
             .setTTL(Math.ceilDiv(ttlNanos, SECOND_NANOS))
             .build();
     LeaseGrantResponse granted = calls.write(LeaseGrpc.getLeaseGrantMethod(), request);

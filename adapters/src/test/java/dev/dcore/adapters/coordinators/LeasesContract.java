@@ -56,6 +56,13 @@ interface LeasesContract extends Connected {
   }
 
   @Test
+  default void theNumberOfALeaseSurvivesAJsonParserThatReadsDoubles() throws Exception {
+    long lease = store().grant(LONG_LEASE).lease();
+
+    assertTrue(lease > 0 && lease < 1L << 53, Long.toString(lease));
+  }
+
+  @Test
   default void aLeaseHasAtLeastTheTimeThatWasAskedFor() throws Exception {
     for (Duration asked : List.of(SHORT, Duration.ofMinutes(5), Duration.ofDays(30))) {
       Granted granted = store().grant(asked);

@@ -215,19 +215,19 @@ final class KvRoutes {
 
   private JsonObject grantLease(Request request) throws RequestRefused {
     KvAnswer.Granted granted = await(keys().grantLease(ttl(request)));
-    return named().with("lease", granted.lease()).with("ttlMillis", granted.ttlNanos() / 1_000_000);
+    return addLease(named(), granted.lease()).with("ttlMillis", granted.ttlNanos() / 1_000_000);
   }
 
   private JsonObject keepAlive(Request request) throws RequestRefused {
     KeyValues keys = keys();
     long lease = lease(request, "lease");
-    return named().with("lease", lease).with("ttlMillis", await(keys.keepAlive(lease)).toMillis());
+    return addLease(named(), lease).with("ttlMillis", await(keys.keepAlive(lease)).toMillis());
   }
 
   private JsonObject revokeLease(Request request) throws RequestRefused {
     KeyValues keys = keys();
     long lease = lease(request, "lease");
-    return named().with("lease", lease).with("keys", await(keys.revokeLease(lease)).keys());
+    return addLease(named(), lease).with("keys", await(keys.revokeLease(lease)).keys());
   }
 
   private JsonObject leases(Request request) throws RequestRefused {
@@ -239,21 +239,25 @@ final class KvRoutes {
   }
 
   private static JsonObject lease(Lease lease) {
-    return new JsonObject()
-        .with("lease", lease.id())
+    return addLease(new JsonObject(), lease.id())
         .with("ttlMillis", lease.ttlNanos() / 1_000_000)
         .with("granted", lease.granted())
         .with("keys", lease.keys());
   }
 
   private static JsonObject add(JsonObject json, KvItem item) {
-    return addKey(json, item.key())
+    addKey(json, item.key())
         .withBytes("value", "encoding", item.value())
         .with("version", item.version())
         .with("position", item.revision())
-        .with("created", item.createRevision())
-        .with("lease", item.lease())
-        .with("expires", item.lease() != 0);
+        .with("created", item.createRevision());
+    return addLease(json, item.lease()).with("expires", item.lease() != 0);
+  }
+
+  /// Also as text: parsers that read JSON numbers as doubles round those above 2^53.
+  private static JsonObject addLease(JsonObject json, long lease) {
+    json.with("lease", lease);
+    return lease == 0 ? json : json.with("leaseText", Long.toString(lease));
   }
 
   static JsonObject addKey(JsonObject json, byte[] key) {
