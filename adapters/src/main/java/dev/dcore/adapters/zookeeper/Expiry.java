@@ -98,7 +98,7 @@ final class Expiry implements AutoCloseable {
     notifyAll();
   }
 
-  /// Takes the lease of a contender that is ahead of this program.
+  /// Takes the lease of a key that may be ahead of this program in a queue of contenders.
   synchronized void onBlockedBy(long lease) {
     lingerUntilNanos =
         Math.max(lingerUntilNanos, abandoned.getOrDefault(space.leaseNode(lease), 0L));

@@ -6,6 +6,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
@@ -110,20 +111,22 @@ final class ZooKeeperStore implements KvStore {
         call ->
             switch (query) {
               case KvQuery.Get get -> new Reading(call, space).get(get, latest);
-              case KvQuery.Scan scan -> new Reading(call, space).scan(scan, latest);
+              case KvQuery.Scan scan -> met(new Reading(call, space).scan(scan, latest));
               case KvQuery.Leases(long after, int limit) -> leases.list(after, limit, call);
-              case KvQuery.Predecessor asked -> predecessor(asked, call, latest);
+              case KvQuery.Predecessor asked -> met(contenders.before(asked, call, latest));
             };
     return query instanceof KvQuery.Get get && get.at() == 0 && latest
         ? calls.run((client, then) -> shortcuts.get(client, get.key(), whole, then), whole)
         : calls.run(whole);
   }
 
-  private KvAnswer predecessor(KvQuery.Predecessor asked, Call call, boolean latest)
-      throws KvStoreFailed, InterruptedException {
-    KvAnswer answer = contenders.before(asked, call, latest);
+  /// Locks and semaphores find the contenders ahead of them by these answers.
+  private KvAnswer met(KvAnswer answer) {
     if (answer instanceof KvAnswer.Found found) {
-      found.items().forEach(item -> expiry.onBlockedBy(item.lease()));
+      found.items().stream()
+          .mapToLong(KvItem::lease)
+          .filter(lease -> lease != 0)
+          .forEach(expiry::onBlockedBy);
     }
     return answer;
   }
@@ -144,6 +147,5 @@ final class ZooKeeperStore implements KvStore {
     expiry.close();
     calls.close();
     connection.close();
-    ensemble.close();
   }
 }
