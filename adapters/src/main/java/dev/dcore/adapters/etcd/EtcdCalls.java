@@ -69,12 +69,12 @@ final class EtcdCalls implements AutoCloseable {
   static final ScopedValue<Long> BEGAN = ScopedValue.newInstance();
 
   private final KvServers servers;
-  private final @Nullable SslContext tls;
   private final ReentrantLock signingIn = new ReentrantLock();
   private final Set<Attempt<?, ?>> underWay = ConcurrentHashMap.newKeySet();
   private final Thread expiry;
   private volatile String token = "";
   private volatile Connection current;
+  private @Nullable SslContext tls;
   private int endpoint;
   private boolean closed;
 
@@ -106,8 +106,18 @@ final class EtcdCalls implements AutoCloseable {
   /// Has all later calls go to the next server, unless they do already.
   private synchronized void leave(Connection left) {
     if (!closed && left.equals(current)) {
+      renewTls();
       current = next();
       left.retire();
+    }
+  }
+
+  /// Reads the certificates again: they may have been renewed.
+  private void renewTls() {
+    try {
+      tls = EtcdConnector.tls(servers);
+    } catch (KvStoreFailed _) {
+      // The files are being replaced. The next connection reads them again.
     }
   }
 
@@ -178,8 +188,7 @@ final class EtcdCalls implements AutoCloseable {
         leave(attempt.connection);
       }
       if (outcome == Outcome.UNKNOWN && !first.repeatable) {
-        throw new KvStoreFailed(
-            "it is not known whether etcd executed this: " + Outcome.sentence(status), true);
+        throw new KvStoreFailed(Failures.unknown(status), true);
       }
       if (System.nanoTime() - first.began > AGAIN_NANOS) {
         throw new KvStoreFailed(Failures.unreachable(servers, status), false);

@@ -4,15 +4,16 @@ import dev.dcore.io.coordinators.KvConnector;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.identity.ClientCertificate;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import io.grpc.StatusException;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Makes etcd known as `etcd`.
@@ -51,10 +52,11 @@ public final class EtcdConnector implements KvConnector {
     try {
       SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(readable(authority));
       if (certificate != null && key != null) {
-        builder.keyManager(readable(certificate), readable(key));
+        ClientCertificate own = ClientCertificate.read(certificate, key);
+        builder.keyManager(own.key(), own.chain());
       }
       return builder.build();
-    } catch (IllegalArgumentException | SSLException e) {
+    } catch (IllegalArgumentException | IOException e) {
       throw new KvStoreFailed("TLS cannot be used: " + e.getMessage(), false);
     }
   }

@@ -19,6 +19,15 @@ final class Failures {
     };
   }
 
+  /// A write may have been executed.
+  static String unknown(Status status) {
+    String why = Outcome.sentence(status);
+    return why.equals("etcdserver: mvcc: database space exceeded")
+        ? "etcd is full (database space exceeded): compact and defragment it, then run `etcdctl"
+            + " alarm disarm`"
+        : "it is not known whether etcd executed this: " + why;
+  }
+
   /// No server did what it was asked for.
   ///
   /// @param last what the last one answered

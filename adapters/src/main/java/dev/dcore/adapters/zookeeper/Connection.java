@@ -59,6 +59,7 @@ final class Connection implements AutoCloseable {
     connected = false;
     switch (event.getState()) {
       case SyncConnected -> {
+        ensemble.cleanUp();
         boolean back = met;
         met = true;
         connected = true;
@@ -133,6 +134,7 @@ final class Connection implements AutoCloseable {
       notifyAll();
     }
     if (last != null) {
+      ensemble.cleanUp(); // The program may exit before the client has ended.
       Thread end = Thread.ofVirtual().name("dcore-zookeeper").start(() -> end(last));
       try {
         if (reachable) {
@@ -144,11 +146,13 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private static void end(ZooKeeper client) {
+  private void end(ZooKeeper client) {
     try {
       client.close();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } finally {
+      ensemble.cleanUp();
     }
   }
 }

@@ -2,7 +2,9 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.identity.ClientCertificate;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,7 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.jspecify.annotations.Nullable;
 
 /// Way to the servers of an ensemble, with all that they want to see.
-final class Ensemble implements AutoCloseable {
+final class Ensemble {
   /// Time after which a server that does not answer a request is left for another one.
   static final int REQUEST_MILLIS = 4_000;
 
@@ -31,14 +33,36 @@ final class Ensemble implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 256 << 20;
 
   private static final String PEM = "PEM";
+  private static final String KEY_STORE = "zookeeper.ssl.keyStore.location";
   private static final String DIGEST = "digest";
 
   private final KvServers servers;
   private final List<ACL> acl;
-  private final ZKClientConfig config = new ZKClientConfig();
+  private final ZKClientConfig config = new Config();
 
-  /// ZooKeeper's client wants the certificate and its key in one file.
-  private @Nullable Path keyFile;
+  private volatile @Nullable KeyStoreFile keyStore;
+
+  /// Why the certificate could not be read for the last connection, or empty.
+  private volatile String trouble = "";
+
+  /// The client asks for the location of the key store once for each connection.
+  private final class Config extends ZKClientConfig {
+    @Override
+    public String getProperty(String name, String missing) {
+      KeyStoreFile own = keyStore;
+      if (own == null || !name.equals(KEY_STORE)) {
+        return super.getProperty(name, missing);
+      }
+      try {
+        String file = own.write().toString();
+        trouble = "";
+        return file;
+      } catch (IOException e) {
+        trouble = " (" + e.getMessage() + ")";
+        throw new UncheckedIOException(e); // The client tries the next server.
+      }
+    }
+  }
 
   Ensemble(KvServers servers) throws KvStoreFailed {
     this.servers = servers;
@@ -64,18 +88,13 @@ final class Ensemble implements AutoCloseable {
       Path certificate = servers.certificate();
       Path key = servers.key();
       if (certificate != null && key != null) {
-        String both =
-            Files.readString(Path.of(readable(certificate)))
-                + "\n"
-                + Files.readString(Path.of(readable(key)));
-        Path file = Files.createTempFile("dcore-", ".pem"); // Only its owner can read it.
-        keyFile = file;
-        Files.writeString(file, both);
-        config.setProperty(names.getSslKeystoreLocationProperty(), file.toString());
-        config.setProperty(names.getSslKeystoreTypeProperty(), PEM);
+        var _ = ClientCertificate.read(certificate, key);
+        KeyStoreFile own = new KeyStoreFile(certificate, key);
+        keyStore = own;
+        config.setProperty(names.getSslKeystoreTypeProperty(), KeyStoreFile.TYPE);
+        config.setProperty(names.getSslKeystorePasswdProperty(), own.password());
       }
     } catch (IOException e) {
-      close();
       throw new KvStoreFailed("the certificate cannot be used: " + e.getMessage(), false);
     }
   }
@@ -143,18 +162,14 @@ final class Ensemble implements AutoCloseable {
 
   @Override
   public String toString() {
-    return servers + (servers.authority() == null ? " without TLS" : " with TLS");
+    return servers + (servers.authority() == null ? " without TLS" : " with TLS") + trouble;
   }
 
-  @Override
-  public void close() {
-    Path file = keyFile;
-    if (file != null) {
-      try {
-        Files.deleteIfExists(file);
-      } catch (IOException _) {
-        file.toFile().deleteOnExit();
-      }
+  /// Deletes what the last handshake needed.
+  void cleanUp() {
+    KeyStoreFile own = keyStore;
+    if (own != null) {
+      own.delete();
     }
   }
 }

@@ -23,6 +23,7 @@ import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -107,12 +108,17 @@ class EtcdSecurityIT {
   }
 
   @Test
-  void aProgramGoesOnWhenTheServerHasForgottenItsUser() throws Exception {
+  void aProgramContinuesWithRenewedCertificatesAtAServerThatHasForgottenItsUser(
+      @TempDir Path renewed) throws Exception {
     KvServers servers = access(server.endpoints(), "root", "secret", own, own);
     try (KvStore store = new EtcdConnector().connect(servers)) {
       KvStore.Notices notices = store.watch(new KvWatch(KeyRange.ALL, 0)).get();
       // Its tokens are in its memory only.
       server.server(0).kill();
+      certificate(renewed);
+      for (String file : List.of("authority.pem", "node.pem", "node-key.pem")) {
+        Files.write(own.resolve(file), Files.readAllBytes(renewed.resolve(file)));
+      }
       server.server(0).start();
       KvAnswer.Stored stored = assertInstanceOf(KvAnswer.Stored.class, putAgain(store));
 

@@ -1,5 +1,6 @@
 package dev.dcore.adapters.zookeeper;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.ClientCertificate;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.kernel.identity.NodeId;
@@ -17,14 +19,23 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.testing.ClosedPort;
 import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.UnrecoverableKeyException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,6 +60,7 @@ class ZooKeeperSecurityIT {
     Files.writeString(
         both,
         Files.readString(own.resolve("node.pem")) + Files.readString(own.resolve("node-key.pem")));
+    writeInSec1(own); // All clients have their key in this older form.
     int port = ZooKeeperProcess.ports(1).getFirst();
     secure = "127.0.0.1:" + port;
     server =
@@ -66,6 +78,18 @@ class ZooKeeperSecurityIT {
                 .formatted(port, both, own.resolve("authority.pem")));
     // The first handshake loads TLS at both ends. On a busy machine that outlasts a connect.
     String _ = Recovery.await("a first handshake", ZooKeeperSecurityIT::trouble, String::isEmpty);
+  }
+
+  private static void writeInSec1(Path directory) throws IOException {
+    Path file = directory.resolve("node-key.pem");
+    PrivateKey key = ClientCertificate.read(directory.resolve("node.pem"), file).key();
+    PrivateKeyInfo info = PrivateKeyInfo.getInstance(key.getEncoded());
+    BigInteger secret = ECPrivateKey.getInstance(info.parsePrivateKey()).getKey();
+    byte[] sec1 =
+        new ECPrivateKey(256, secret, info.getPrivateKeyAlgorithm().getParameters()).getEncoded();
+    try (PemWriter out = new PemWriter(Files.newBufferedWriter(file))) {
+      out.writeObject(new PemObject("EC PRIVATE KEY", sec1));
+    }
   }
 
   /// Why a client that should get in does not; empty if it does.
@@ -101,6 +125,29 @@ class ZooKeeperSecurityIT {
         authority.resolve("authority.pem"),
         certificate.resolve("node.pem"),
         certificate.resolve("node-key.pem"));
+  }
+
+  @Test
+  void eachConnectionGetsTheCurrentCertificateInAnEncryptedFile(@TempDir Path directory)
+      throws Exception {
+    Path certificate = directory.resolve("node.pem");
+    Path key = directory.resolve("node-key.pem");
+    KeyStoreFile file = new KeyStoreFile(certificate, key);
+    List<Path> written = new ArrayList<>();
+    for (Path source : List.of(strange, own)) {
+      Files.write(certificate, Files.readAllBytes(source.resolve("node.pem")));
+      Files.write(key, Files.readAllBytes(source.resolve("node-key.pem")));
+      written.add(file.write());
+
+      KeyStore read =
+          KeyStore.getInstance(written.getLast().toFile(), file.password().toCharArray());
+      assertEquals(
+          ClientCertificate.read(certificate, key).chain().getFirst(),
+          read.getCertificate("client"));
+      assertThrows(UnrecoverableKeyException.class, () -> read.getKey("client", new char[0]));
+    }
+    file.delete();
+    assertEquals(List.of(), written.stream().filter(Files::exists).toList());
   }
 
   @Test

@@ -1,0 +1,69 @@
+package dev.dcore.adapters.zookeeper;
+
+import dev.dcore.io.identity.ClientCertificate;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Hands a certificate and its key to ZooKeeper's client, which reads them only from one file. The
+/// file is encrypted with a password that is only in memory, and lasts for one handshake.
+/// Thread-safe.
+final class KeyStoreFile {
+  static final String TYPE = "PKCS12";
+
+  private final Path certificate;
+  private final Path key;
+  private final String password = UUID.randomUUID().toString();
+  private @Nullable Path file;
+
+  KeyStoreFile(Path certificate, Path key) {
+    this.certificate = certificate;
+    this.key = key;
+  }
+
+  String password() {
+    return password;
+  }
+
+  /// Reads the user's files, which may have been renewed, and replaces the last file.
+  ///
+  /// @throws IOException in one sentence
+  synchronized Path write() throws IOException {
+    delete();
+    ClientCertificate own = ClientCertificate.read(certificate, key);
+    try {
+      KeyStore store = KeyStore.getInstance(TYPE);
+      store.load(null, null);
+      store.setKeyEntry(
+          "client", own.key(), password.toCharArray(), own.chain().toArray(Certificate[]::new));
+      Path written = Files.createTempFile("dcore-", ".p12");
+      file = written;
+      try (OutputStream out = Files.newOutputStream(written)) {
+        store.store(out, password.toCharArray());
+      }
+      return written;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(certificate + " cannot be used: " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new IOException("the temporary directory cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  synchronized void delete() {
+    Path last = file;
+    file = null;
+    try {
+      if (last != null) {
+        Files.deleteIfExists(last);
+      }
+    } catch (IOException _) {
+      // It is of no use without the password.
+    }
+  }
+}
