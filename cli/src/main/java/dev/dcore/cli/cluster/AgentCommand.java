@@ -220,8 +220,8 @@ public final class AgentCommand implements Callable<Integer> {
       paramLabel = "KIND",
       converter = Word.Kind.class,
       description =
-          "etcd or zookeeper: keeps shared keys and values at the servers of --endpoints, in place "
-              + "of --voters and --expect.")
+          "etcd or zookeeper: keeps shared keys and values at the servers of --endpoints. To share "
+              + "queues and kept topics as well, add --expect.")
   private @Nullable String coordinator;
 
   @SuppressWarnings("UnusedVariable") // The launcher has told the JVM; what is no size is refused.
@@ -438,9 +438,6 @@ public final class AgentCommand implements Callable<Integer> {
     }
     if (named != (coordinator != null)) {
       throw CommandFailed.usage("--coordinator and --endpoints go together");
-    }
-    if (coordinator != null && (!voters.isEmpty() || expected != null)) {
-      throw CommandFailed.usage("--coordinator takes the place of --voters and --expect");
     }
     if (insecure && joinToken != null) {
       throw CommandFailed.usage("--insecure and --join-token-file exclude each other");
