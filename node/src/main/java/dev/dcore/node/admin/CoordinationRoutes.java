@@ -16,6 +16,8 @@ import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.KeyWatch;
 import dev.dcore.node.Node;
+import dev.dcore.node.monitoring.Health;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.OptionalLong;
@@ -24,16 +26,29 @@ import java.util.concurrent.CompletableFuture;
 /// Routes by which programs that are no member use the coordinator of the cluster: its commands and
 /// questions in their own bytes, so that all of it works from outside as well.
 final class CoordinationRoutes {
+  /// Longer than an adapter takes to say why a call fails.
+  private static final long CHECK_MILLIS_MAX = 15_000;
+
   private final Node node;
 
   CoordinationRoutes(Node node, Routes routes) {
     this.node = node;
-    routes.get("/v1/coordinator", List.of(), _ -> json(guarantees()));
+    routes.get("/v1/coordinator", List.of("check"), this::describe);
     int most = StoreLimits.DEFAULT.requestBytesMax();
     routes.post("/v1/coordinator/execute", List.of(), most, (_, body) -> execute(body));
     routes.post("/v1/coordinator/ask", List.of("read"), most, this::ask).needs(Role.READ);
     routes.post("/v1/coordinator/keep-alive", List.of("lease"), this::keepAlive);
     routes.get("/v1/coordinator/watch", List.of("watch"), request -> watch(request, routes));
+  }
+
+  private Answer describe(Request request) throws RequestRefused {
+    String refusal = "check must be a number of milliseconds from 1 to " + CHECK_MILLIS_MAX;
+    long millis = request.numberOr("check", 0, 1, CHECK_MILLIS_MAX, refusal);
+    if (millis == 0) {
+      return json(guarantees());
+    }
+    Health health = Health.coordinator(node, Duration.ofMillis(millis));
+    return json(guarantees().with("problem", health.ok() ? null : health.reasons().getFirst()));
   }
 
   private JsonObject guarantees() {

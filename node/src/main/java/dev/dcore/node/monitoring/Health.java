@@ -1,7 +1,11 @@
 package dev.dcore.node.monitoring;
 
+import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -21,6 +25,16 @@ public record Health(List<String> reasons) {
 
   /// Any key that can be asked for.
   private static final byte[] ANY_KEY = new byte[1];
+
+  /// Changes nothing, since no version is negative. Yet it needs a majority of the servers, and a
+  /// full etcd refuses it.
+  private static final KvMutation PROBE =
+      new KvMutation.Txn(
+          List.of(
+              new KvCompare(
+                  ANY_KEY, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, new byte[0])),
+          List.of(new KvOp.Put(ANY_KEY, new byte[0])),
+          List.of());
 
   public Health {
     reasons = List.copyOf(reasons);
@@ -60,7 +74,7 @@ public record Health(List<String> reasons) {
 
   /// Whether the node is to get work: it has joined, does not drain or leave, its replica of a
   /// shared store has all that was acknowledged before the question, its cluster has no second
-  /// store, and its applications run.
+  /// store, its coordinator takes writes, and its applications run.
   public static Health ready(Node node) {
     Health live = live(node);
     if (!live.ok()) {
@@ -81,7 +95,32 @@ public record Health(List<String> reasons) {
       return no(conflict);
     }
     Health replica = node.replica().map(Health::caughtUp).orElseGet(() -> new Health(List.of()));
-    return replica.ok() ? serves(node) : replica;
+    Health stores = replica.ok() ? coordinator(node, PATIENCE) : replica;
+    return stores.ok() ? serves(node) : stores;
+  }
+
+  /// Whether the servers of the node's coordinator, if it has any, take a write within this time.
+  public static Health coordinator(Node node, Duration patience) {
+    if (!node.sharesKeyValues() || node.coordinator().equals("raft")) {
+      return new Health(List.of());
+    }
+    try {
+      var _ =
+          node.sharedKeyValues()
+              .store()
+              .execute(PROBE)
+              .copy()
+              .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
+      return new Health(List.of());
+    } catch (CompletionException e) {
+      return no(
+          e.getCause() instanceof TimeoutException
+              ? "%s does not answer %s within %s: look at its servers"
+                  .formatted(node.coordinator(), node.name(), TypedSpan.text(patience.toMillis()))
+              : "%s takes no writes from %s: %s"
+                  .formatted(node.coordinator(), node.name(), reason(e)));
+    }
   }
 
   private static Health serves(Node node) {
