@@ -10,6 +10,7 @@ import dev.dcore.kernel.catalogue.Health;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.transport.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -27,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,9 +72,17 @@ public final class Catalogue {
     this.node = node;
     this.host = host;
     this.store = store;
-    this.duty = new CatalogueDuty(node, this::onChange);
+    this.duty = new CatalogueDuty(node, numericOrEmpty(host), this::onChange);
     this.checks = new HealthChecks(node, threads, new HealthCheck(functions), this::onChecked);
     control.complete(store.control(CatalogueKeys.ALL, duty));
+  }
+
+  private static String numericOrEmpty(String host) {
+    try {
+      return numeric(new Address(host, 1)).host();
+    } catch (IllegalArgumentException _) {
+      return ""; // Whoever registers an instance here is told.
+    }
   }
 
   /// On the duty's thread.
@@ -128,12 +138,23 @@ public final class Catalogue {
   /// @throws KvStoreFailed when the store did not take it
   public Instance register(String service, int port, BooleanSupplier healthy)
       throws KvStoreFailed, InterruptedException {
-    Address address = numeric(new Address(host, port));
-    Registration registration =
-        new Registration(
-            service, address, List.of(), node, Registration.PROGRAM, INTERVAL.toNanos());
+    Registration registration = beside(service, port, List.of(), Registration.PROGRAM, INTERVAL);
     functions.put(HealthCheck.place(registration), healthy);
-    return register(registration);
+    return register(registration, CatalogueKeys.registerAtAgent(registration));
+  }
+
+  /// As [#register(String, Address, List, String, Duration)], at this node's own address. When the
+  /// node starts at another address, the instance moves there.
+  public Instance register(
+      String service, int port, List<String> tags, String check, Duration interval)
+      throws KvStoreFailed, InterruptedException {
+    Registration registration = beside(service, port, tags, check, interval);
+    return register(registration, CatalogueKeys.registerAtAgent(registration));
+  }
+
+  private Registration beside(
+      String service, int port, List<String> tags, String check, Duration interval) {
+    return new Registration(service, numeric(at(port)), tags, node, check, interval.toNanos());
   }
 
   /// Registers an instance, in place of the one at the same address. This node checks it from now
@@ -146,14 +167,14 @@ public final class Catalogue {
   public Instance register(
       String service, Address address, List<String> tags, String check, Duration interval)
       throws KvStoreFailed, InterruptedException {
-    return register(
-        new Registration(service, numeric(address), tags, node, check, interval.toNanos()));
+    Registration registration =
+        new Registration(service, numeric(address), tags, node, check, interval.toNanos());
+    return register(registration, CatalogueKeys.register(registration));
   }
 
-  private Instance register(Registration registration) throws KvStoreFailed, InterruptedException {
-    KvAnswer.Stored stored =
-        StoreCalls.await(
-            store.store().execute(CatalogueKeys.register(registration)), KvAnswer.Stored.class);
+  private Instance register(Registration registration, KvMutation write)
+      throws KvStoreFailed, InterruptedException {
+    KvAnswer.Stored stored = StoreCalls.await(store.store().execute(write), KvAnswer.Stored.class);
     Supplier<Optional<Instance>> known =
         () ->
             instances(registration.service()).stream()
@@ -198,10 +219,20 @@ public final class Catalogue {
   /// @return whether there were any
   public boolean remove(String service) throws KvStoreFailed, InterruptedException {
     String name = Registration.service(service);
-    return StoreCalls.await(
-                store.store().execute(CatalogueKeys.remove(name)), KvAnswer.Deleted.class)
-            .keys()
-        > 0;
+    KvAnswer.Deleted deleted =
+        StoreCalls.await(store.store().execute(CatalogueKeys.remove(name)), KvAnswer.Deleted.class);
+    awaitRemoved(name, deleted.revision(), _ -> true);
+    return deleted.keys() > 0;
+  }
+
+  /// Waits until this node has heard of a removal, so that it reads its own.
+  private void awaitRemoved(String service, long revision, Predicate<Instance> which)
+      throws KvStoreFailed, InterruptedException {
+    BooleanSupplier gone =
+        () -> instances(service).stream().filter(which).allMatch(it -> it.registered() > revision);
+    if (!Monitors.await(this, READ_TIMEOUT.toNanos(), gone)) {
+      throw new KvStoreFailed("it was removed, but this node lags and still lists it", true);
+    }
   }
 
   /// Removes one instance.
@@ -210,10 +241,11 @@ public final class Catalogue {
   public boolean remove(String service, Address address)
       throws KvStoreFailed, InterruptedException {
     String name = Registration.service(service);
+    Address at = numeric(address);
     KvAnswer.Decided decided =
         StoreCalls.await(
-            store.store().execute(CatalogueKeys.remove(name, numeric(address))),
-            KvAnswer.Decided.class);
+            store.store().execute(CatalogueKeys.remove(name, at)), KvAnswer.Decided.class);
+    awaitRemoved(name, decided.revision(), each -> each.address().equals(at));
     return decided.answers().getFirst() instanceof KvAnswer.Deleted deleted && deleted.keys() > 0;
   }
 

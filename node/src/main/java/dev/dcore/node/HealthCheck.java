@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.transport.Address;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One check of an instance: over HTTP, by a TCP connection, or by a function of this program. It
-/// reads only the status of an answer, and follows no redirection.
+/// reads only the final status of an answer, and follows no redirection.
 ///
 /// @param functions of this program, by [#place]
 record HealthCheck(Map<String, BooleanSupplier> functions) {
@@ -84,27 +85,51 @@ record HealthCheck(Map<String, BooleanSupplier> functions) {
             + host
             + "\r\nUser-Agent: dcore\r\nAccept: */*\r\nConnection: close\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-    InputStream in = socket.getInputStream();
-    byte[] status = new byte[STATUS_BYTES];
-    for (int read = 0; read < STATUS_BYTES; ) {
-      long left = (end - System.nanoTime()) / 1_000_000;
-      if (left <= 0) {
-        throw new SocketTimeoutException();
-      }
-      socket.setSoTimeout((int) left);
-      int more = in.read(status, read, STATUS_BYTES - read);
-      if (more < 0) {
-        return "no answer in HTTP";
-      }
-      read += more;
+    InputStream in = new BufferedInputStream(socket.getInputStream());
+    String code = status(socket, in, end);
+    // Interim answers come before the final one; after 101 there is no more HTTP.
+    while (code.startsWith("1") && !code.equals("101")) {
+      skipHead(socket, in, end);
+      code = status(socket, in, end);
     }
     readRest(socket, in);
-    String text = new String(status, StandardCharsets.ISO_8859_1);
-    if (!text.matches("HTTP/1\\.\\d \\d{3}")) {
+    if (code.isEmpty()) {
       return "no answer in HTTP";
     }
-    String code = text.substring(text.length() - 3);
     return code.startsWith("2") ? "" : "HTTP status " + code;
+  }
+
+  /// @return its three digits, or empty when no status comes next
+  private static String status(Socket socket, InputStream in, long end) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (text.length() < STATUS_BYTES) {
+      int next = read(socket, in, end);
+      if (next < 0) {
+        return "";
+      }
+      text.append((char) next);
+    }
+    return text.toString().matches("HTTP/1\\.\\d \\d{3}") ? text.substring(STATUS_BYTES - 3) : "";
+  }
+
+  /// Reads up to the empty line after the headers.
+  private static void skipHead(Socket socket, InputStream in, long end) throws IOException {
+    boolean empty = false;
+    for (int next = read(socket, in, end); next >= 0; next = read(socket, in, end)) {
+      if (next == '\n' && empty) {
+        return;
+      }
+      empty = next == '\n' || (empty && next == '\r');
+    }
+  }
+
+  private static int read(Socket socket, InputStream in, long end) throws IOException {
+    long left = (end - System.nanoTime()) / 1_000_000;
+    if (left <= 0) {
+      throw new SocketTimeoutException();
+    }
+    socket.setSoTimeout((int) left);
+    return in.read();
   }
 
   private static void readRest(Socket socket, InputStream in) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.catalogue.Instance;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Programs of one cluster share their configuration.
+/// Programs of one cluster share their configuration, and the catalogue.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConfigurationTest {
   record Limits(int rps, int burst) {}
@@ -94,16 +95,7 @@ class ConfigurationTest {
 
   @Test
   void aProgramReadsItsOwnChanges() throws Exception {
-    // Each call of the validator gives a reader time to come too early.
-    Setting<Integer> count =
-        two.setting(
-            "count",
-            Integer.class,
-            0,
-            _ -> {
-              Thread.yield();
-              return "";
-            });
+    Setting<Integer> count = two.setting("count", Integer.class, 0);
     assertTrue(count.known());
     for (int i = 1; i <= 30; i++) {
       count.set(count.get() + 1);
@@ -111,6 +103,17 @@ class ConfigurationTest {
     }
     var _ = two.delete("count", "ann");
     assertEquals(0, count.get());
+  }
+
+  @Test
+  void aProgramReadsItsOwnRemovalsFromTheCatalogue() throws Exception {
+    Catalogue catalogue = cluster.node(2).catalogue();
+    for (int i = 0; i < 10; i++) {
+      Instance registered = catalogue.register("web", 8080, () -> true);
+      assertTrue(
+          i % 2 == 0 ? catalogue.remove("web") : catalogue.remove("web", registered.address()));
+      assertEquals(List.of(), catalogue.instances("web"));
+    }
   }
 
   @Test

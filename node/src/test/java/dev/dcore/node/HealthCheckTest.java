@@ -28,6 +28,10 @@ class HealthCheckTest {
     "HTTP/1.0 200, ''",
     "HTTP/1.1 503 Unavailable, HTTP status 503",
     "HTTP/1.1 301 Moved, HTTP status 301",
+    "HTTP/1.1 100||HTTP/1.1 103 Early Hints|Link: </a.css>||HTTP/1.1 200 OK, ''",
+    "HTTP/1.1 103 Early Hints||HTTP/1.1 500 Error, HTTP status 500",
+    "HTTP/1.1 103 Early Hints, no answer in HTTP",
+    "HTTP/1.1 101 Switching Protocols, HTTP status 101",
     "SSH-2.0-OpenSSH_9.2, no answer in HTTP",
     "'', no answer in HTTP",
   })
@@ -38,7 +42,8 @@ class HealthCheckTest {
               () -> {
                 try (Socket client = server.accept()) {
                   byte[] _ = client.getInputStream().readNBytes(16);
-                  byte[] said = (answer + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
+                  byte[] said =
+                      (answer + "||").replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII);
                   client.getOutputStream().write(answer.isEmpty() ? new byte[0] : said);
                   client.shutdownOutput();
                   byte[] _ = client.getInputStream().readAllBytes();

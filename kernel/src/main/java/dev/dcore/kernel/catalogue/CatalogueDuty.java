@@ -5,6 +5,7 @@ import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
@@ -19,13 +20,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the catalogue for one agent, and tells the others the health of the instances that this
-/// agent checks. It never writes a registration.
+/// agent checks. It writes a registration only to take an instance along to the agent's new
+/// address.
 public final class CatalogueDuty implements Duty {
   private static final int KEY_PARTS = 3;
 
   /// The keys of one instance as they are. Either may be missing.
   private static final class Known {
     private @Nullable Registration registration;
+    private boolean atAgent;
     private long registered;
     private @Nullable Health health;
     private long healthRevision;
@@ -51,6 +54,7 @@ public final class CatalogueDuty implements Duty {
   }
 
   private final String agent;
+  private final String host;
   private final Consumer<SortedMap<String, List<Instance>>> listener;
 
   /// By service and address.
@@ -61,14 +65,25 @@ public final class CatalogueDuty implements Duty {
   /// What this agent has found, and the others shall know.
   private final SortedMap<Place, Health> found = new TreeMap<>();
 
+  /// Services that have an instance at an earlier address of this agent.
+  private final SortedSet<String> left = new TreeSet<>();
+
   private boolean complete;
 
   /// @param agent the name of this agent
+  /// @param host its IP address, as an [Address] has it; empty when that is not known
   /// @param listener hears once of all services, and then of each that has changed: of its
   ///   instances, which are none when it is gone
-  public CatalogueDuty(String agent, Consumer<SortedMap<String, List<Instance>>> listener) {
+  public CatalogueDuty(
+      String agent, String host, Consumer<SortedMap<String, List<Instance>>> listener) {
     this.agent = agent;
+    this.host = host;
     this.listener = listener;
+  }
+
+  /// Of an agent whose instances stay where they were registered.
+  public CatalogueDuty(String agent, Consumer<SortedMap<String, List<Instance>>> listener) {
+    this(agent, "", listener);
   }
 
   /// This agent has checked an instance.
@@ -92,6 +107,7 @@ public final class CatalogueDuty implements Duty {
       case CatalogueKeys.AT -> {
         known.registered = revision;
         known.registration = read(item, CatalogueKeys.REGISTRATIONS);
+        known.atAgent = Boolean.TRUE.equals(read(item, CatalogueKeys.AT_AGENT));
       }
       case CatalogueKeys.HEALTH -> {
         known.healthRevision = revision;
@@ -124,9 +140,11 @@ public final class CatalogueDuty implements Duty {
       complete = true;
       SortedMap<String, List<Instance>> news = new TreeMap<>();
       changed.forEach(service -> news.put(service, instances(service)));
+      left.addAll(changed);
       changed.clear();
       listener.accept(news);
     }
+    left.removeIf(service -> !takeAlong(service, writes));
     for (Iterator<Map.Entry<Place, Health>> each = found.entrySet().iterator(); each.hasNext(); ) {
       Map.Entry<Place, Health> next = each.next();
       Known known = known(next.getKey());
@@ -139,6 +157,61 @@ public final class CatalogueDuty implements Duty {
     }
   }
 
+  /// Moves the instances of a service that are at an earlier address of this agent.
+  ///
+  /// @return whether there are any
+  private boolean takeAlong(String service, Writes writes) {
+    boolean any = false;
+    for (Known known : services.getOrDefault(service, new TreeMap<>()).values()) {
+      Registration old = known.registration;
+      if (old != null && isLeftBehind(known)) {
+        any = true;
+        takeAlong(old, known.registered, writes);
+      }
+    }
+    return any;
+  }
+
+  private boolean isLeftBehind(Known known) {
+    Registration registration = known.registration;
+    return registration != null
+        && known.atAgent
+        && registration.agent().equals(agent)
+        && !host.isEmpty()
+        && !registration.address().host().equals(host);
+  }
+
+  private void takeAlong(Registration old, long registered, Writes writes) {
+    String service = old.service();
+    Address to = new Address(host, old.address().port());
+    Known there = known(new Place(service, to.toString()));
+    Registration other = there == null ? null : there.registration;
+    byte[] from = CatalogueKeys.key(service, CatalogueKeys.AT, old.address().toString());
+    List<KvOp> steps = new ArrayList<>();
+    steps.add(
+        KvOp.Delete.of(CatalogueKeys.key(service, CatalogueKeys.HEALTH, old.address().toString())));
+    if (there == null || other == null) {
+      steps.add(KvOp.Delete.of(from));
+      steps.add(CatalogueKeys.registerAtAgent(old.at(to)));
+    } else if (!there.atAgent || other.agent().equals(agent)) {
+      steps.add(KvOp.Delete.of(from)); // It was registered there anew.
+    } else if (there.healthRevision == 0) {
+      // Another agent had this address before. Its instance waits at the old one until it is back.
+      steps.add(CatalogueKeys.registerAtAgent(other.at(old.address())));
+      steps.add(CatalogueKeys.registerAtAgent(old.at(to)));
+    } else {
+      return; // That agent still vouches for it.
+    }
+    List<KvCompare> unchanged =
+        List.of(
+            KvCompare.revisionIs(from, registered),
+            KvCompare.revisionIs(
+                CatalogueKeys.key(service, CatalogueKeys.AT, to.toString()),
+                there == null ? 0 : there.registered));
+    writes.write(
+        "move " + service + "/" + old.address(), new KvMutation.Txn(unchanged, steps, List.of()));
+  }
+
   private @Nullable Known known(Place place) {
     SortedMap<String, Known> instances = services.get(place.service);
     return instances == null ? null : instances.get(place.address);
@@ -148,6 +221,7 @@ public final class CatalogueDuty implements Duty {
     Registration registration = known.registration;
     return registration != null
         && registration.agent().equals(agent)
+        && !isLeftBehind(known)
         && known.registered == checked.registered();
   }
 

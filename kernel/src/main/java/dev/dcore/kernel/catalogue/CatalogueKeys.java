@@ -47,6 +47,10 @@ public final class CatalogueKeys {
                       in.text(6),
                       in.number(7)));
 
+  /// One more field of a registration's bytes: whether it moves with its agent.
+  static final RecordCodec<Boolean> AT_AGENT =
+      RecordCodec.<Boolean>of("registration").flag(8, flag -> flag).build(in -> in.flag(8));
+
   public static final RecordCodec<Health> HEALTHS = RecordCodec.plain("health", Health.class);
 
   private CatalogueKeys() {}
@@ -55,6 +59,14 @@ public final class CatalogueKeys {
   public static KvMutation register(Registration registration) {
     byte[] key = key(registration.service(), AT, registration.address().toString());
     return new KvOp.Put(key, REGISTRATIONS.encode(registration));
+  }
+
+  /// As [#register], of an instance on its agent's host: it moves along when the agent starts at
+  /// another address.
+  public static KvOp.Put registerAtAgent(Registration registration) {
+    byte[] key = key(registration.service(), AT, registration.address().toString());
+    return new KvOp.Put(
+        key, Bytes.joined(REGISTRATIONS.encode(registration), AT_AGENT.encode(true)));
   }
 
   /// Removes all instances of a service.

@@ -44,6 +44,10 @@ public record Registration(
     }
   }
 
+  Registration at(Address other) {
+    return new Registration(service, other, tags, agent, check, intervalNanos);
+  }
+
   /// The name of a service as it is kept.
   ///
   /// @throws IllegalArgumentException in one sentence, when it is not legal

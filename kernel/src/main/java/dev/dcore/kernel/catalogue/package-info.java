@@ -1,8 +1,8 @@
 /// The service catalogue: programs that offer something at an address, and whether they are well.
 /// Start with [CatalogueDuty], which follows the catalogue's keys.
 ///
-/// Invariant: this package writes the health of an instance only together with a comparison of its
-/// registration. So nothing that comes late brings back what was removed.
+/// Invariant: this package writes the health or the new address of an instance only together with a
+/// comparison of its registration. So nothing that comes late brings back what was removed.
 @NullMarked
 package dev.dcore.kernel.catalogue;
 

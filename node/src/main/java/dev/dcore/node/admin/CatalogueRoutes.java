@@ -116,9 +116,12 @@ final class CatalogueRoutes {
       throw new RequestRefused(400, "a program registers its own function, by the API of a node");
     }
     Duration interval = QueueRoutes.millis(request, "interval", 1, Catalogue.INTERVAL.toMillis());
-    Address address = host == null ? catalogue.at(port) : new Address(host, port);
+    String service = service(request);
+    List<String> tags = request.texts("tag");
     Instance registered =
-        catalogue.register(service(request), address, request.texts("tag"), check, interval);
+        host == null
+            ? catalogue.register(service, port, tags, check, interval)
+            : catalogue.register(service, new Address(host, port), tags, check, interval);
     return instance(registered).with("service", registered.registration().service());
   }
 
