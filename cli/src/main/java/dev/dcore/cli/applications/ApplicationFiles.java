@@ -201,20 +201,26 @@ public final class ApplicationFiles {
   /// @return names of the copies
   public static List<String> check(List<Path> given, Path folder) throws CommandFailed {
     List<String> names = new ArrayList<>();
-    List<ApplicationSpec> specs = new ArrayList<>();
     for (Path each : given) {
-      Path copy = keep(each, folder);
-      names.add(copy.getFileName().toString());
-      for (Application application : load(copy)) {
-        specs.add(spec(application));
-      }
+      names.add(keep(each, folder).getFileName().toString());
     }
     try {
-      var _ = new Supervisor(specs);
+      var _ = new Supervisor(specs(folder, names));
     } catch (IllegalArgumentException e) {
       throw new CommandFailed(e.getMessage() + ": name all applications, each with --app", e);
     }
     return names;
+  }
+
+  /// @param copies names in that folder
+  static List<ApplicationSpec> specs(Path folder, List<String> copies) throws CommandFailed {
+    List<ApplicationSpec> specs = new ArrayList<>();
+    for (String copy : copies) {
+      for (Application application : load(folder.resolve(copy))) {
+        specs.add(spec(application));
+      }
+    }
+    return specs;
   }
 
   private static ApplicationSpec spec(Application application) throws CommandFailed {

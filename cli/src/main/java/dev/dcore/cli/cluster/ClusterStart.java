@@ -233,8 +233,23 @@ final class ClusterStart {
     for (var each : started.entrySet()) {
       if (!each.getValue().isAlive()) {
         String why = launcher.lastWords(each.getKey());
+        forgetRefusedState(cluster, each.getKey(), dataDirectory);
         throw new CommandFailed("the agent " + each.getKey().name() + " did not start: " + why);
       }
+    }
+  }
+
+  /// An agent that has ended without moving its state would do so at every later start. So the kind
+  /// of state that it has goes on record again.
+  static void forgetRefusedState(ClusterFile cluster, RecordedNode ended, Path dataDirectory)
+      throws CommandFailed {
+    Path home = ended.directory(dataDirectory);
+    try {
+      if (StateKind.of(cluster.state(), home).moves(home)) {
+        cluster.withState(StateKind.of("", home).name()).write(dataDirectory);
+      }
+    } catch (IOException _) {
+      // The agent's last words say so.
     }
   }
 

@@ -6,6 +6,7 @@ import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.agents.ClusterLock;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.applications.ApplicationFiles;
+import dev.dcore.cli.applications.ApplicationStart;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.MemorySize;
@@ -234,6 +235,9 @@ public final class UpCommand extends AskingCommand {
         ClusterFile _ = withCoordinator(cluster, dataDirectory); // Its server may have ended.
         System.err.println("all " + cluster.nodes().size() + " agents are already running");
       }
+      if (startsSome || !applications.isEmpty()) {
+        awaitApplications(now, dataDirectory);
+      }
     }
     ClusterStatus status = ClusterStatus.look(agents, agents.recorded()).justStarted();
     System.out.print(status.render(output.json(), dataDirectory));
@@ -256,6 +260,30 @@ public final class UpCommand extends AskingCommand {
                 + "seconds later",
             seconds));
     return started;
+  }
+
+  /// One that was not asked for now does not keep the cluster from being started.
+  private void awaitApplications(ClusterFile cluster, Path dataDirectory)
+      throws CommandFailed, InterruptedException {
+    if (cluster.applications().isEmpty()) {
+      return;
+    }
+    String missing =
+        ApplicationStart.await(
+            () -> cluster.nodes().getFirst().client(dataDirectory).get("/v1/overview"),
+            copies(dataDirectory),
+            cluster.applications(),
+            cluster.nodes().size(),
+            gate::isClosed);
+    gate.pass(() -> {});
+    if (missing.isEmpty()) {
+      return;
+    }
+    String said = missing + "; the agents keep running and try again: see `dcore app list`";
+    if (!applications.isEmpty()) {
+      throw new CommandFailed(said);
+    }
+    System.err.println(DataDirectory.inCommands(dataDirectory, said));
   }
 
   /// Lets agents run other applications, one after another.

@@ -40,6 +40,20 @@ class ClusterPlanTest {
   }
 
   @Test
+  void aKindOfStateThatAnAgentRefusedIsNotPlannedAgain() throws Exception {
+    ClusterFile wished = plan(1, null).cluster().withState("memory");
+    wished.write(directory);
+    RecordedNode node = wished.nodes().getFirst();
+    ClusterStart.forgetRefusedState(wished, node, directory);
+    assertEquals("memory", plan(null, null).cluster().state(), "it ended for another reason");
+
+    Files.createDirectories(node.directory(directory).resolve("state/rocksdb.1"));
+    ClusterStart.forgetRefusedState(wished, node, directory);
+
+    assertEquals("rocksdb", plan(null, null).cluster().state());
+  }
+
+  @Test
   void recordedNodesKeepTheirPorts() throws Exception {
     ClusterPlan first = plan(2, null);
     first.cluster().write(directory);

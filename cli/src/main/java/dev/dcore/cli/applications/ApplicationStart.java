@@ -1,0 +1,101 @@
+package dev.dcore.cli.applications;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/// Waits until the agents of a cluster run their applications.
+public final class ApplicationStart {
+  /// A share whose owner has crashed waits ten seconds for its lease, and then has to start.
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration PROGRESS = Duration.ofSeconds(5);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /// An application on each node that has failed so often in a row is not waited for.
+  private static final int FAILURES_MAX = 3;
+
+  /// What does not run yet.
+  ///
+  /// @param reason empty when all runs
+  /// @param hopeless whether it is not worth waiting for
+  record Missing(String reason, boolean hopeless) {}
+
+  /// Asks an agent for the overview of its cluster.
+  @FunctionalInterface
+  public interface Overviews {
+    JsonObject next() throws IOException;
+  }
+
+  private ApplicationStart() {}
+
+  /// @param copies names of the applications' copies in the folder
+  /// @param agents number of agents that run them
+  /// @return why one does not run, or empty
+  public static String await(
+      Overviews overviews, Path folder, List<String> copies, int agents, BooleanSupplier cancelled)
+      throws CommandFailed, InterruptedException {
+    List<ApplicationSpec> specs = ApplicationFiles.specs(folder, copies);
+    long begun = System.nanoTime();
+    long told = begun;
+    while (true) {
+      Missing missing;
+      try {
+        missing = missing(overviews.next(), specs, agents);
+      } catch (IOException e) {
+        missing = new Missing("the agents do not say what they run: " + e.getMessage(), false);
+      }
+      long now = System.nanoTime();
+      boolean over = now - begun > TIMEOUT.toNanos() || cancelled.getAsBoolean();
+      if (missing.reason.isEmpty() || missing.hopeless || over) {
+        return missing.reason;
+      }
+      if (now - told > PROGRESS.toNanos()) {
+        told = now;
+        System.err.println("waiting, because " + missing.reason + "…");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  static Missing missing(JsonObject overview, List<ApplicationSpec> specs, int agents)
+      throws IOException {
+    Missing first = new Missing("", false);
+    for (ApplicationSpec spec : specs) {
+      Missing missing = missing(overview, spec, spec.isPlaced() ? spec.shares() : agents);
+      if (missing.hopeless) {
+        return missing;
+      }
+      first = first.reason.isEmpty() ? missing : first;
+    }
+    return first;
+  }
+
+  private static Missing missing(JsonObject overview, ApplicationSpec spec, int runs)
+      throws IOException {
+    int running = 0;
+    String reason = "the application " + spec.name() + " does not run";
+    String why = " yet";
+    for (JsonObject member : overview.list("members")) {
+      for (JsonObject run : member.list("applications")) {
+        if (!run.text("name").equals(spec.name())) {
+          continue;
+        }
+        if (run.text("state").equals("running")) {
+          running++;
+        } else if (!run.text("note").isEmpty()) {
+          why = " on " + member.text("name") + ": " + run.text("note");
+          if (!spec.isPlaced() && run.number("failures") >= FAILURES_MAX) {
+            return new Missing(reason + why, true);
+          }
+        }
+      }
+    }
+    return new Missing(running >= runs ? "" : reason + why, false);
+  }
+}
