@@ -118,7 +118,7 @@ public final class Barrier {
   private boolean awaitEnd(long round, Grant place, long end)
       throws KvStoreFailed, InterruptedException {
     KvStore.Notices notices =
-        StoreCalls.await(loop.store().watch(new KvWatch(KvOp.only(state), 0)));
+        StoreCalls.await(loop.watches().watch(new KvWatch(KvOp.only(state), 0)));
     try {
       while (round(look()) == round) {
         var next = notices.next();

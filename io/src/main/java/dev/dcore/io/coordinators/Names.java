@@ -36,6 +36,12 @@ final class Names {
     return ROOT + kind + "/" + escape(name) + "/";
   }
 
+  /// The prefix of all keys of the same kind as this one, such as `dcore/lock/`.
+  static String kind(byte[] key) {
+    String text = text(key);
+    return text.substring(0, text.indexOf('/', ROOT.length()) + 1);
+  }
+
   /// A name without slashes, so that no name is the beginning of another.
   static String escape(String name) {
     return name.replace("%", "%25").replace("/", "%2F");

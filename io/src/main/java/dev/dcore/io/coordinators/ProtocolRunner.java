@@ -2,6 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.Protocol;
+import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.store.KvAnswer;
@@ -66,8 +67,7 @@ final class ProtocolRunner {
       case HolderEffect.Watch(int request, var watch) -> {
         watching.add(request);
         var _ =
-            loop.store()
-                .watch(watch)
+            (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
                 .whenComplete((begun, failure) -> loop.run(() -> onBegun(request, begun, failure)));
       }
       case HolderEffect.EndWatch(int request) -> {

@@ -40,12 +40,14 @@ final class SessionLoop implements AutoCloseable {
 
   private final AtomicLong contenders = new AtomicLong();
   private final LocalQueues callers = new LocalQueues();
+  private final SharedWatches watches;
 
   /// Done when it begins to close.
   private final CompletableFuture<String> closing = new CompletableFuture<>();
 
   SessionLoop(KvStore store, Duration lease) {
     this.store = store;
+    this.watches = new SharedWatches(store);
     this.leaseNanos = lease.toNanos();
     loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
@@ -77,6 +79,10 @@ final class SessionLoop implements AutoCloseable {
 
   KvStore store() {
     return store;
+  }
+
+  SharedWatches watches() {
+    return watches;
   }
 
   LocalQueues callers() {

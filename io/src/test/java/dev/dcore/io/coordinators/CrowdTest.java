@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchNotice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +25,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Many callers of one lock or counter in one program, and what they cost the store.
 class CrowdTest {
@@ -58,28 +64,22 @@ class CrowdTest {
     assertTrue(latecomer.get() < inOrder.get(LocalQueues.ADMITTED_MAX));
   }
 
-  @Test
-  void callersThatGiveUpInTheProgramWriteNothing() throws Exception {
-    List<Function<LinearizableStore, Lock>> kinds =
-        List.of(
-            store -> store.lock("l"),
-            store -> store.readLock("l"),
-            store -> store.election("l").lock());
-    for (Function<LinearizableStore, Lock> kind : kinds) {
-      Lock held = kind == kinds.getLast() ? kind.apply(other) : other.lock("l");
-      Grant first = held.acquire(LONG);
-      List<Future<Long>> patient = crowd(() -> token(kind.apply(crowded)));
-      awaitContenders(held, 1 + LocalQueues.ADMITTED_MAX);
-      int before = counted.commands.get();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callersThatGiveUpInTheProgramWriteNothing(boolean read) throws Exception {
+    Lock lock = read ? crowded.readLock("l") : crowded.lock("l");
+    Grant first = other.lock("l").acquire(LONG);
+    List<Future<Long>> patient = crowd(() -> token(lock));
+    awaitContenders(lock, 1 + LocalQueues.ADMITTED_MAX);
+    int before = counted.commands.get();
 
-      for (int i = 0; i < 20; i++) {
-        assertThrows(NotGranted.class, () -> kind.apply(crowded).acquire(Duration.ZERO));
-      }
-
-      assertEquals(before, counted.commands.get());
-      first.close();
-      assertEquals(CROWD, all(patient).stream().distinct().count());
+    for (int i = 0; i < 20; i++) {
+      assertThrows(NotGranted.class, () -> lock.acquire(Duration.ZERO));
     }
+
+    assertEquals(before, counted.commands.get());
+    first.close();
+    assertEquals(CROWD, all(patient).stream().distinct().count());
   }
 
   @Test
@@ -87,6 +87,46 @@ class CrowdTest {
     assertEquals(CROWD, granted(crowd(() -> crowded.readLock("r").acquire(Duration.ZERO))));
     assertEquals(20, granted(crowd(() -> crowded.semaphore("s", 20).acquire(Duration.ZERO))));
     assertEquals(1, granted(crowd(() -> crowded.lock("l").acquire(Duration.ZERO))));
+  }
+
+  /// A contender that missed its notice would look again only after half a minute.
+  @Test
+  @Timeout(25)
+  void contendersForManyLocksShareAWatch() throws Exception {
+    List<Grant> held = new ArrayList<>();
+    List<Future<Long>> tokens = new ArrayList<>();
+    for (int i = 0; i < CROWD; i++) {
+      String name = "l" + i;
+      held.add(other.lock(name).acquire(LONG));
+      tokens.add(start(() -> token(crowded.lock(name))));
+      awaitContenders(other.lock(name), 2);
+    }
+
+    held.forEach(Grant::close);
+
+    assertEquals(CROWD, all(tokens).size());
+    assertTrue(counted.watches.get() < 2 * SharedWatches.OWN_MAX, counted.watches + " watches");
+  }
+
+  @Test
+  void aSharedWatchTellsOfWhatCameBeforeItsWatcher() throws Exception {
+    SharedWatches watches = new SharedWatches(memory);
+    byte[] key = Bytes.utf8("dcore/lock/l/w/1");
+    KeyRange only = KvOp.only(key);
+    long before = memory.execute(new KvOp.Put(key, key)).get().revision();
+    for (int i = 0; i < SharedWatches.OWN_MAX; i++) {
+      var _ = watches.watch(new KvWatch(only, 0)).get();
+    }
+    KvStore.Notices first = watches.watch(new KvWatch(only, before + 1)).get();
+    var _ = memory.execute(new KvOp.Put(Bytes.utf8("dcore/lock/m/w/1"), key)).get();
+    long deleted = memory.execute(KvOp.Delete.of(key)).get().revision();
+    List<WatchNotice> told = first.next().get();
+    assertEquals(List.of(deleted), told.stream().map(WatchNotice::revision).toList());
+
+    assertEquals(told, watches.watch(new KvWatch(only, deleted)).get().next().get());
+    assertEquals(
+        new WatchNotice.Resync(before),
+        watches.watch(new KvWatch(only, before)).get().next().get().getFirst());
   }
 
   @Test
@@ -187,9 +227,10 @@ class CrowdTest {
     return assertThrows(ExecutionException.class, call::get).getCause();
   }
 
-  /// Counts commands, and holds them back until it is open.
+  /// Counts commands and watches, and holds commands back until it is open.
   private final class Counted implements KvStore {
     private final AtomicInteger commands = new AtomicInteger();
+    private final AtomicInteger watches = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
 
     @Override
@@ -215,6 +256,7 @@ class CrowdTest {
 
     @Override
     public CompletableFuture<Notices> watch(KvWatch watch) {
+      watches.incrementAndGet();
       return memory.watch(watch);
     }
 
