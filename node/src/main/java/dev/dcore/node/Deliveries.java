@@ -185,13 +185,15 @@ final class Deliveries implements Outlet {
   }
 
   FeedWatch<MemberChange> watch(Predicate<Command> loop) {
-    return changes.watch(watch -> send(loop, Command.ListMembers::new, snapshots, watch));
+    return changes.watch(snapshotBy(loop));
   }
 
   Watch<MemberChange> watchFromNow(Predicate<Command> loop) {
-    FeedWatch<MemberChange> watch = watch(loop);
-    changes.resync(watch, null);
-    return watch;
+    return changes.watchFromNow(snapshotBy(loop));
+  }
+
+  private Predicate<FeedWatch<MemberChange>> snapshotBy(Predicate<Command> loop) {
+    return watch -> send(loop, Command.ListMembers::new, snapshots, watch);
   }
 
   @Override

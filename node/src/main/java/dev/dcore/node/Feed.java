@@ -35,19 +35,27 @@ final class Feed<T> {
     return Optional.ofNullable(latest);
   }
 
-  /// A watch that begins with a snapshot.
+  /// A watch that begins with a snapshot. It asks for that now, and not at its first poll: so it
+  /// sees what its owner causes in between, also events that no snapshot contains.
   ///
   /// @param requestSnapshot makes [#resync] be called soon; false when there is no room for that
-  FeedWatch<T> watch(Predicate<FeedWatch<T>> requestSnapshot) {
-    return new FeedWatch<>(this, requestSnapshot);
+  synchronized FeedWatch<T> watch(Predicate<FeedWatch<T>> requestSnapshot) {
+    FeedWatch<T> watch = new FeedWatch<>(this, requestSnapshot);
+    watch.askForSnapshot();
+    return watch;
+  }
+
+  /// As [#watch], but it begins with what is published next.
+  synchronized FeedWatch<T> watchFromNow(Predicate<FeedWatch<T>> requestSnapshot) {
+    FeedWatch<T> watch = new FeedWatch<>(this, requestSnapshot);
+    watch.resync(null);
+    return watch;
   }
 
   /// A watch that begins with the latest, if there is any. What is published is whole, so that the
   /// latest is the snapshot too.
   FeedWatch<T> watchLatest() {
-    FeedWatch<T> watch = watch(this::resyncWithLatest);
-    resyncWithLatest(watch);
-    return watch;
+    return watch(this::resyncWithLatest);
   }
 
   synchronized void publish(T next) {

@@ -38,9 +38,7 @@ final class FeedWatch<T> implements Watch<T> {
         if (next != null || isClosed()) {
           return next;
         }
-        if (cursor == null && !asked) {
-          asked = requestSnapshot.test(this);
-        }
+        askForSnapshot();
         T state = take();
         long left = timeout.toNanos() - (System.nanoTime() - begun);
         if (state != null || left <= 0) {
@@ -66,6 +64,13 @@ final class FeedWatch<T> implements Watch<T> {
         end = feed.window.end();
       }
       feed.notifyAll();
+    }
+  }
+
+  /// Does nothing unless a snapshot is needed and not yet requested.
+  void askForSnapshot() {
+    if (cursor == null && !asked) {
+      asked = requestSnapshot.test(this);
     }
   }
 

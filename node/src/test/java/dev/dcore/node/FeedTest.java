@@ -66,18 +66,27 @@ class FeedTest {
   @Test
   void whatWasPublishedBeforeTheSnapshotIsNotSeenTwice() throws Exception {
     feed.publish("a");
+    Watch<String> later = feed.watch(this::wish);
+
+    assertEquals("snapshot 2", later.poll(EVER));
+    assertNull(later.poll(NOW));
+  }
+
+  @Test
+  void whatIsPublishedBeforeTheFirstPollIsSeen() throws Exception {
+    feed.publish("a");
 
     assertEquals("snapshot 1", watch.poll(EVER));
-    assertNull(watch.poll(NOW));
+    assertEquals("a", watch.poll(Duration.ZERO));
   }
 
   @Test
   void aWishThatFoundNoRoomIsRepeated() throws Exception {
     grantsWishes = false;
-    assertNull(watch.poll(Duration.ZERO));
+    Watch<String> refused = feed.watch(this::wish);
     grantsWishes = true;
 
-    assertEquals("snapshot 2", watch.poll(EVER));
+    assertEquals("snapshot 3", refused.poll(EVER));
   }
 
   @Test

@@ -39,13 +39,8 @@ public final class JoinCommand extends AskingCommand {
 
   private int join(AdminClient agent) throws IOException, CommandFailed {
     try (AdminClient.Events events = agent.stream("/v1/events")) {
-      // The stream begins with a snapshot, and omits a refusal that comes before it.
-      String snapshot = events.next(System.nanoTime() + LIMIT.toNanos());
-      if (snapshot == null) {
-        throw new CommandFailed(agent.name() + " does not list its members: see `dcore doctor`");
-      }
       List<String> asked = agent.post("/v1/join", "member", member).texts("asked");
-      String found = await(agent.name(), snapshot, events, asked);
+      String found = await(agent.name(), events, asked);
       if (found == null) {
         throw new CommandFailed(
             member
@@ -61,11 +56,10 @@ public final class JoinCommand extends AskingCommand {
     }
   }
 
-  private static @Nullable String await(
-      String name, String snapshot, AdminClient.Events events, List<String> asked)
+  private static @Nullable String await(String name, AdminClient.Events events, List<String> asked)
       throws CommandFailed, IOException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    for (String line = snapshot; line != null; line = events.next(deadline)) {
+    for (String line = events.next(deadline); line != null; line = events.next(deadline)) {
       JsonObject event = JsonObject.parse(line);
       if (event.text("kind").equals("join-refused")) {
         throw new CommandFailed(name + " cannot join: " + event.text("reason"));
