@@ -426,7 +426,7 @@ public final class KvCommand extends CommandGroup {
           if (from == 0 || !said.text("type").equals("begin")) {
             from = Math.max(from, said.number("position") + 1);
           }
-          System.out.print(output.json() ? ShownText.json(line) + "\n" : text(said, prefix));
+          System.out.print(output.json() ? ShownText.json(line) + "\n" : text(said, prefix, from));
           System.out.flush();
         }
       } catch (AdminClient.Refused e) {
@@ -436,7 +436,8 @@ public final class KvCommand extends CommandGroup {
       }
     }
 
-    static String text(JsonObject said, String prefix) throws IOException {
+    /// @param from the first position whose changes follow
+    static String text(JsonObject said, String prefix, long from) throws IOException {
       long position = said.number("position");
       return switch (said.text("type")) {
         case "begin" ->
@@ -444,7 +445,7 @@ public final class KvCommand extends CommandGroup {
                 + " reports changes of "
                 + (prefix.isEmpty() ? "all keys" : "keys with the prefix \"" + prefix + "\"")
                 + " from "
-                + position
+                + from
                 + " on\n";
         case "resync" -> position + " resync\n";
         default -> {

@@ -38,4 +38,12 @@ class KvTextTest {
       assertEquals(each.getValue(), KvCommand.value(new JsonObject(new LinkedHashMap<>(item))));
     }
   }
+
+  @Test
+  void aWatchNamesItsFirstPositionAndNotThatOfTheAgent() throws Exception {
+    JsonObject begin =
+        new JsonObject().with("type", "begin").with("name", "n1").with("position", 5011);
+    assertEquals(
+        "n1 reports changes of all keys from 5009 on\n", KvCommand.Watch.text(begin, "", 5009));
+  }
 }
