@@ -132,7 +132,11 @@ class CoordinationCommandsTest {
     agent.node().group().orElseThrow().keyValues().put(raw, raw).get();
     assertEquals(0, run("kv", "put", "leased", "1", "--ttl", "1h").exitCode());
     Path file = directory.resolve("all.export");
-    assertTrue(run("coordinator", "export", file.toString()).out().contains("left out 1"));
+    String said = run("coordinator", "export", file.toString()).out();
+    // An agent that has hosted a resource keeps a key with a lease too.
+    boolean hosts = run("kv", "list", "dcore/resource/host/").succeeded().out().contains("/host/");
+    assertTrue(said.contains("left out " + (hosts ? 2 : 1)), said);
+    assertTrue(said.contains("queues, topics"), said);
     agent.node().group().orElseThrow().keyValues().delete(raw).get();
 
     List<String> lines = Files.readAllLines(file);
@@ -153,6 +157,32 @@ class CoordinationCommandsTest {
     agent.node().group().orElseThrow().keyValues().put(raw, new byte[1]).get();
     run("coordinator", "import", file.toString()).is(1, "1 key had another value");
     assertEquals(0, run("coordinator", "import", "--replace", file.toString()).exitCode());
+  }
+
+  /// The program's session is older than the import.
+  @Test
+  void fencingTokensRiseThroughAnImportAndTheNextExport() throws Exception {
+    long old = 5_000_000_000L;
+    Path file = directory.resolve("tokens.export");
+    Files.writeString(file, "{\"format\": 1}\n{\"keys\": 0, \"fencingToken\": " + old + "}\n");
+    long token;
+    try (LinearizableStore store = DcoreClient.connect(home).coordination("holder")) {
+      store.lock("moved").acquire(Duration.ofSeconds(10)).close();
+
+      run("coordinator", "import", file.toString()).succeeded();
+
+      try (Grant grant = store.lock("moved").acquire(Duration.ofSeconds(10))) {
+        token = grant.fencingToken();
+        assertTrue(token > old, "token " + token);
+        assertEquals(token, store.lock("moved").contenders().getFirst().fencingToken());
+      }
+    }
+    run("resource", "create", "moved", "--type", "t").succeeded();
+    String resource = run("resource", "explain", "moved", "--json").succeeded().out();
+    assertTrue(JsonObject.parse(resource).number("fencingToken") > old, resource);
+    run("resource", "delete", "moved").succeeded();
+    run("coordinator", "export", file.toString()).succeeded();
+    assertTrue(JsonObject.parse(Files.readAllLines(file).getLast()).number("fencingToken") > token);
   }
 
   @Test

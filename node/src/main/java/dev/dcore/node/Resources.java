@@ -472,8 +472,9 @@ public final class Resources {
         throw new KvStoreFailed(option.refusal(), false);
       }
     }
+    long token = look(inventory -> inventory.tokenAt(reached));
     long revision =
-        change(name, now -> Orders.move(name, now, to.id(), "it was moved there", reached));
+        change(name, now -> Orders.move(name, now, to.id(), "it was moved there", token));
     awaitUntil(() -> !isOlder(name, revision), PLACED.toMillis());
     if (isOlder(name, revision)) {
       throw deaf();

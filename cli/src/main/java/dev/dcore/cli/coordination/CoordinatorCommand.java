@@ -97,7 +97,8 @@ public final class CoordinatorCommand extends CommandGroup {
       name = "export",
       description = {
         "Writes all keys and values to a file.",
-        "Keys that go with a lease are left out. What is written meanwhile may be missing."
+        "Keys that go with a lease are left out. What is written meanwhile may be missing.",
+        "Queues, topics and your own state machines are only in a backup."
       })
   static final class Export extends AskingCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "Replaced if it exists.")
@@ -116,7 +117,9 @@ public final class CoordinatorCommand extends CommandGroup {
                     + Output.count(written.keys(), "key")
                     + (written.leftOut() == 0
                         ? ""
-                        : ", and left out " + written.leftOut() + " that go with a lease"));
+                        : ", and left out " + written.leftOut() + " that go with a lease")
+                    + "; queues, topics and your own state machines are not exported: `dcore"
+                    + " backup` has them");
       } catch (KvStoreFailed e) {
         throw new CommandFailed(String.valueOf(e.getMessage()), e);
       } catch (NoSuchFileException e) {
@@ -134,7 +137,7 @@ public final class CoordinatorCommand extends CommandGroup {
         "Adds the keys and values of such a file.",
         "A key that is there with another value stays, unless --replace is given; the command then "
             + "exits 1. It can be repeated.",
-        "Fencing tokens begin anew with another coordinator: let storage forget its highest one."
+        "Fencing tokens continue above those of the coordinator that wrote the file."
       })
   static final class Import extends AskingCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "Written by `export`.")
@@ -148,11 +151,21 @@ public final class CoordinatorCommand extends CommandGroup {
       try (LinearizableStore store = CoordinationOptions.open(agents)) {
         ExportFile.Taken taken = ExportFile.read(store.store(), file, replace);
         JsonObject json =
-            new JsonObject().with("keys", taken.keys()).with("different", taken.different());
+            new JsonObject()
+                .with("keys", taken.keys())
+                .with("different", taken.different())
+                .with("tokensRise", taken.tokensRise());
         int exitCode =
             output.line(
                 json,
-                _ -> "the store has " + Output.count(taken.keys(), "key") + " as in the file");
+                _ ->
+                    "the store has "
+                        + Output.count(taken.keys(), "key")
+                        + " as in the file"
+                        + (taken.tokensRise()
+                            ? ""
+                            : "; the file has no fencing token, so new tokens may be lower than old"
+                                  + " ones: export it again with this release"));
         if (taken.different() > 0) {
           throw new CommandFailed(
               Output.count(taken.different(), "key")

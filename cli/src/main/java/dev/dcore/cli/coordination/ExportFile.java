@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.coordinators.TokenBase;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -32,14 +33,18 @@ import org.jspecify.annotations.Nullable;
 /// ```json
 /// {"format": 1, "content": "keys and values"}
 /// {"key": "greeting", "keyEncoding": "utf-8", "value": "hello", "encoding": "utf-8"}
-/// {"keys": 1}
+/// {"keys": 1, "fencingToken": 42}
 /// ```
 ///
 /// What is no text in UTF-8 is in base 64, and `base64` its encoding. The last line says how many
-/// there are: without it the file is not whole, and nothing of it is taken.
+/// there are: without it the file is not whole, and nothing of it is taken. It also has a fencing
+/// token that is at least as high as all that the coordinator has given; 0.2 did not write it.
 final class ExportFile {
   private static final int PAGE = 500;
   private static final long FORMAT = 1;
+
+  /// The largest number that a [TokenBase] holds.
+  private static final long TOKEN_MAX = 999_999_999_999_999_999L;
 
   private ExportFile() {}
 
@@ -48,7 +53,8 @@ final class ExportFile {
 
   /// @param keys how many the store has of the file now
   /// @param different how many it has with other values
-  record Taken(long keys, long different) {}
+  /// @param tokensRise whether fencing tokens continue above those of the exporting coordinator
+  record Taken(long keys, long different, boolean tokensRise) {}
 
   static Written write(KvStore store, Path file)
       throws IOException, KvStoreFailed, InterruptedException {
@@ -86,6 +92,9 @@ final class ExportFile {
                 KvAnswer.Found.class);
         for (KvItem item : page.items()) {
           left = left.after(item.key());
+          if (Arrays.equals(item.key(), TokenBase.key())) {
+            continue;
+          }
           if (item.lease() == 0) {
             keys++;
             line(
@@ -98,9 +107,34 @@ final class ExportFile {
           }
         }
       } while (page.more());
-      line(out, new JsonObject().with("keys", keys));
+      line(out, new JsonObject().with("keys", keys).with("fencingToken", token(base(store))));
     }
     return new Written(keys, leftOut);
+  }
+
+  private static KvAnswer.Found base(KvStore store) throws KvStoreFailed, InterruptedException {
+    return StoreCalls.await(
+        store.ask(new KvQuery.Get(TokenBase.key(), 0), ReadLevel.LINEARIZABLE),
+        KvAnswer.Found.class);
+  }
+
+  /// No token that the store has given is higher, and all that it gives later are.
+  private static long token(KvAnswer.Found base) {
+    return TokenBase.of(base.items()) + base.revision();
+  }
+
+  private static void raiseTokens(KvStore store, long token)
+      throws KvStoreFailed, InterruptedException {
+    for (KvAnswer.Found base = base(store); token(base) < token; base = base(store)) {
+      long known = base.items().isEmpty() ? 0 : base.items().getFirst().revision();
+      byte[] raised = Long.toString(token - base.revision()).getBytes(StandardCharsets.US_ASCII);
+      KvMutation raise =
+          new KvMutation.Txn(
+              List.of(KvCompare.revisionIs(TokenBase.key(), known)),
+              List.of(new KvOp.Put(TokenBase.key(), raised)),
+              List.of());
+      KvAnswer _ = StoreCalls.await(store.execute(raise), KvAnswer.Decided.class);
+    }
   }
 
   private static void line(BufferedWriter out, JsonObject json) throws IOException {
@@ -111,7 +145,9 @@ final class ExportFile {
   static Taken read(KvStore store, Path file, boolean replace)
       throws IOException, KvStoreFailed, InterruptedException {
     requireNoPipe(file);
-    requireWhole(file);
+    long token = requireWhole(file);
+    // First, since an imported resource gets an owner at once.
+    raiseTokens(store, token);
     long keys = 0;
     long different = 0;
     try (LineNumberReader in = reader(file)) {
@@ -124,7 +160,7 @@ final class ExportFile {
         }
       }
     }
-    return new Taken(keys, different);
+    return new Taken(keys, different, token > 0);
   }
 
   /// @return whether the store has this value now
@@ -145,8 +181,9 @@ final class ExportFile {
     return !found.items().isEmpty() && Arrays.equals(found.items().getFirst().value(), value);
   }
 
+  /// @return its fencing token, or 0 when it has none
   /// @throws IOException in one sentence
-  private static void requireWhole(Path file) throws IOException {
+  private static long requireWhole(Path file) throws IOException {
     try (LineNumberReader in = reader(file)) {
       JsonObject head = next(in);
       if (head.numberOrNull("format") == null) {
@@ -176,6 +213,11 @@ final class ExportFile {
         throw new IOException(
             "line " + in.getLineNumber() + " comes after its end: import one export at a time");
       }
+      long token = line.numberOrNull("fencingToken") == null ? 0 : line.number("fencingToken");
+      if (token < 0 || token > TOKEN_MAX) {
+        throw new IOException("its fencing token " + token + " is not 0 to " + TOKEN_MAX);
+      }
+      return token;
     } catch (CharacterCodingException e) {
       throw new IOException("it is no text in UTF-8", e);
     }

@@ -2,6 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Claim;
+import dev.dcore.kernel.coordinators.TokenBase;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -192,9 +193,15 @@ public final class Lock {
   public List<Contender> contenders() throws KvStoreFailed, InterruptedException {
     List<KvItem> items = new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.all)));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
-    return items.stream()
-        .map(item -> new Contender(Names.text(item.value()), item.createRevision()))
-        .toList();
+    List<KvItem> base = StoreCalls.get(loop.store(), TokenBase.key()).stream().toList();
+    return items.stream().map(item -> contender(item, base)).toList();
+  }
+
+  /// One that entered before the first import has its revision as its token.
+  private static Contender contender(KvItem item, List<KvItem> base) {
+    long entered = item.createRevision();
+    boolean based = !base.isEmpty() && base.getFirst().createRevision() < entered;
+    return new Contender(Names.text(item.value()), (based ? TokenBase.of(base) : 0) + entered);
   }
 
   private Grant enterQueue(SessionLoop.Open session, LocalQueues.Turn turn, long end)

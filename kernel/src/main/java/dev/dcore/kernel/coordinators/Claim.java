@@ -19,8 +19,8 @@ import java.util.List;
 /// A contender's place in a queue: the way to locks, elections and permits.
 ///
 /// Each contender has a key of its own, which goes with its session. They come in in the order in
-/// which these keys were created, and that revision is the fencing token. A contender watches only
-/// the one that came last before it, so each handover wakes one contender.
+/// which these keys were created, and that revision, plus the [TokenBase], is the fencing token. A
+/// contender watches only the one that came last before it, so each handover wakes one contender.
 ///
 /// A request whose outcome is not known is repeated; the key's name makes that harmless. But a
 /// request may also be executed long after its contender has left, and the key would then block all
@@ -84,6 +84,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   /// The revision of the guard, or 0 when there is none.
   private long guarded;
+
+  /// The key of the token base, or nothing. A request to enter holds only for the base that it
+  /// knows.
+  private List<KvItem> base = List.of();
 
   private long dueNanos = NEVER;
 
@@ -167,13 +171,12 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     }
     KvCompare fresh = KvCompare.absent(place.key());
     KvCompare known = KvCompare.revisionIs(place.guard(), guarded);
-    execute(
-        nowNanos,
-        new KvMutation.Txn(
-            List.of(fresh, known),
-            steps,
-            List.of(new KvOp.Get(place.key()), new KvOp.Get(place.guard()))),
-        effects);
+    KvCompare sameBase =
+        KvCompare.revisionIs(TokenBase.key(), base.isEmpty() ? 0 : base.getFirst().revision());
+    List<KvOp> reads =
+        List.of(
+            new KvOp.Get(place.key()), new KvOp.Get(TokenBase.key()), new KvOp.Get(place.guard()));
+    execute(nowNanos, new KvMutation.Txn(List.of(fresh, known, sameBase), steps, reads), effects);
   }
 
   /// Looks for those ahead.
@@ -277,6 +280,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       if (own.isEmpty()) {
         List<KvItem> guard = ((KvAnswer.Found) decided.answers().getLast()).items();
         guarded = guard.isEmpty() ? 0 : guard.getFirst().revision();
+        base = ((KvAnswer.Found) decided.answers().get(1)).items();
         enter(nowNanos, effects);
         return;
       }
@@ -330,7 +334,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     wakeAt(nowNanos + checkNanos, effects);
     if (state != State.HOLDING) {
       state = State.HOLDING;
-      effects.add(new HolderEffect.Held(created));
+      effects.add(new HolderEffect.Held(TokenBase.of(base) + created));
     }
   }
 

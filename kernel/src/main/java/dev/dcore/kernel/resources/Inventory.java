@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import dev.dcore.kernel.coordinators.TokenBase;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,7 @@ public final class Inventory {
   private final SortedMap<String, SortedMap<String, KeptHost>> hosts = new TreeMap<>();
   private final SortedMap<String, KeptType> types = new TreeMap<>();
   private final SortedMap<String, Long> balances = new TreeMap<>();
+  private long tokenBase;
 
   // -------------------------------------------------------------------------------------- changes
 
@@ -78,6 +80,8 @@ public final class Inventory {
           types.put(type, new KeptType(ResourceKeys.TYPES.decode(item.value()), item.revision()));
         }
         return new Change.OfType(type);
+      } else if (key.equals(TokenBase.KEY)) {
+        tokenBase = TokenBase.of(List.of(item));
       } else if (key.startsWith(ResourceKeys.BALANCE)) {
         String type = key.substring(ResourceKeys.BALANCE.length());
         if (gone) {
@@ -133,6 +137,12 @@ public final class Inventory {
 
   public SortedMap<String, Kept> resources() {
     return resources;
+  }
+
+  /// The fencing token that corresponds to a revision: all tokens given up to it are no higher,
+  /// including those of a coordinator whose keys were imported.
+  public long tokenAt(long revision) {
+    return tokenBase + revision;
   }
 
   public @Nullable Kept resource(String name) {

@@ -258,7 +258,7 @@ final class Placing {
       Resource next =
           kept == null || !kept.resource().place().equals(move.from())
               ? null
-              : moved(kept, move, type, writes.revision());
+              : moved(kept, move, type, inventory.tokenAt(writes.revision()));
       if (kept == null || next == null) {
         each.remove(); // It has happened, or something else has.
         continue;

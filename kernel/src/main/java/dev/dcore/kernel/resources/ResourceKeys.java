@@ -15,6 +15,7 @@ import java.util.List;
 ///                                 program runs
 /// dcore/resource/type/TYPE        ResourceType
 /// dcore/resource/balance/TYPE     there while an order to balance the type waits
+/// dcore/resource/token-base       TokenBase
 /// dcore/resource-state/NAME       state of a resource as its last owner left it
 /// ```
 public final class ResourceKeys {

@@ -1,0 +1,28 @@
+package dev.dcore.kernel.coordinators;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvItem;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// A number that is added to revisions to make fencing tokens. An import sets it, so that tokens
+/// continue above those of the exporting coordinator: no coordinator lets its revisions jump.
+///
+/// It is kept in digits under one key, and only rises. A store without the key has 0.
+public final class TokenBase {
+  /// Among the keys of resources, so that their watch includes it.
+  public static final String KEY = "dcore/resource/token-base";
+
+  private TokenBase() {}
+
+  public static byte[] key() {
+    return Bytes.utf8(KEY);
+  }
+
+  /// @param found the key, or nothing; a value that is no such number counts as 0
+  public static long of(List<KvItem> found) {
+    String digits =
+        found.isEmpty() ? "" : new String(found.getFirst().value(), StandardCharsets.US_ASCII);
+    return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : 0;
+  }
+}
