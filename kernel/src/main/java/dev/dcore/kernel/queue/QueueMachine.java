@@ -14,15 +14,13 @@ import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 
 /// Queues of jobs. A worker takes a job for some time, and finishes it within that, or the next
 /// worker gets it; after its last attempt it is dead, and stays until a person decides.
 ///
-/// Commands are [QueueCommand]s, questions [QueueQuestion]s, and the bytes that come back
-/// [QueueAnswer]s ([QueueMessages]).
+/// Commands are [QueueCommand]s and [QueueCancellation]s, questions [QueueQuestion]s, and the bytes
+/// that come back [QueueAnswer]s ([QueueMessages]).
 public final class QueueMachine implements StateMachine {
   /// No user's state machine has it, since names of those do not begin with a dot.
   public static final String NAME = ".queue";
@@ -43,11 +41,39 @@ public final class QueueMachine implements StateMachine {
   private static final int JOBS_OF_PAGE = 1_000;
   private static final int QUEUES_OF_PAGE = 1_000;
 
+  /// The version that brought [QueueCancellation].
+  private static final int CANCELLATIONS_VERSION = 2;
+
+  private static final String COMMAND = "a command to a queue";
+
+  @Override
+  public int version() {
+    return CANCELLATIONS_VERSION;
+  }
+
+  @Override
+  public int versionOf(byte[] command) {
+    return isCancellation(command) ? CANCELLATIONS_VERSION : 1;
+  }
+
+  private static boolean isCancellation(byte[] command) {
+    return command.length > 0
+        && QueueMessages.CANCELLATIONS.table().knows(Byte.toUnsignedInt(command[0]));
+  }
+
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
-    QueueCommand decoded =
-        QueueMessages.COMMANDS.decodeOrThrow(command, "a command to a queue", UnknownCommand::new);
     QueueState queues = new QueueState(state);
+    if (isCancellation(command)) {
+      return QueueMessages.ANSWERS.encode(
+          switch (QueueMessages.CANCELLATIONS.decodeOrThrow(
+              command, COMMAND, UnknownCommand::new)) {
+            case QueueCancellation.GiveBack back -> queues.giveBack(back);
+            case QueueCancellation.Clear clear -> queues.clear(clear);
+          });
+    }
+    QueueCommand decoded =
+        QueueMessages.COMMANDS.decodeOrThrow(command, COMMAND, UnknownCommand::new);
     return QueueMessages.ANSWERS.encode(
         switch (decoded) {
           case QueueCommand.Put put -> queues.put(put);
@@ -100,22 +126,20 @@ public final class QueueMachine implements StateMachine {
   private static QueueAnswer queues(
       QueueQuestion.Queues question, StateHistory state, long nowNanos) {
     int limit = Math.clamp(question.limit(), 1, QUEUES_OF_PAGE);
-    List<QueueAnswer.Counts> queues = new ArrayList<>();
+    List<String> queues = new ArrayList<>();
     KeyRange rest = KeyRange.ofPrefix(new byte[] {QueueState.ORDER});
     if (!question.after().isEmpty()) {
       rest = after(question.after(), rest);
     }
-    int counted = 0;
     List<Entry> first = state.list(rest, 1, Order.ASCENDING);
     while (!first.isEmpty() && queues.size() < limit) {
       String queue = QueueState.Place.queue(first.getFirst().key());
-      QueueAnswer.Counts counts = count(queue, state, nowNanos, COUNTED_MAX - counted);
-      counted += counts.waiting() + counts.delayed() + counts.taken() + counts.dead();
-      queues.add(counts);
+      queues.add(queue);
       rest = after(queue, rest);
       first = state.list(rest, 1, Order.ASCENDING);
     }
-    return new QueueAnswer.Queues(queues, !first.isEmpty());
+    return new QueueAnswer.Queues(
+        JobCounts.of(queues, state, nowNanos, COUNTED_MAX), !first.isEmpty());
   }
 
   private static KeyRange after(String queue, KeyRange all) {
@@ -123,39 +147,27 @@ public final class QueueMachine implements StateMachine {
     return from == null ? all : new KeyRange(from, all.to());
   }
 
-  private static QueueAnswer.Counts count(
-      String queue, StateHistory state, long nowNanos, int max) {
-    Map<QueuedJob.State, Integer> counts = new EnumMap<>(QueuedJob.State.class);
-    int[] left = {max};
-    state.walk(
-        KeyRange.ofPrefix(NamedRules.keys(QueueState.ORDER, queue)),
-        Order.ASCENDING,
-        1,
-        entry -> {
-          if (left[0]-- > 0) {
-            counts.merge(QueueState.stateOf(entry, nowNanos), 1, Integer::sum);
-          }
-          return left[0] >= 0;
-        });
-    return new QueueAnswer.Counts(
-        queue,
-        counts.getOrDefault(QueuedJob.State.WAITING, 0),
-        counts.getOrDefault(QueuedJob.State.DELAYED, 0),
-        counts.getOrDefault(QueuedJob.State.TAKEN, 0),
-        counts.getOrDefault(QueuedJob.State.DEAD, 0),
-        left[0] < 0);
-  }
-
   // -------------------------------------------------------------------------------------- refusals
 
   @Override
   public String refusal(byte[] command, StateReader state) {
-    QueueCommand decoded;
     try {
-      decoded = QueueMessages.COMMANDS.decode(command);
+      return isCancellation(command)
+          ? refusal(QueueMessages.CANCELLATIONS.decode(command))
+          : refusalOf(QueueMessages.COMMANDS.decode(command), state);
     } catch (MalformedFrame e) {
-      return "a command to a queue cannot be read: " + e.reason();
+      return COMMAND + " cannot be read: " + e.reason();
     }
+  }
+
+  private static String refusal(QueueCancellation decoded) {
+    String name = NamedRules.name("a queue's name", decoded.queue());
+    return name.isEmpty() && decoded instanceof QueueCancellation.GiveBack back
+        ? NamedRules.time("a delay", 0, back.delayNanos())
+        : name;
+  }
+
+  private static String refusalOf(QueueCommand decoded, StateReader state) {
     String name = NamedRules.name("a queue's name", decoded.queue());
     if (!name.isEmpty()) {
       return name;

@@ -65,6 +65,13 @@ public final class QueueMessages {
           .plain(7, "delete", QueueCommand.Delete.class)
           .typed();
 
+  /// Their codes continue those of [#COMMANDS].
+  public static final MessageTable.Typed<QueueCancellation> CANCELLATIONS =
+      new MessageTable.Builder<QueueCancellation>()
+          .plain(8, "give back", QueueCancellation.GiveBack.class)
+          .plain(9, "clear", QueueCancellation.Clear.class)
+          .typed();
+
   public static final MessageTable.Typed<QueueQuestion> QUESTIONS =
       new MessageTable.Builder<QueueQuestion>()
           .plain(1, "jobs", QueueQuestion.Jobs.class)

@@ -122,6 +122,11 @@ final class QueueState {
     return new KeyRange(order(queue, last, 0, 0), order(queue, last, nowNanos + 1, 0));
   }
 
+  /// The jobs that [#due] leaves out: those that are taken or delayed.
+  static KeyRange notDue(String queue, boolean last, long nowNanos) {
+    return new KeyRange(order(queue, last, nowNanos + 1, 0), order(queue, last, Long.MAX_VALUE, 0));
+  }
+
   /// @param order an entry of that kind
   static QueuedJob.State stateOf(Entry order, long nowNanos) {
     Place place = Place.of(order.key());
@@ -211,6 +216,11 @@ final class QueueState {
     return change(release.queue(), release.number(), release.taken(), job -> job.free(due));
   }
 
+  QueueAnswer giveBack(QueueCancellation.GiveBack back) {
+    long due = after(state.nowNanos(), back.delayNanos());
+    return change(back.queue(), back.number(), back.taken(), job -> job.givenBack(due));
+  }
+
   QueueAnswer extend(QueueCommand.Extend extend) {
     long due = after(state.nowNanos(), Math.max(1, extend.nanos()));
     return change(extend.queue(), extend.number(), extend.taken(), job -> job.due(due));
@@ -223,13 +233,34 @@ final class QueueState {
     return new QueueAnswer.Changed(dead.size());
   }
 
-  /// A job that is deleted may be put again at once, with the same id.
   QueueAnswer delete(QueueCommand.Delete delete) {
-    List<QueuedJob> jobs = chosen(delete.queue(), delete.number());
+    return delete(delete.queue(), chosen(delete.queue(), delete.number()));
+  }
+
+  QueueAnswer clear(QueueCancellation.Clear clear) {
+    List<QueuedJob> jobs = new ArrayList<>();
+    KeyRange rest = KeyRange.ofPrefix(NamedRules.keys(JOB, clear.queue()));
+    // One at a time: a thousand large jobs do not fit into memory.
+    for (long bytes = 0; jobs.size() < CHANGED_MAX && bytes <= ANSWER_BYTES_MAX; ) {
+      List<Entry> next = state.list(rest, 1, Order.ASCENDING);
+      QueuedJob job =
+          next.isEmpty() ? null : QueueMessages.JOB.decodeOwn(next.getFirst().value(), "a job");
+      if (job == null || job.putNanos() > clear.putUntilNanos()) {
+        break;
+      }
+      jobs.add(job);
+      bytes += job.body().length;
+      rest = rest.after(next.getFirst().key());
+    }
+    return delete(clear.queue(), jobs);
+  }
+
+  /// A job that is deleted may be put again at once, with the same id.
+  private QueueAnswer delete(String queue, List<QueuedJob> jobs) {
     for (QueuedJob job : jobs) {
-      remove(delete.queue(), job);
+      remove(queue, job);
       if (!job.id().isEmpty()) {
-        Invariant.check(state.erase(id(delete.queue(), job.id())), "the id of a job is known");
+        Invariant.check(state.erase(id(queue, job.id())), "the id of a job is known");
       }
     }
     return new QueueAnswer.Changed(jobs.size());

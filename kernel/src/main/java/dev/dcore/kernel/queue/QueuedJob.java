@@ -4,7 +4,7 @@ package dev.dcore.kernel.queue;
 ///
 /// @param number the position of the entry that put it, which no other job has
 /// @param id the name that its maker gave it, or empty
-/// @param attempts number of times that a worker took it
+/// @param attempts number of times that a worker took it, except those that were cancelled
 /// @param attemptsMax number after which no worker gets it any more
 /// @param putNanos the time at which it was put
 /// @param dueNanos the time from which on the next worker may take it; after the last attempt, from
@@ -53,6 +53,10 @@ public record QueuedJob(
 
   QueuedJob free(long atNanos) {
     return new QueuedJob(number, id, body, attempts, attemptsMax, putNanos, atNanos, 0);
+  }
+
+  QueuedJob givenBack(long atNanos) {
+    return new QueuedJob(number, id, body, attempts - 1, attemptsMax, putNanos, atNanos, 0);
   }
 
   QueuedJob anew(long atNanos) {

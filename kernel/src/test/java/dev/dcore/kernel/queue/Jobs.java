@@ -1,8 +1,13 @@
 package dev.dcore.kernel.queue;
 
+import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.AppliedMachine;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.ReplicatedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Queues in a state of its own.
 final class Jobs {
@@ -38,6 +43,24 @@ final class Jobs {
 
   int changed(double seconds, QueueCommand command) {
     return ((QueueAnswer.Changed) apply(seconds, command)).jobs();
+  }
+
+  int changed(double seconds, QueueCancellation command) {
+    byte[] request =
+        NamedMachines.request(QueueMachine.NAME, QueueMessages.CANCELLATIONS.encode(command));
+    byte[] entry =
+        new ReplicatedEntry((long) (seconds * SECOND), Operation.Execute.once(request)).encode();
+    try {
+      Applied applied = machine.state().apply(machine.state().position() + 1, entry);
+      byte[] answer = ((Applied.Executed) applied).result();
+      return ((QueueAnswer.Changed) QueueMessages.ANSWERS.decode(answer)).jobs();
+    } catch (Exception e) {
+      throw new AssertionError(command.toString(), e);
+    }
+  }
+
+  void beginEra(long position) {
+    machine.state().beginEra(position, new TreeMap<>());
   }
 
   <A extends QueueAnswer> A ask(QueueQuestion question, Class<A> type) {

@@ -11,6 +11,11 @@ class QueueBytesTest {
     Golden.check(
         "queue-command-", QueueMessages.COMMANDS, QueueSamples.commands(), QueueCommand.class);
     Golden.check(
+        "queue-command-",
+        QueueMessages.CANCELLATIONS,
+        QueueSamples.cancellations(),
+        QueueCancellation.class);
+    Golden.check(
         "queue-question-", QueueMessages.QUESTIONS, QueueSamples.questions(), QueueQuestion.class);
     Golden.check("queue-answer-", QueueMessages.ANSWERS, QueueSamples.answers(), QueueAnswer.class);
   }

@@ -48,6 +48,75 @@ class QueueMachineTest {
   }
 
   @Test
+  void aJobThatIsGivenBackKeepsItsLastAttempt() {
+    long number = jobs.put(1, "a", 1);
+    QueuedJob first = jobs.take(1, 1, 10).getFirst();
+    QueueCancellation back = new QueueCancellation.GiveBack("q", number, first.taken(), SECOND);
+
+    assertEquals(1, jobs.changed(2, back));
+    assertEquals(0, jobs.changed(2, back));
+
+    assertEquals(List.of(), jobs.take(2.9, 1, 10));
+    assertEquals(1, jobs.take(3, 1, 10).getFirst().attempts());
+    assertEquals(0, jobs.changed(4, back), "another worker has it");
+    assertEquals(2, new QueueMachine().versionOf(QueueMessages.CANCELLATIONS.encode(back)));
+  }
+
+  @Test
+  void clearingDeletesJobsInEveryStateButNoLaterOnes() {
+    for (String body : List.of("dead", "taken", "waiting")) {
+      long _ = jobs.put(1, body, 1);
+    }
+    var _ = jobs.take(1, 1, 1);
+    QueuedJob taken = jobs.take(1, 1, 99).getFirst();
+    var _ = jobs.apply(1, new QueueCommand.Put("q", "id", NOTHING, 99 * SECOND, 1));
+    var _ = jobs.apply(1, new QueueCommand.Put("q2", "", NOTHING, 0, 1));
+    long _ = jobs.put(4, "later", 1);
+
+    assertEquals(4, jobs.changed(5, new QueueCancellation.Clear("q", 3 * SECOND)));
+
+    assertFalse(jobs.ack(5, taken));
+    assertEquals(List.of("later"), texts(jobs.take(999, 9, 1)));
+    QueueCommand again = new QueueCommand.Put("q", "id", NOTHING, 0, 1);
+    assertTrue(((QueueAnswer.Added) jobs.apply(999, again)).added());
+  }
+
+  @Test
+  void aBacklogHidesNoOtherJobsFromTheCounts() {
+    for (String queue : List.of("a", "q")) {
+      var _ = jobs.apply(1, new QueueCommand.Put(queue, "", NOTHING, 0, 1));
+      var _ = jobs.apply(1, new QueueCommand.Take(queue, 1, SECOND));
+    }
+    for (int i = 0; i < QueueMachine.COUNTED_MAX + 500; i++) {
+      var _ = jobs.apply(3, new QueueCommand.Put(i < 500 ? "q" : "a", "", NOTHING, 0, 1));
+    }
+
+    assertEquals(
+        List.of(
+            new QueueAnswer.Counts("a", QueueMachine.COUNTED_MAX - 502, 0, 0, 1, true),
+            new QueueAnswer.Counts("q", 500, 0, 0, 1, false)),
+        jobs.ask(new QueueQuestion.Queues("", 10), QueueAnswer.Queues.class).queues());
+  }
+
+  @Test
+  void aReceiptThatARestoreTookBackEndsNoJobOfTheNewEra() {
+    Jobs restored = new Jobs();
+    long _ = jobs.put(1, "in the backup", 5);
+    long _ = restored.put(1, "in the backup", 5);
+    long _ = jobs.put(2, "lost", 5);
+    List<QueuedJob> old = jobs.take(3, 2, 10);
+
+    restored.beginEra(1L << 32);
+    long _ = restored.put(2, "new", 5);
+    List<QueuedJob> taken = restored.take(3, 2, 10);
+
+    for (QueuedJob each : old) {
+      assertFalse(restored.ack(4, each));
+      assertTrue(taken.getFirst().taken() > each.taken(), "the fencing token rises");
+    }
+  }
+
+  @Test
   void jobIsDeadAfterItsLastAttemptUntilItIsRetried() {
     long number = jobs.put(1, "a", 2);
     QueuedJob first = jobs.take(1, 1, 1).getFirst();

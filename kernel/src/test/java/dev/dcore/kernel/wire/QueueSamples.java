@@ -1,6 +1,7 @@
 package dev.dcore.kernel.wire;
 
 import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.queue.QueuedJob;
@@ -26,6 +27,13 @@ public final class QueueSamples {
     all.put("extend", new QueueCommand.Extend("jobs", 300, 305, SECOND));
     all.put("retry", new QueueCommand.Retry("jobs", 300));
     all.put("delete", new QueueCommand.Delete("jobs", 300));
+    return all;
+  }
+
+  public static Map<String, QueueCancellation> cancellations() {
+    Map<String, QueueCancellation> all = new LinkedHashMap<>();
+    all.put("give-back", new QueueCancellation.GiveBack("jobs", 300, 305, SECOND));
+    all.put("clear", new QueueCancellation.Clear("jobs", SECOND));
     return all;
   }
 

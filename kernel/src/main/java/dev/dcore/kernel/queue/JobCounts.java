@@ -1,0 +1,82 @@
+package dev.dcore.kernel.queue;
+
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.queue.QueuedJob.State;
+import dev.dcore.kernel.store.StateHistory;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/// Counts the jobs of several queues, up to a limit for all.
+///
+/// Waiting, dead and not yet due jobs are separate ranges of a queue's order. All ranges get an
+/// equal share of the limit, and what a short one leaves goes to the others. So a backlog hides
+/// neither the jobs of other queues nor the dead ones of its own.
+final class JobCounts {
+  private final String queue;
+  private final Map<State, Integer> byState = new EnumMap<>(State.class);
+  private boolean partial;
+
+  /// Jobs of a queue that are not counted yet.
+  private record Rest(JobCounts counts, KeyRange range) {}
+
+  private JobCounts(String queue) {
+    this.queue = queue;
+  }
+
+  /// @param max jobs that are counted in all
+  static List<QueueAnswer.Counts> of(
+      List<String> queues, StateHistory state, long nowNanos, int max) {
+    List<JobCounts> all = queues.stream().map(JobCounts::new).toList();
+    List<Rest> open = new ArrayList<>();
+    for (JobCounts each : all) {
+      for (boolean last : List.of(false, true)) {
+        open.add(new Rest(each, QueueState.due(each.queue, last, nowNanos)));
+        open.add(new Rest(each, QueueState.notDue(each.queue, last, nowNanos)));
+      }
+    }
+    for (int left = max; !open.isEmpty() && left >= open.size(); ) {
+      int share = left / open.size();
+      List<Rest> longer = new ArrayList<>();
+      for (Rest rest : open) {
+        left -= count(rest, share, state, nowNanos, longer);
+      }
+      open = longer;
+    }
+    open.forEach(rest -> rest.counts().partial = true);
+    return all.stream().map(JobCounts::counts).toList();
+  }
+
+  /// @param longer gets what is left of the range, if anything
+  /// @return the number of jobs counted
+  private static int count(
+      Rest rest, int max, StateHistory state, long nowNanos, List<Rest> longer) {
+    int[] counted = {0};
+    state.walk(
+        rest.range(),
+        Order.ASCENDING,
+        1,
+        entry -> {
+          if (counted[0] == max) {
+            longer.add(new Rest(rest.counts(), new KeyRange(entry.key(), rest.range().to())));
+            return false;
+          }
+          counted[0]++;
+          rest.counts().byState.merge(QueueState.stateOf(entry, nowNanos), 1, Integer::sum);
+          return true;
+        });
+    return counted[0];
+  }
+
+  private QueueAnswer.Counts counts() {
+    return new QueueAnswer.Counts(
+        queue,
+        byState.getOrDefault(State.WAITING, 0),
+        byState.getOrDefault(State.DELAYED, 0),
+        byState.getOrDefault(State.TAKEN, 0),
+        byState.getOrDefault(State.DEAD, 0),
+        partial);
+  }
+}
