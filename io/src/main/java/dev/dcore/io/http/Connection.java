@@ -68,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean bodyEnded = true;
   private @Nullable Wanted wanted;
   private @Nullable Thread streamer;
+  private @Nullable Runnable watcher;
   private boolean clientEnded;
   private @Nullable Future<?> limit;
 
@@ -171,11 +172,31 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /// Reads on while the request is served, to learn of the client's end. That stops when the client
+  /// sends more: it is still there, and nothing is read that is not wanted yet.
+  void watch(Runnable onEnd) {
+    if (state != State.SERVING || clientEnded) {
+      onEnd.run();
+    } else if (unread.size() <= 1) {
+      watcher = onEnd;
+      advance();
+    }
+  }
+
+  private void tellWatcher() {
+    Runnable onEnd = watcher;
+    watcher = null;
+    if (onEnd != null) {
+      onEnd.run();
+    }
+  }
+
   /// The request under way has its answer.
   ///
   /// @param keep whether the client may ask for more
   void answered(boolean keep) {
     streamer = null;
+    watcher = null;
     while (!bodyEnded && !unread.isEmpty()) {
       release(unread.remove());
     }
@@ -217,6 +238,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (state == State.WAITING) {
       begunBytes += count;
       port.hold(this, count);
+    } else if (watcher != null) {
+      watcher = null;
+      advance();
     }
   }
 
@@ -249,7 +273,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         release(next);
       }
     }
-    channel.config().setAutoRead(state != State.SERVING || wanted != null);
+    channel.config().setAutoRead(state != State.SERVING || wanted != null || watcher != null);
   }
 
   private void onRequest(HttpRequest head) {
@@ -304,6 +328,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       clientEnded = true;
+      tellWatcher();
       if (state != State.SERVING || wanted != null) {
         close();
       }
@@ -318,6 +343,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     state = State.ENDING;
     unread.forEach(ReferenceCountUtil::release);
     unread.clear();
+    tellWatcher();
     Wanted body = wanted;
     if (body != null) {
       wanted = null;

@@ -27,6 +27,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,12 @@ final class Exchange implements Runnable {
   private final Room.Share workRoom;
   private final Room.Share answerRoom;
 
+  /// Set by whichever comes first: the answer, or the end of a client that waits for it.
+  private final AtomicBoolean decided = new AtomicBoolean();
+
+  /// Runs when the client does not get the handler's answer; null afterwards.
+  private final AtomicReference<@Nullable Runnable> abandoned = new AtomicReference<>();
+
   Exchange(HttpPort port, Connection connection, HttpRequest head) {
     this.port = port;
     this.connection = connection;
@@ -62,7 +70,11 @@ final class Exchange implements Runnable {
       Answer answer = answer();
       workRoom.close();
       afterwards = answer.afterwards();
+      if (!decided.compareAndSet(false, true)) {
+        throw new IOException("the client closed the connection");
+      }
       keep = send(answer);
+      abandoned.set(null);
     } catch (IOException e) {
       LOG.debug("a client did not wait for its answer: {}", e.getMessage());
       connection.close();
@@ -72,6 +84,7 @@ final class Exchange implements Runnable {
       LOG.warn("an answer broke off", e);
       connection.close();
     } finally {
+      abandon();
       workRoom.close();
       answerRoom.close();
       boolean more = keep;
@@ -169,6 +182,26 @@ final class Exchange implements Runnable {
     }
   }
 
+  void onAbandoned(boolean waits, Runnable action) {
+    abandoned.set(action);
+    if (waits) {
+      port.later(() -> connection.watch(this::onClientEnded));
+    }
+  }
+
+  private void onClientEnded() {
+    if (decided.compareAndSet(false, true)) {
+      abandon();
+    }
+  }
+
+  private void abandon() {
+    Runnable action = abandoned.getAndSet(null);
+    if (action != null) {
+      action.run();
+    }
+  }
+
   /// Waits until there is this much memory for this request.
   void work(long bytes) throws RequestRefused, InterruptedException {
     if (!workRoom.resize(bytes, port.limits().stallWait())) {
@@ -184,6 +217,7 @@ final class Exchange implements Runnable {
         if (answerRoom.resize(bytes.length, Duration.ZERO)) {
           yield send(answer, bytes);
         }
+        abandon();
         String sentence = "other clients have not read their large answers yet: try again later";
         Answer refusal = port.handler().refusal(503, sentence);
         yield send(refusal, whole(refusal));

@@ -63,6 +63,15 @@ public final class Request {
     exchange.work(bytesMax);
   }
 
+  /// Runs an action, once, if the client will not get the answer: to end a wait, or to take back
+  /// what the answer hands out. The answer is not sent after that.
+  ///
+  /// @param waits whether a client that closes its sending side before the answer counts as gone
+  /// @param action must not block, and runs on any thread
+  public void onAbandoned(boolean waits, Runnable action) {
+    exchange.onAbandoned(waits, action);
+  }
+
   /// Refuses parameters with other names than these.
   public void requireParameters(List<String> known) throws RequestRefused {
     for (Target.Parameter each : target.parameters()) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +124,14 @@ public record AdminClient(
     return send("POST", path, NO_BODY, parameters);
   }
 
+  /// As [#post], of a route that waits. The agent ends the wait when the request is withdrawn, and
+  /// then does not answer ([Unanswered]). An answer that it has sent before still arrives.
+  public JsonObject postUntil(
+      CompletableFuture<?> withdrawn, String path, @Nullable Object... parameters)
+      throws IOException {
+    return JsonObject.parse(request("POST", target(path, parameters), NO_BODY, withdrawn));
+  }
+
   public JsonObject delete(String path, @Nullable Object... parameters) throws IOException {
     return send("DELETE", path, NO_BODY, parameters);
   }
@@ -221,14 +230,29 @@ public record AdminClient(
   }
 
   private String request(String method, String target, byte[] sent) throws IOException {
+    return request(method, target, sent, new CompletableFuture<>());
+  }
+
+  private String request(String method, String target, byte[] sent, CompletableFuture<?> withdrawn)
+      throws IOException {
     try (Socket socket = connect()) {
       try {
-        return answer(exchange(socket, method, target, sent));
+        write(socket, method, target, sent);
+        var _ = withdrawn.thenRun(() -> endOutput(socket));
+        return answer(body(socket));
       } catch (Refused e) {
         throw e;
       } catch (IOException e) {
         throw method.equals("GET") ? e : new Unanswered(e);
       }
+    }
+  }
+
+  private static void endOutput(Socket socket) {
+    try {
+      socket.shutdownOutput();
+    } catch (IOException _) {
+      // The request is over.
     }
   }
 
@@ -304,6 +328,11 @@ public record AdminClient(
   /// @return the body, after the header
   private InputStream exchange(Socket socket, String method, String target, byte[] sent)
       throws IOException {
+    write(socket, method, target, sent);
+    return body(socket);
+  }
+
+  private void write(Socket socket, String method, String target, byte[] sent) throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
     String head =
         method
@@ -320,6 +349,9 @@ public record AdminClient(
     whole.writeBytes(head.getBytes(StandardCharsets.US_ASCII));
     whole.writeBytes(sent);
     socket.getOutputStream().write(whole.toByteArray());
+  }
+
+  private static InputStream body(Socket socket) throws IOException {
     InputStream in = new BufferedInputStream(socket.getInputStream());
     int status = status(line(in));
     while (!line(in).isEmpty()) {
