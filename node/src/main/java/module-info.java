@@ -3,6 +3,7 @@ import org.jspecify.annotations.NullMarked;
 /// The front door: what an application embeds ([dev.dcore.node.Node]), and the agent that runs one
 /// as a process of its own with an admin API.
 @NullMarked
+@SuppressWarnings("module") // The command line is compiled after this module.
 module dev.dcore.node {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
@@ -22,4 +23,6 @@ module dev.dcore.node {
   exports dev.dcore.node.junit;
   exports dev.dcore.node.monitoring;
   exports dev.dcore.node.storage;
+  exports dev.dcore.node.work to
+      dev.dcore.cli;
 }

@@ -15,6 +15,7 @@ import dev.dcore.cli.cluster.StatusCommand;
 import dev.dcore.cli.cluster.UpCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.HelpOption;
+import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.coordination.CoordinatorCommand;
 import dev.dcore.cli.coordination.ElectCommand;
 import dev.dcore.cli.coordination.LockCommand;
@@ -290,6 +291,9 @@ public final class Main extends HelpOption implements Runnable {
   }
 
   private static int onFailure(Exception failure, CommandLine command, Settings settings) {
+    if (Interrupts.isEnding()) {
+      return 1; // The signal's handler gives the exit code.
+    }
     if (failure instanceof CommandFailed known) {
       Path directory = command.getParseResult().matchedOptionValue("--data-dir", null);
       String sentence = settings.located(String.valueOf(known.getMessage()));

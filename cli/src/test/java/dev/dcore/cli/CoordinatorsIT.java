@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,8 @@ class CoordinatorsIT {
     Dcore.Running holder = dcore.start("lock", "l", "--", "sh", "-c", "echo runs; exec sleep 300");
     try {
       Dcore.await("the command runs", SOON, () -> Files.readString(holder.out()).contains("runs"));
-      ProcessHandle command = holder.process().children().findFirst().orElseThrow();
+      List<ProcessHandle> children = holder.process().children().toList();
+      assertFalse(children.isEmpty());
 
       Path server = directory.resolve(".dcore").resolve(name).resolve("server.json");
       Dcore.signal("KILL", JsonObject.parse(Files.readString(server)).number("pid"));
@@ -66,7 +68,7 @@ class CoordinatorsIT {
       assertTrue(holder.process().waitFor(SOON.toSeconds(), TimeUnit.SECONDS));
       assertEquals(1, holder.process().exitValue());
       assertTrue(Files.readString(holder.err()).contains("l was lost"));
-      assertFalse(command.isAlive());
+      assertFalse(children.stream().anyMatch(ProcessHandle::isAlive));
     } finally {
       holder.process().destroy();
     }

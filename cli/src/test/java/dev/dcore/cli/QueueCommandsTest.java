@@ -1,17 +1,30 @@
 package dev.dcore.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
+import java.io.File;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands about queues, at one agent with a store of its own.
 class QueueCommandsTest {
   @TempDir private static Path directory;
+  private static final String CLASS_PATH =
+      System.getProperty("jdk.module.path", "")
+          + File.pathSeparator
+          + System.getProperty("java.class.path");
+
   private static Agent agent;
 
   @BeforeAll
@@ -85,7 +103,7 @@ class QueueCommandsTest {
     assertFalse(succeeds("list").contains("work"));
     succeeds("put", "work", "x");
     run("work", "work", "--", directory.resolve("none").toString()).is(1, "cannot be run");
-    assertTrue(succeeds("list", "work").contains("waiting  1 of 5"));
+    assertTrue(succeeds("list", "work").contains("waiting  0 of 5"));
   }
 
   /// What a pipe gives depends on whether the worker lives long enough to fill it.
@@ -98,6 +116,113 @@ class QueueCommandsTest {
     succeeds("work", "whole", "--idle", "1s", "--", "sh", "-c", command, done.toString());
 
     assertEquals(job, Files.readString(done));
+  }
+
+  @Test
+  void aQueueIsEmptiedByOneCommand() {
+    succeeds("put", "emptied", "taken");
+    succeeds("take", "emptied");
+    succeeds("put", "emptied", "waiting");
+
+    run("delete", "emptied", "--all", "--dead").is(2, "or --all");
+    assertEquals("deleted 2 jobs\n", succeeds("delete", "emptied", "--all"));
+    run("delete", "emptied", "--all").is(1, "has no jobs");
+  }
+
+  @Test
+  void aSavedListGivesItsJobsInEveryEncodingOrIsRefused() throws Exception {
+    String json = "{\n  \"to\": [\"}\\\"\",\n 2]\n}";
+    String list = "\uFEFFkäse.jpg\r\n\r\n [WARN] {\r\n" + json + "\n \n";
+    for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+      assertEquals("added 3 jobs\n", putAll(list.getBytes(charset)).succeeded().out());
+      List<String> bodies = new ArrayList<>();
+      for (JsonObject job :
+          JsonObject.parse(succeeds("take", "saved", "--max", "9", "--time", "1h", "--json"))
+              .list("jobs")) {
+        bodies.add(job.exact("body"));
+      }
+      assertEquals(List.of("\"käse.jpg\"", "\" [WARN] {\"", json), bodies);
+    }
+    putAll("\nkäse.jpg".getBytes(ISO_8859_1))
+        .is(1, "added 0 jobs, and then: line 2: this line is not in UTF-8");
+    putAll("[\n1 2\n]".getBytes(UTF_8)).is(1, "lines 1 to 3 begin as JSON");
+  }
+
+  private static Dcore.Ended putAll(byte[] input) {
+    return new Dcore(directory)
+        .runWithInput(input, "queue", "put", "saved", "--data-dir", directory.toString());
+  }
+
+  @Test
+  void aWaitEndsWhenItsClientLeaves() throws Exception {
+    AdminClient client = AdminClient.of(agent.facts(), directory).within(Duration.ofMinutes(1));
+    CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+
+    // The agent closes the connection. After a wait to its end it would answer.
+    assertThrows(
+        AdminClient.Unanswered.class,
+        () -> client.postUntil(left, "/v1/queue/take", "queue", "left", "wait", 20_000));
+
+    succeeds("put", "left", "next", "--attempts", "1");
+    assertTrue(succeeds("take", "left", "--wait", "20s").endsWith("next\n"));
+  }
+
+  @Test
+  void aStoppedWorkerWaitsForAllItsProcessesAndCostsNoAttempt() throws Exception {
+    Path said = directory.resolve("stopped");
+    Process worker = startWorker("stopped", said);
+
+    worker.destroy();
+
+    assertEquals(0, worker.waitFor());
+    assertEquals("cleaned", Files.readAllLines(said).getLast());
+    assertTrue(succeeds("list", "stopped").contains("waiting  0 of 1"));
+  }
+
+  @Test
+  void aCommandEndsWithItsKilledWorker() throws Exception {
+    Path said = directory.resolve("killed");
+    Process worker = startWorker("killed", said);
+    List<ProcessHandle> all = worker.descendants().toList();
+
+    worker.destroyForcibly();
+
+    Dcore.await(
+        "its processes end",
+        Duration.ofSeconds(30),
+        () -> all.stream().allMatch(each -> !each.isAlive() || AgentProcess.isZombie(each.pid())));
+  }
+
+  /// Returns when a grandchild of the worker runs a job, and has written its fencing token.
+  private static Process startWorker(String queue, Path said) throws Exception {
+    succeeds("put", queue, "x", "--attempts", "1");
+    String child =
+        "trap 'sleep 0.2; echo cleaned >>$0; exit' TERM; echo $DCORE_FENCING_TOKEN $LC_ALL >$0;"
+            + " for i in $(seq 600); do sleep 0.1; done";
+    List<String> command =
+        new ArrayList<>(
+            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    command.addAll(
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Ddcore.given.LC_ALL=POSIX",
+            "-cp",
+            CLASS_PATH,
+            Main.class.getName()));
+    command.addAll(List.of("queue", "work", queue, "--data-dir", directory.toString(), "--"));
+    command.addAll(
+        List.of("sh", "-c", "sh -c \"$1\" $0; true", Files.createFile(said).toString(), child));
+    Process worker = new ProcessBuilder(command).redirectError(Redirect.DISCARD).start();
+    try {
+      Dcore.await(
+          "the job runs",
+          Duration.ofMinutes(1),
+          () -> Files.readString(said).matches("\\d+ POSIX\n"));
+      return worker;
+    } catch (AssertionError e) {
+      worker.destroyForcibly();
+      throw e;
+    }
   }
 
   private static String succeeds(String... arguments) {

@@ -73,6 +73,13 @@ public final class Job<T> {
     return queue.release(receipt(), delay);
   }
 
+  /// Gives the job back at once, without counting the attempt ([JobQueue#giveBack]).
+  ///
+  /// @return as for [#ack]
+  public CompletableFuture<Boolean> giveBack() {
+    return queue.giveBack(receipt(), Duration.ZERO);
+  }
+
   /// The usual delay after an attempt that has failed: a second, and twice as long after each
   /// further one, up to some four minutes. What a job needs is often back by then.
   public static Duration delayAfter(int attempt) {
@@ -89,6 +96,7 @@ public final class Job<T> {
 
   @Override
   public String toString() {
-    return "job " + receipt() + ", attempt " + attempt() + " of " + attempts();
+    return "job %s of the queue \"%s\" (attempt %s of %s)"
+        .formatted(receipt(), queue.name(), attempt(), attempts());
   }
 }

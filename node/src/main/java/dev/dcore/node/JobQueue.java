@@ -1,15 +1,20 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
+import dev.dcore.kernel.store.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A queue of jobs in the replicated store: each job is given to one worker at a time, until one
 /// has done it. Thread-safe.
@@ -75,6 +80,11 @@ public final class JobQueue<T> {
   /// Does jobs, one at a time, until this is closed or the node stops. A job is done when the
   /// handler returns, however long that takes; one that fails is logged, and given back with a
   /// delay ([Job#delayAfter]). Call it once for each worker that there shall be.
+  ///
+  /// Closing the worker lets a running job finish, and [Node#close] waits for that. A job that the
+  /// node's stop interrupts is given back, and the attempt is not counted.
+  ///
+  /// @throws IllegalStateException when the node is stopping or stopped
   public Subscription work(JobHandler<T> handler) {
     return work(handler, Insistence.TIME);
   }
@@ -87,9 +97,7 @@ public final class JobQueue<T> {
     if (time.toMillis() < TIME_MILLIS_MIN) {
       throw new IllegalArgumentException("a worker needs at least a second, not " + time);
     }
-    JobWorker<T> worker = new JobWorker<>(this, handler, time);
-    Deliveries.CALLBACKS.execute(worker::run);
-    return worker;
+    return new JobWorker<>(this, handler, time, calls.group().orderlyStop()).start();
   }
 
   /// Takes jobs, those first that have waited for the longest.
@@ -98,17 +106,35 @@ public final class JobQueue<T> {
   /// @param time for which they are this worker's; others get those that are not acknowledged by
   ///   then
   /// @param wait how long to wait when there is no job
-  /// @return none when the wait is over
+  /// @return none when the wait is over, or the node begins to stop. Cancelling it, or completing
+  ///   it as `orTimeout` does, ends the wait; jobs that arrive all the same are given back
   public CompletableFuture<List<Job<T>>> take(int max, Duration time, Duration wait) {
     QueueCommand.Take take = new QueueCommand.Take(name, max, nanos(time));
-    return calls
-        .submit(take, QueueAnswer.Taken.class)
-        .thenCompose(
-            taken ->
-                taken.jobs().isEmpty() && wait.isPositive()
-                    ? waiters.take(name, () -> calls.submit(take, QueueAnswer.Taken.class), wait)
-                    : CompletableFuture.completedFuture(taken))
-        .thenApply(taken -> taken.jobs().stream().map(job -> new Job<>(this, job)).toList());
+    CompletableFuture<List<Job<T>>> wanted = new CompletableFuture<>();
+    Deliveries.CALLBACKS.execute(() -> take(take, wait, wanted));
+    return wanted;
+  }
+
+  /// The node's stop waits for this, so that it leaves no job taken that nobody has.
+  private void take(QueueCommand.Take take, Duration wait, CompletableFuture<List<Job<T>>> wanted) {
+    Thread taker = Thread.currentThread();
+    CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+    var _ = withdrawn.thenRun(taker::interrupt);
+    var _ = wanted.whenComplete((_, _) -> withdrawn.complete(null));
+    OrderlyStop stop = calls.group().orderlyStop();
+    try (OrderlyStop.Work _ = stop.track()) {
+      stop.requireRunning();
+      QueueAnswer.Taken taken =
+          waiters.take(name, () -> calls.submit(take, QueueAnswer.Taken.class), wait);
+      withdrawn.cancel(false); // From here on the caller's own code may run on this thread.
+      List<Job<T>> jobs = taken.jobs().stream().map(job -> new Job<>(this, job)).toList();
+      if (!wanted.complete(jobs)) {
+        jobs.stream().map(Job::giveBack).toList().forEach(CompletableFuture::join);
+      }
+    } catch (RuntimeException e) {
+      withdrawn.cancel(false);
+      wanted.completeExceptionally(Deliveries.causeOf(e));
+    }
   }
 
   /// Says that a job is done: no worker gets it again.
@@ -116,7 +142,8 @@ public final class JobQueue<T> {
   /// @param receipt of the attempt ([Job#receipt])
   /// @return false when another worker has the job since, or it is gone
   public CompletableFuture<Boolean> ack(String receipt) {
-    return ofReceipt(receipt, number -> taken -> new QueueCommand.Ack(name, number, taken));
+    return ofReceipt(
+        receipt, (number, taken) -> changed(new QueueCommand.Ack(name, number, taken)));
   }
 
   /// Gives a job back, for its next attempt.
@@ -125,7 +152,44 @@ public final class JobQueue<T> {
   /// @return as for [#ack]
   public CompletableFuture<Boolean> release(String receipt, Duration delay) {
     return ofReceipt(
-        receipt, number -> taken -> new QueueCommand.Release(name, number, taken, nanos(delay)));
+        receipt,
+        (number, taken) -> changed(new QueueCommand.Release(name, number, taken, nanos(delay))));
+  }
+
+  /// Gives a job back without counting the attempt, for a reason of the worker: it stops, or cannot
+  /// run any job. While voters of release 0.2 remain, the attempt does count, and a job that would
+  /// be dead gets all its attempts again.
+  ///
+  /// @param delay time before a worker may take it
+  /// @return as for [#ack]
+  public CompletableFuture<Boolean> giveBack(String receipt, Duration delay) {
+    return ofReceipt(
+        receipt,
+        (number, taken) -> {
+          QueueCancellation back =
+              new QueueCancellation.GiveBack(name, number, taken, nanos(delay));
+          return Deliveries.supply(
+              () -> giveBack(back, new QueueCommand.Release(name, number, taken, nanos(delay))));
+        });
+  }
+
+  /// A command that is refused again, by a leader that answers, is too new for the voters.
+  private int giveBack(QueueCancellation back, QueueCommand.Release instead) {
+    for (int tries = 0; tries < 2; tries++) {
+      try {
+        return cancel(back).join();
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof GroupFailed failed) || failed.indeterminate()) {
+          throw e;
+        }
+        var _ = now().join();
+      }
+    }
+    int released = changed(instead).join();
+    if (released > 0) {
+      var _ = retry(instead.number()).join();
+    }
+    return released;
   }
 
   /// Keeps a job for longer.
@@ -134,7 +198,8 @@ public final class JobQueue<T> {
   /// @return as for [#ack]
   public CompletableFuture<Boolean> extend(String receipt, Duration time) {
     return ofReceipt(
-        receipt, number -> taken -> new QueueCommand.Extend(name, number, taken, nanos(time)));
+        receipt,
+        (number, taken) -> changed(new QueueCommand.Extend(name, number, taken, nanos(time))));
   }
 
   /// Jobs in the order in which workers get them, with their bodies as bytes.
@@ -158,7 +223,7 @@ public final class JobQueue<T> {
   ///
   /// @return how many there were
   public CompletableFuture<Long> retryDead() {
-    return all(new QueueCommand.Retry(name, 0), 0);
+    return all(() -> changed(new QueueCommand.Retry(name, 0)), 0);
   }
 
   /// Deletes a job, whatever its state.
@@ -172,12 +237,26 @@ public final class JobQueue<T> {
   ///
   /// @return how many there were
   public CompletableFuture<Long> deleteDead() {
-    return all(new QueueCommand.Delete(name, 0), 0);
+    return all(() -> changed(new QueueCommand.Delete(name, 0)), 0);
+  }
+
+  /// Deletes all jobs that were put before this call, whatever their state. It fails while voters
+  /// of release 0.2 remain.
+  ///
+  /// @return how many there were
+  public CompletableFuture<Long> deleteAll() {
+    return now().thenCompose(now -> all(() -> cancel(new QueueCancellation.Clear(name, now)), 0));
+  }
+
+  /// The time of the log.
+  private CompletableFuture<Long> now() {
+    return list(true, new byte[0], 1).thenApply(QueueAnswer.Jobs::nowNanos);
   }
 
   /// Each command takes some of them.
-  private CompletableFuture<Long> all(QueueCommand command, long before) {
-    return changed(command)
+  private CompletableFuture<Long> all(Supplier<CompletableFuture<Integer>> command, long before) {
+    return command
+        .get()
         .thenCompose(
             jobs ->
                 jobs == 0
@@ -195,17 +274,42 @@ public final class JobQueue<T> {
         QueueMessages.ANSWERS);
   }
 
+  /// The counts of all queues in this node's replica, page by page.
+  ///
+  /// @param before those of the earlier pages
+  static CompletableFuture<QueueAnswer.Queues> counts(
+      MachineCalls<?, QueueQuestion, QueueAnswer> calls, List<QueueAnswer.Counts> before) {
+    String after = before.isEmpty() ? "" : before.getLast().queue();
+    return calls
+        .ask(
+            new QueueQuestion.Queues(after, Integer.MAX_VALUE),
+            ReadLevel.LOCAL,
+            QueueAnswer.Queues.class)
+        .thenCompose(
+            page -> {
+              List<QueueAnswer.Counts> all =
+                  Stream.concat(before.stream(), page.queues().stream()).toList();
+              return page.more()
+                  ? counts(calls, all)
+                  : CompletableFuture.completedFuture(new QueueAnswer.Queues(all, false));
+            });
+  }
+
+  String name() {
+    return name;
+  }
+
   T decode(byte[] body) throws IOException {
     return messages.decode(body, type);
   }
 
   private CompletableFuture<Boolean> ofReceipt(
-      String receipt, LongFunction<LongFunction<QueueCommand>> command) {
+      String receipt, BiFunction<Long, Long, CompletableFuture<Integer>> change) {
     int dash = receipt.indexOf('-');
     try {
       long number = Long.parseLong(receipt, 0, Math.max(0, dash), 10);
       long taken = Long.parseLong(receipt, dash + 1, receipt.length(), 10);
-      return changed(command.apply(number).apply(taken)).thenApply(jobs -> jobs > 0);
+      return change.apply(number, taken).thenApply(jobs -> jobs > 0);
     } catch (NumberFormatException _) {
       return CompletableFuture.failedFuture(
           new GroupFailed("\"" + receipt + "\" is not the receipt of a job", false));
@@ -214,6 +318,17 @@ public final class JobQueue<T> {
 
   private CompletableFuture<Integer> changed(QueueCommand command) {
     return calls.submit(command, QueueAnswer.Changed.class).thenApply(QueueAnswer.Changed::jobs);
+  }
+
+  private CompletableFuture<Integer> cancel(QueueCancellation command) {
+    return new MachineCalls<>(
+            calls.group(),
+            calls.machine(),
+            QueueMessages.CANCELLATIONS,
+            calls.questions(),
+            calls.answers())
+        .submit(command, QueueAnswer.Changed.class)
+        .thenApply(QueueAnswer.Changed::jobs);
   }
 
   /// Longer times than a number has are refused as too long.

@@ -31,26 +31,32 @@ final class JobWaiters {
     int waiting;
   }
 
+  /// Takes jobs, and waits for them if there are none. An interrupt ends the wait, but never a
+  /// request in flight, whose jobs would be lost.
+  ///
   /// @param take asks for jobs
   /// @return without jobs when the time is over
-  CompletableFuture<QueueAnswer.Taken> take(
+  QueueAnswer.Taken take(
       String queue, Supplier<CompletableFuture<QueueAnswer.Taken>> take, Duration wait) {
-    return Deliveries.supply(
-        () -> {
-          Turn turn =
-              turns.compute(
-                  queue,
-                  (_, found) -> {
-                    Turn one = found == null ? new Turn() : found;
-                    one.waiting++;
-                    return one;
-                  });
-          try {
-            return take(queue, turn.lock, take, wait);
-          } finally {
-            turns.computeIfPresent(queue, (_, one) -> --one.waiting == 0 ? null : one);
-          }
-        });
+    QueueAnswer.Taken first = take.get().join();
+    if (!first.jobs().isEmpty() || !wait.isPositive()) {
+      return first;
+    }
+    Turn turn =
+        turns.compute(
+            queue,
+            (_, found) -> {
+              Turn one = found == null ? new Turn() : found;
+              one.waiting++;
+              return one;
+            });
+    try {
+      return take(queue, turn.lock, take, wait);
+    } catch (InterruptedException _) {
+      return NONE;
+    } finally {
+      turns.computeIfPresent(queue, (_, one) -> --one.waiting == 0 ? null : one);
+    }
   }
 
   private QueueAnswer.Taken take(

@@ -208,8 +208,7 @@ public final class Node implements AutoCloseable {
 
   /// As [#queues], of all queues and as this node's replica knows them.
   public CompletableFuture<QueueAnswer.Queues> ownQueues() {
-    return queues.ask(
-        new QueueQuestion.Queues("", Integer.MAX_VALUE), ReadLevel.LOCAL, QueueAnswer.Queues.class);
+    return JobQueue.counts(queues, List.of());
   }
 
   /// A topic that keeps its messages, in the same store as [#queue]. It begins with its first

@@ -1,11 +1,13 @@
 package dev.dcore.node;
 
+import dev.dcore.node.work.GuardedProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -32,29 +34,34 @@ public final class ShellCommand implements AutoCloseable {
   private static final String CONTROLS =
       "\\x1b\\[[\\d;?]*[A-Za-z]|[\\x00-\\x1f\\x7f-\\x9f&&[^\\n\\t]]";
 
-  /// The command has a process group of its own. When the input ends, because of [#close] or the
-  /// death of the program, the whole group is ended. So is what the command leaves behind. What the
-  /// guard's shell says of its jobs is no part of the output.
-  private static final String GUARD =
+  /// Time between TERM and KILL.
+  private static final Duration GRACE = Duration.ofSeconds(2);
+
+  /// The command has a process group of its own, so Ctrl-C reaches only the program, which decides.
+  /// What the command leaves behind in that group is ended. What the outer shell says of its jobs
+  /// is no part of the output.
+  private static final String IN_OWN_GROUP =
       """
       exec 2>/dev/null
       set -m
       bash -c "$1" </dev/null 2>&1 &
-      command=$!
-      { read -r; kill -- -$command; sleep 2; kill -9 -- -$command; } <&0 >&2 &
-      wait $command
+      trap '' HUP INT QUIT TERM
+      wait $!
       code=$?
-      kill -9 -- -$command -$!
+      kill -9 -- -$!
       exit $code
       """;
 
-  private final Process guard;
+  private final GuardedProcess guarded;
+  private final Process process;
   private final Thread reader;
   private final StringBuilder output = new StringBuilder();
 
-  private ShellCommand(Process guard) {
-    this.guard = guard;
+  private ShellCommand(GuardedProcess guarded) {
+    this.guarded = guarded;
+    this.process = guarded.process();
     this.reader = Thread.ofPlatform().daemon().name("dcore-command").start(this::read);
+    var _ = process.onExit().thenRunAsync(guarded::detach, Deliveries.CALLBACKS);
   }
 
   /// @param environment more variables than this program has
@@ -62,14 +69,15 @@ public final class ShellCommand implements AutoCloseable {
   public static ShellCommand start(String command, Map<String, String> environment)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", GUARD, "bash", command).redirectErrorStream(true);
+        GuardedProcess.builder(List.of("bash", "-c", IN_OWN_GROUP, "bash", command))
+            .redirectErrorStream(true);
     builder.environment().putAll(environment);
-    return new ShellCommand(builder.start());
+    return new ShellCommand(GuardedProcess.start(builder));
   }
 
   private void read() {
     char[] part = new char[OUTPUT_CHARS_MAX];
-    try (InputStream in = guard.getInputStream();
+    try (InputStream in = process.getInputStream();
         Reader text = new InputStreamReader(in, StandardCharsets.UTF_8)) {
       for (int count = text.read(part); count >= 0; count = text.read(part)) {
         synchronized (output) {
@@ -86,7 +94,7 @@ public final class ShellCommand implements AutoCloseable {
   ///
   /// @return false when it still runs after this time
   public boolean await(Duration time) throws InterruptedException {
-    boolean ended = guard.waitFor(time.toNanos(), TimeUnit.NANOSECONDS);
+    boolean ended = process.waitFor(time.toNanos(), TimeUnit.NANOSECONDS);
     if (ended) {
       var _ = reader.join(OUTPUT_END);
     }
@@ -95,7 +103,7 @@ public final class ShellCommand implements AutoCloseable {
 
   /// @throws IllegalThreadStateException while it runs
   public int exitCode() {
-    return guard.exitValue();
+    return process.exitValue();
   }
 
   /// The last 16,384 characters that it has written so far, errors included, without colours and
@@ -110,11 +118,10 @@ public final class ShellCommand implements AutoCloseable {
   /// two seconds by force. Returns when they are gone.
   @Override
   public void close() {
-    try {
-      guard.getOutputStream().close();
-    } catch (IOException _) {
-      // It has ended.
+    if (process.isAlive()) {
+      int _ = guarded.stop(GRACE);
+    } else {
+      guarded.detach();
     }
-    guard.onExit().join();
   }
 }

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,6 +152,28 @@ class JobQueueTest {
     }
     assertThrows(
         IllegalArgumentException.class, () -> atWorker.work((_, _) -> {}, Duration.ofMillis(1)));
+  }
+
+  @Test
+  void aClosedWorkerAndACancelledTakeLeaveTheNextJobItsAttempt() throws Exception {
+    JobQueue<String> queue = cluster.node(1).queue("closed", String.class);
+    BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+    Subscription worker = queue.work((text, _) -> handled.add(text));
+    var _ = queue.put("first").get();
+    assertEquals("first", handled.take());
+    assertTrue(Awaited.value(() -> isEmpty(queue), empty -> empty));
+    CompletableFuture<List<Job<String>>> cancelled = queue.take(1, LONG, LONG);
+
+    worker.close();
+    cancelled.cancel(false);
+    var _ = queue.put("second", JobOptions.DEFAULT.withAttempts(1)).get();
+
+    assertEquals("second", queue.take(1, LONG, LONG).get().getFirst().body());
+    assertEquals(List.of(), List.copyOf(handled));
+  }
+
+  private static boolean isEmpty(JobQueue<?> queue) {
+    return queue.list(false, new byte[0], 1).join().jobs().isEmpty();
   }
 
   @Test

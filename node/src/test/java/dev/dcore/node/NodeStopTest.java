@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.OrderlyStop.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,6 +77,69 @@ class NodeStopTest {
   }
 
   @Test
+  void aRunningJobIsFinishedUnderItsLockAndNoFurtherOneBegins() throws Exception {
+    CompletableFuture<Boolean> heldToTheEnd = new CompletableFuture<>();
+    try (Node node = start(PATIENCE)) {
+      CountDownLatch begun = new CountDownLatch(1);
+      CountDownLatch stopping = new CountDownLatch(1);
+      var _ = node.onStop(stopping::countDown);
+      JobQueue<String> queue = putOnce(node, "first", "second");
+      Lock lock = node.coordination(Coordinators.memory()).lock("job");
+      var _ =
+          queue.work(
+              (_, job) -> {
+                try (Grant grant = lock.acquire(PATIENCE)) {
+                  begun.countDown();
+                  stopping.await();
+                  heldToTheEnd.complete(job.extend(PATIENCE).get() && grant.held());
+                }
+              });
+      begun.await();
+    }
+
+    assertTrue(heldToTheEnd.getNow(false));
+    assertEquals(List.of("second"), waitingAfterRestart());
+  }
+
+  @Test
+  void aJobThatTheStopCutsShortKeepsItsAttempt() throws Exception {
+    try (Node node = start(Duration.ZERO)) {
+      CountDownLatch begun = new CountDownLatch(1);
+      var _ =
+          putOnce(node, "endless")
+              .work(
+                  (_, _) -> {
+                    begun.countDown();
+                    new CountDownLatch(1).await();
+                  });
+      begun.await();
+    }
+
+    assertEquals(List.of("endless"), waitingAfterRestart());
+  }
+
+  private static JobQueue<String> putOnce(Node node, String... jobs) {
+    JobQueue<String> queue = node.queue("jobs", String.class);
+    for (String job : jobs) {
+      var _ = queue.put(job, JobOptions.DEFAULT.withAttempts(1)).join();
+    }
+    return queue;
+  }
+
+  /// All jobs that are left; a worker has to get each of them.
+  private List<String> waitingAfterRestart() throws Exception {
+    try (Node node = start(PATIENCE)) {
+      JobQueue<String> queue = node.queue("jobs", String.class);
+      List<String> bodies = new ArrayList<>();
+      for (Job<String> job : queue.take(9, PATIENCE, Duration.ZERO).get()) {
+        bodies.add(job.body());
+      }
+      assertEquals(bodies.size(), queue.list(false, new byte[0], 9).get().jobs().size());
+      return bodies;
+    }
+  }
+
+  @Test
   void aHandlerThatClosesItsNodeDoesNotWaitForItself() throws Exception {
     Node node = start(Duration.ofDays(1));
     try (OrderlyStop.Work _ = node.orderlyStop().track()) {
@@ -91,6 +156,8 @@ class NodeStopTest {
 
     assertThrows(IllegalStateException.class, () -> node.subscribe(_ -> {}));
     assertThrows(IllegalStateException.class, () -> node.subscribeStableView(_ -> {}));
+    assertThrows(
+        IllegalStateException.class, () -> node.queue("q", String.class).work((_, _) -> {}));
     assertThrows(IllegalStateException.class, () -> node.onStop(() -> {}));
   }
 

@@ -91,6 +91,10 @@ final class AgentLauncher {
     if (!aot.isEmpty()) {
       command.add("-XX:AOTCache=" + aot);
     }
+    // What the launcher has changed in the environment, for the commands that applications run.
+    System.getProperties().stringPropertyNames().stream()
+        .filter(name -> name.startsWith("dcore.given."))
+        .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
     command.addAll(List.of("-cp", classPath(), MAIN, "agent"));
     command.addAll(List.of("--name", node.name(), "--cluster", cluster.cluster()));
     command.addAll(List.of("--bind", node.address(), "--admin", node.admin()));

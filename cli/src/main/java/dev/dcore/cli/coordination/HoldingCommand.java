@@ -12,6 +12,8 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.work.GuardedProcess;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +25,10 @@ import picocli.CommandLine.Parameters;
 
 /// A command that holds something, alone or while another command runs.
 abstract class HoldingCommand extends AskingCommand {
-  private static final int INTERRUPTED = 128 + 2;
+  /// Exit codes above it name a signal.
+  private static final int SIGNALLED = 128;
+
+  private static final int INTERRUPTED = SIGNALLED + 2;
   private static final Duration FOREVER = Duration.ofDays(10_000);
 
   /// The store lets the next holder in two seconds after a loss of contact is known.
@@ -53,7 +58,7 @@ abstract class HoldingCommand extends AskingCommand {
   private boolean show;
 
   // Guarded by this.
-  private @Nullable HeldCommand running;
+  private @Nullable GuardedProcess running;
   private boolean ending;
 
   /// What is held.
@@ -113,7 +118,7 @@ abstract class HoldingCommand extends AskingCommand {
         System.out.flush();
         lost.await();
       } else {
-        int exitCode = start(grant).await();
+        int exitCode = await(start(grant));
         if (lost.getCount() > 0) {
           return exitCode;
         }
@@ -124,18 +129,35 @@ abstract class HoldingCommand extends AskingCommand {
   }
 
   /// No command begins after what is held was lost, or given back.
-  private synchronized HeldCommand start(Grant grant) throws CommandFailed {
+  private synchronized GuardedProcess start(Grant grant) throws CommandFailed {
     if (ending || !grant.held()) {
       throw new CommandFailed(name + " was lost before the command began");
     }
-    HeldCommand started = HeldCommand.start(command, grant.fencingToken());
-    running = started;
-    return started;
+    ProcessBuilder builder = GuardedProcess.builder(command).inheritIO();
+    builder.environment().put("DCORE_FENCING_TOKEN", Long.toString(grant.fencingToken()));
+    try {
+      GuardedProcess started = GuardedProcess.start(builder);
+      running = started;
+      return started;
+    } catch (IOException e) {
+      throw new CommandFailed("the command cannot be run: " + e.getMessage(), e);
+    }
+  }
+
+  /// A command that ends by itself may leave a daemon. One that a signal ends, as Ctrl-C may before
+  /// this program learns of it, leaves nothing.
+  private static int await(GuardedProcess started) throws InterruptedException {
+    int exitCode = started.process().waitFor();
+    if (exitCode > SIGNALLED) {
+      return started.stop(END_ON_INTERRUPT);
+    }
+    started.detach();
+    return exitCode;
   }
 
   /// @return the exit code of the command, or null when none ran
   private @Nullable Integer stop(Duration atMost) {
-    HeldCommand started;
+    GuardedProcess started;
     synchronized (this) {
       ending = true;
       started = running;

@@ -11,13 +11,11 @@ import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,7 +65,8 @@ public final class QueueCommand extends CommandGroup {
         arity = "0..1",
         paramLabel = "JOB",
         description =
-            "Text, or a JSON object or list (default: each line of the standard input is a job).")
+            "Text, or a JSON object or list (default: each line of the standard input that is "
+                + "not blank is a job, and so is a JSON value over several lines).")
     private @Nullable String job;
 
     @Option(
@@ -123,16 +122,15 @@ public final class QueueCommand extends CommandGroup {
       AdminClient agent = agents.ofStore("");
       long added = 0;
       try {
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          String text = line;
+        JobInput input = new JobInput(System.in);
+        for (String next = input.next(); next != null; next = input.next()) {
+          String text = next;
           var _ = AgentOptions.askStore(agent, asked -> put(asked, text));
           added++;
         }
       } catch (CommandFailed | IOException e) {
         throw new CommandFailed(
-            Output.count(added, "job") + " were added, and then: " + e.getMessage(), e);
+            "added " + Output.count(added, "job") + ", and then: " + e.getMessage(), e);
       }
       long all = added;
       return output.line(
@@ -434,17 +432,35 @@ public final class QueueCommand extends CommandGroup {
     private boolean dead;
 
     /// @param field of the answer with the number of jobs
-    int ask(String method, String route, String field) throws CommandFailed, InterruptedException {
+    /// @param all whether all jobs are meant; null where that is no choice
+    int ask(String method, String route, String field, @Nullable Boolean all)
+        throws CommandFailed, InterruptedException {
       Long one = job;
-      if (dead == (one != null)) {
-        throw CommandFailed.usage("give the number of a job, or --dead for all dead ones");
+      boolean every = Boolean.TRUE.equals(all);
+      if (Stream.of(one != null, dead, every).filter(given -> given).count() != 1) {
+        throw CommandFailed.usage(
+            "give the number of a job, or --dead for all dead ones"
+                + (all == null ? "" : ", or --all"));
       }
       return agents.askStore(
           agent -> {
-            JsonObject answer = agent.send(method, route, new byte[0], "queue", queue, "job", one);
+            JsonObject answer =
+                agent.send(
+                    method,
+                    route,
+                    new byte[0],
+                    "queue",
+                    queue,
+                    "job",
+                    one,
+                    "all",
+                    every ? all : null);
             long jobs = answer.number(field);
             if (jobs == 0 && !output.json()) {
-              throw new CommandFailed(one == null ? "no job is dead" : "there is no such job");
+              throw new CommandFailed(
+                  dead
+                      ? "no job is dead"
+                      : every ? "the queue has no jobs" : "there is no such job");
             }
             return output.line(answer, _ -> field + " " + Output.count(jobs, "job"))
                 + (jobs == 0 ? 1 : 0);
@@ -462,7 +478,7 @@ public final class QueueCommand extends CommandGroup {
   static final class Retry extends OfJobs {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("POST", "/v1/queue/retry", "retried");
+      return ask("POST", "/v1/queue/retry", "retried", null);
     }
   }
 
@@ -470,13 +486,16 @@ public final class QueueCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = {
-        "Deletes a job, whatever its state, or all dead ones.",
+        "Deletes a job in any state, all dead jobs, or all jobs.",
         "Exits 1 if there is no such job."
       })
   static final class Delete extends OfJobs {
+    @Option(names = "--all", description = "All jobs, also those that workers have.")
+    private boolean all;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("DELETE", "/v1/queue/jobs", "deleted");
+      return ask("DELETE", "/v1/queue/jobs", "deleted", all);
     }
   }
 }

@@ -7,6 +7,8 @@ import dev.dcore.cli.messages.MessageText;
 import dev.dcore.node.Job;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.work.GuardedProcess;
+import dev.dcore.node.work.Worker;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -14,7 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,14 +30,30 @@ import picocli.CommandLine.Parameters;
     name = "work",
     description = {
       "Runs a command for each job, one after the other.",
-      "The command reads the job from its standard input, and finds its number in DCORE_JOB and "
-          + "the attempt's in DCORE_ATTEMPT. If it exits with 0 the job is done, else it is given "
-          + "back, and tried again after a second, then two, four and so on. Runs until Ctrl-C.",
+      "The command reads the job from its standard input, and finds its number in DCORE_JOB, "
+          + "the attempt's in DCORE_ATTEMPT, and its fencing token in DCORE_FENCING_TOKEN. If it "
+          + "exits with 0 the job is done, else it is given back, and tried again after a second, "
+          + "then two, four and so on.",
+      "Runs until Ctrl-C or SIGTERM, which stop the command and cost its job no attempt.",
       "As in `dcore queue work mails -- ./send-mail`."
     })
-final class WorkCommand extends QueueCommand.OfQueue {
-  /// So a worker that ends without --idle is noticed soon, and an idle one asks seldom.
-  private static final long WAIT_MILLIS = 10_000;
+final class WorkCommand extends QueueCommand.OfQueue
+    implements Worker.Jobs<WorkCommand.Taken, CommandFailed> {
+  /// Time between TERM and KILL when this worker stops; it keeps the job meanwhile.
+  private static final Duration GRACE = Duration.ofSeconds(20);
+
+  /// The same when the job is lost: another worker may be running it already.
+  private static final Duration GRACE_AFTER_LOSS = Duration.ofMillis(1_500);
+
+  /// Time for the last requests of a worker that stops: an agent of release 0.2 ends no wait early.
+  private static final Duration LAST_REQUESTS = Duration.ofSeconds(12);
+
+  /// Ctrl-C and service managers signal the command as well, which may fail before this process
+  /// learns of its own signal. It waits that long for one after a command that a signal has ended.
+  private static final Duration SIGNAL_DELAY = Duration.ofSeconds(1);
+
+  /// Exit codes above it name a signal.
+  private static final int SIGNALLED = 128;
 
   @Parameters(
       index = "1..*",
@@ -58,111 +79,173 @@ final class WorkCommand extends QueueCommand.OfQueue {
       description = "Ends when there was no job for so long.")
   private @Nullable Duration idle;
 
-  private volatile @Nullable String receipt;
-  private volatile @Nullable Process running;
+  /// A job that this worker has.
+  record Taken(long number, String receipt, int attempt, byte[] body) {}
+
+  private record Running(Taken job, GuardedProcess command) {}
+
+  private final CountDownLatch signalled = new CountDownLatch(1);
+
+  // Guarded by this.
+  private @Nullable Running running;
+  private CompletableFuture<Void> withdrawn = new CompletableFuture<>();
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    try (Interrupts _ = Interrupts.to(this::interrupted)) {
-      long last = System.nanoTime();
-      while (true) {
-        long left = idle == null ? WAIT_MILLIS : idle.toMillis() - millisSince(last);
-        long wait = Math.clamp(left, 1, WAIT_MILLIS);
-        List<JsonObject> jobs = insist("take", "time", time.toMillis(), "wait", wait).list("jobs");
-        // Only an answer says that no job waits: this process may have stood still.
-        if (jobs.isEmpty() && left <= 0) {
-          return 0;
-        }
-        for (JsonObject job : jobs) {
-          work(job);
-          last = System.nanoTime();
-        }
-      }
-    } catch (IOException e) {
-      throw new CommandFailed("the answer cannot be read: " + e.getMessage(), e);
+    Worker<Taken, CommandFailed> worker = new Worker<>(this, time);
+    try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
+      worker.run(idle);
+      return 0;
     }
   }
 
-  private static long millisSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1_000_000;
-  }
-
-  private void work(JsonObject job) throws IOException, CommandFailed, InterruptedException {
-    String own = job.text("receipt");
-    receipt = own;
-    Process process = start(job);
-    running = process;
-    while (!process.waitFor(Math.max(1, time.toMillis() / 3), TimeUnit.MILLISECONDS)) {
-      if (!insist("extend", "receipt", own, "time", time.toMillis()).flag("extended")) {
+  /// Stops the command, and waits until the worker has acknowledged its job or given it back.
+  private int interrupted(Worker<Taken, CommandFailed> worker) {
+    worker.close();
+    Running now;
+    synchronized (this) {
+      signalled.countDown();
+      withdrawn.complete(null);
+      now = running;
+    }
+    if (now != null) {
+      int _ = now.command().stop(GRACE);
+    }
+    try {
+      if (!worker.awaitEnd(LAST_REQUESTS) && now != null) {
         System.err.println(
-            "dcore: another worker has job " + own + "; its command is stopped here");
-        process.destroy();
+            "dcore: no agent answers, so job "
+                + now.job().receipt()
+                + " comes again after its time");
+        return 1;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return 0;
+  }
+
+  @Override
+  public List<Taken> take(Duration wait) throws CommandFailed, InterruptedException {
+    return agents.insist(agent -> take(agent, wait), null);
+  }
+
+  private List<Taken> take(AdminClient agent, Duration wait) throws IOException {
+    CompletableFuture<Void> unwanted = new CompletableFuture<>();
+    synchronized (this) {
+      if (signalled.getCount() == 0) {
+        return List.of();
+      }
+      withdrawn = unwanted;
+    }
+    List<Taken> taken = new ArrayList<>();
+    try {
+      Object[] parameters = {"queue", queue, "time", time.toMillis(), "wait", wait.toMillis()};
+      for (JsonObject job : agent.postUntil(unwanted, "/v1/queue/take", parameters).list("jobs")) {
+        int attempt = (int) job.number("attempt");
+        byte[] body = MessageText.exact(job, "body");
+        taken.add(new Taken(job.number("job"), job.text("receipt"), attempt, body));
+      }
+    } catch (AdminClient.Unanswered e) {
+      if (!unwanted.isDone()) {
+        throw e;
       }
     }
-    running = null;
-    if (process.exitValue() == 0) {
-      var _ = insist("ack", "receipt", own);
-    } else {
-      long delay = Job.delayAfter((int) job.number("attempt")).toMillis();
-      System.err.println("dcore: job " + own + " failed with exit code " + process.exitValue());
-      var _ = insist("release", "receipt", own, "delay", delay);
+    return taken;
+  }
+
+  @Override
+  public Worker.Outcome run(Taken job) throws CommandFailed, InterruptedException {
+    GuardedProcess started;
+    synchronized (this) {
+      if (signalled.getCount() == 0) {
+        return Worker.Outcome.CUT_SHORT;
+      }
+      started = start(job);
+      running = new Running(job, started);
     }
-    receipt = null;
+    int exitCode = started.process().waitFor();
+    if (exitCode == 0) {
+      started.detach();
+      return Worker.Outcome.DONE;
+    }
+    int _ = started.stop(GRACE); // What it has left running would overlap the next attempt.
+    Duration delay = exitCode > SIGNALLED ? SIGNAL_DELAY : SIGNAL_DELAY.dividedBy(10);
+    if (signalled.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
+      return Worker.Outcome.CUT_SHORT;
+    }
+    System.err.println("dcore: job " + job.receipt() + " failed with exit code " + exitCode);
+    return Worker.Outcome.FAILED;
   }
 
   /// The command reads its job from a file that is complete before it starts. From a pipe it would
   /// take a part of the job, or nothing, for the whole when this worker is killed.
-  private Process start(JsonObject job) throws IOException, CommandFailed, InterruptedException {
+  private GuardedProcess start(Taken job) throws CommandFailed {
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        GuardedProcess.builder(command)
             .redirectOutput(Redirect.INHERIT)
             .redirectError(Redirect.INHERIT);
-    builder.environment().put("DCORE_JOB", String.valueOf(job.number("job")));
-    builder.environment().put("DCORE_ATTEMPT", String.valueOf(job.number("attempt")));
-    byte[] body = MessageText.exact(job, "body");
+    String fencingToken = job.receipt().substring(job.receipt().indexOf('-') + 1);
+    builder.environment().put("DCORE_JOB", String.valueOf(job.number()));
+    builder.environment().put("DCORE_ATTEMPT", String.valueOf(job.attempt()));
+    builder.environment().put("DCORE_FENCING_TOKEN", fencingToken);
     try {
       Path input = Files.createTempFile("dcore-job-", "");
       try {
-        return builder.redirectInput(Files.write(input, body).toFile()).start();
+        return GuardedProcess.start(builder.redirectInput(Files.write(input, job.body()).toFile()));
       } finally {
         Files.deleteIfExists(input);
       }
     } catch (IOException e) {
-      var _ = insist("release", "receipt", job.text("receipt"));
       throw new CommandFailed("the command cannot be run: " + e.getMessage(), e);
     }
   }
 
-  private JsonObject insist(String route, @Nullable Object... parameters)
+  @Override
+  public boolean extend(Taken job) throws CommandFailed, InterruptedException {
+    if (ask("extend", "extended", job, "time", time.toMillis())) {
+      return true;
+    }
+    Running now;
+    synchronized (this) {
+      now = running;
+    }
+    if (now != null && now.job().equals(job) && now.command().process().isAlive()) {
+      System.err.println(
+          "dcore: job "
+              + job.receipt()
+              + " was deleted or went to another worker; its command is stopped here");
+      int _ = now.command().stop(GRACE_AFTER_LOSS);
+    }
+    return false;
+  }
+
+  @Override
+  public void ack(Taken job) throws CommandFailed, InterruptedException {
+    boolean _ = ask("ack", "acked", job);
+  }
+
+  @Override
+  public void release(Taken job) throws CommandFailed, InterruptedException {
+    boolean _ = ask("release", "released", job, "delay", Job.delayAfter(job.attempt()).toMillis());
+  }
+
+  @Override
+  public void giveBack(Taken job, Duration delay) throws CommandFailed, InterruptedException {
+    try {
+      boolean _ = ask("release", "released", job, "delay", delay.toMillis(), "counted", false);
+    } catch (CommandFailed _) {
+      // An agent of release 0.2 knows no such parameter, and counts every attempt.
+      boolean _ = ask("release", "released", job, "delay", delay.toMillis());
+    }
+  }
+
+  /// @param field of the answer that says whether this worker still had the job
+  private boolean ask(String route, String field, Taken job, Object... more)
       throws CommandFailed, InterruptedException {
-    return agents.insist(agent -> post(agent, route, parameters), null);
-  }
-
-  private JsonObject post(AdminClient agent, String route, @Nullable Object... parameters)
-      throws IOException {
-    @Nullable Object[] all = new Object[parameters.length + 2];
-    all[0] = "queue";
-    all[1] = queue;
-    System.arraycopy(parameters, 0, all, 2, parameters.length);
-    return agent.post("/v1/queue/" + route, all);
-  }
-
-  /// Gives the job back at once.
-  private int interrupted() {
-    Process process = running;
-    if (process != null) {
-      process.destroy();
-    }
-    String own = receipt;
-    if (own != null) {
-      try {
-        var _ = agents.askStore(agent -> post(agent, "release", "receipt", own));
-      } catch (CommandFailed e) {
-        System.err.println("dcore: " + e.getMessage());
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
-    }
-    return 0;
+    Object[] parameters =
+        Stream.concat(Stream.of("queue", queue, "receipt", job.receipt()), Stream.of(more))
+            .toArray();
+    return agents.insist(agent -> agent.post("/v1/queue/" + route, parameters).flag(field), null);
   }
 }

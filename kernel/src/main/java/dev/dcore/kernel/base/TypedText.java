@@ -27,7 +27,9 @@ public final class TypedText {
   }
 
   /// UTF-16 is told by its mark, or by the zero byte that each letter of ASCII has there.
-  private static Charset charset(byte[] bytes) {
+  ///
+  /// @param bytes at least the first two of the text
+  public static Charset charset(byte[] bytes) {
     int first = bytes.length < 2 ? 1 : bytes[0];
     int second = bytes.length < 2 ? 1 : bytes[1];
     if (second == 0 || (first == (byte) 0xFF && second == (byte) 0xFE)) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /// Routes about queues of jobs. Bodies are passed on as they come.
@@ -24,7 +25,7 @@ final class QueueRoutes {
   /// Time for which a worker has a job unless it says otherwise, as in most other queues.
   static final long TIME_MILLIS = 30_000;
 
-  /// Longer waits are several requests: so a worker that has gone keeps no job for long.
+  /// Longer waits are several requests, so that a worker whose machine has vanished stops waiting.
   private static final long WAIT_MILLIS_MAX = 20_000;
 
   /// More than a year is refused by the store.
@@ -49,10 +50,11 @@ final class QueueRoutes {
         this::put);
     routes.post("/v1/queue/take", List.of("queue", "max", "time", "wait"), this::take);
     routes.post("/v1/queue/ack", List.of("queue", "receipt"), this::ack);
-    routes.post("/v1/queue/release", List.of("queue", "receipt", "delay"), this::release);
+    routes.post(
+        "/v1/queue/release", List.of("queue", "receipt", "delay", "counted"), this::release);
     routes.post("/v1/queue/extend", List.of("queue", "receipt", "time"), this::extend);
     routes.get("/v1/queue/jobs", List.of("queue", "dead", "after", "limit"), this::jobs);
-    routes.delete("/v1/queue/jobs", List.of("queue", "job"), this::delete);
+    routes.delete("/v1/queue/jobs", List.of("queue", "job", "all"), this::delete);
     routes.post("/v1/queue/retry", List.of("queue", "job"), this::retry);
   }
 
@@ -81,9 +83,22 @@ final class QueueRoutes {
     int max = (int) request.numberOr("max", 1, 1, Integer.MAX_VALUE, refusal);
     Duration wait = waiting(request);
     request.expectAnswer(ANSWER_BYTES);
-    List<Job<byte[]>> taken =
-        await(queue(request).take(max, millis(request, "time", 1, TIME_MILLIS), wait));
+    CompletableFuture<List<Job<byte[]>>> wanted =
+        queue(request).take(max, millis(request, "time", 1, TIME_MILLIS), wait);
+    request.onAbandoned(
+        wait.isPositive(),
+        () -> {
+          if (!wanted.complete(List.of())) {
+            var _ = wanted.thenAccept(jobs -> jobs.forEach(QueueRoutes::giveBack));
+          }
+        });
+    List<Job<byte[]>> taken = await(wanted);
     return json(named(request).withEach("jobs", taken, QueueRoutes::taken));
+  }
+
+  /// If this fails, the job comes again after its time.
+  private static void giveBack(Job<?> job) {
+    var _ = job.giveBack();
   }
 
   static Duration waiting(Request request) throws RequestRefused {
@@ -118,8 +133,12 @@ final class QueueRoutes {
 
   private Answer release(Request request) throws RequestRefused {
     Duration delay = millis(request, "delay", 0, 0);
-    return json(
-        named(request).with("released", await(queue(request).release(receipt(request), delay))));
+    JobQueue<byte[]> queue = queue(request);
+    String receipt = receipt(request);
+    boolean counted = flag(request, "counted", true);
+    boolean released =
+        await(counted ? queue.release(receipt, delay) : queue.giveBack(receipt, delay));
+    return json(named(request).with("released", released));
   }
 
   private Answer extend(Request request) throws RequestRefused {
@@ -137,9 +156,24 @@ final class QueueRoutes {
 
   private Answer delete(Request request) throws RequestRefused {
     JobQueue<byte[]> queue = queue(request);
-    boolean all = request.textOrNull("job") == null;
-    long deleted = all ? await(queue.deleteDead()) : count(await(queue.delete(job(request))));
+    boolean one = request.textOrNull("job") != null;
+    boolean all = flag(request, "all", false);
+    if (one && all) {
+      throw new RequestRefused(400, "give either job or all=true");
+    }
+    long deleted =
+        one
+            ? count(await(queue.delete(job(request))))
+            : await(all ? queue.deleteAll() : queue.deleteDead());
     return json(named(request).with("deleted", deleted));
+  }
+
+  private static boolean flag(Request request, String name, boolean missing) throws RequestRefused {
+    return switch (request.textOr(name, String.valueOf(missing))) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new RequestRefused(400, name + " must be true or false");
+    };
   }
 
   private static long count(boolean one) {
@@ -169,10 +203,7 @@ final class QueueRoutes {
   }
 
   private Answer jobs(Request request) throws RequestRefused, InterruptedException {
-    String dead = request.textOrNull("dead");
-    if (dead != null && !dead.equals("true") && !dead.equals("false")) {
-      throw new RequestRefused(400, "dead must be true or false");
-    }
+    boolean dead = flag(request, "dead", false);
     byte[] last;
     try {
       last = HexFormat.of().parseHex(request.textOr("after", ""));
@@ -181,7 +212,7 @@ final class QueueRoutes {
     }
     int limit = request.textOrNull("limit") == null ? PAGE : KvRoutes.limit(request);
     request.expectAnswer(ANSWER_BYTES);
-    QueueAnswer.Jobs found = await(queue(request).list("true".equals(dead), last, limit));
+    QueueAnswer.Jobs found = await(queue(request).list(dead, last, limit));
     return json(
         named(request)
             .withEach("jobs", found.jobs(), each -> job(each, found.nowNanos()))

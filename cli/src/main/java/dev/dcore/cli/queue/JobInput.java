@@ -1,0 +1,131 @@
+package dev.dcore.cli.queue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.kernel.base.TypedText;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// Jobs as people type or save them: each line that is not blank, or a JSON object or list over
+/// several lines. A job is read as soon as it is complete, so the input may never end.
+final class JobInput {
+  /// Twice what a job can have: a bracket that is never closed does not fill the memory.
+  private static final int JSON_CHARS_MAX = 512 << 10;
+
+  private final BufferedReader lines;
+  private final boolean utf8;
+  private int number;
+
+  /// @param input in UTF-8 or UTF-16
+  JobInput(InputStream input) throws IOException {
+    BufferedInputStream bytes = new BufferedInputStream(input);
+    bytes.mark(2);
+    Charset charset = TypedText.charset(bytes.readNBytes(2));
+    bytes.reset();
+    this.utf8 = charset.equals(StandardCharsets.UTF_8);
+    // UTF-8 is decoded line by line, so that an error can name its line.
+    Charset read = utf8 ? StandardCharsets.ISO_8859_1 : charset;
+    this.lines = new BufferedReader(new InputStreamReader(bytes, read.newDecoder()));
+  }
+
+  /// @return null at the end
+  /// @throws IOException in one sentence, when the input is no text, or broken JSON
+  @Nullable String next() throws IOException {
+    for (String line = line(); line != null; line = line()) {
+      if (!TypedText.word(line).isEmpty()) {
+        return beginsJson(line) ? json(line) : line;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable String line() throws IOException {
+    number++;
+    try {
+      String line = lines.readLine();
+      if (line != null && utf8) {
+        ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(line);
+        line = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+      }
+      // Files that were concatenated have a byte order mark at each seam.
+      return line != null && line.startsWith("\uFEFF") ? line.substring(1) : line;
+    } catch (CharacterCodingException e) {
+      throw new IOException("line " + number + ": " + TypedText.SPOILT, e);
+    }
+  }
+
+  /// Whether it is the beginning of an object or list, unlike `[WARN] disk full` or `{}`.
+  private static boolean beginsJson(String line) {
+    String text = line.strip();
+    return (text.startsWith("{") || text.startsWith("["))
+        && depth(text) > 0
+        && mistake(text + "\n").startsWith("Unexpected end-of-input");
+  }
+
+  private String json(String first) throws IOException {
+    int begun = number;
+    StringBuilder all = new StringBuilder(first);
+    for (int open = depth(first); open > 0 && all.length() <= JSON_CHARS_MAX; ) {
+      String line = line();
+      if (line == null) {
+        break;
+      }
+      all.append('\n').append(line);
+      open += depth(line);
+    }
+    String text = all.toString().strip();
+    if (text.length() > JSON_CHARS_MAX) {
+      throw new IOException(
+          "the JSON that begins in line "
+              + begun
+              + " is too large for a job: write one job a line");
+    }
+    if (!mistake(text).isEmpty() || !(text.endsWith("}") || text.endsWith("]"))) {
+      throw new IOException(
+          "lines "
+              + begun
+              + " to "
+              + number
+              + " begin as JSON, but are no complete JSON value:"
+              + " correct them, or write one job a line");
+    }
+    return text;
+  }
+
+  /// @return empty when it is JSON
+  private static String mistake(String text) {
+    try {
+      var _ = JSON.std.anyFrom(text);
+      return "";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  /// Brackets that a line opens, less those that it closes. A string of JSON ends on its line.
+  private static int depth(String line) {
+    int depth = 0;
+    boolean quoted = false;
+    boolean escaped = false;
+    for (int i = 0; i < line.length(); i++) {
+      char c = line.charAt(i);
+      if (escaped || c == '\\') {
+        escaped = !escaped;
+      } else if (c == '"') {
+        quoted = !quoted;
+      } else if (!quoted && (c == '{' || c == '[')) {
+        depth++;
+      } else if (!quoted && (c == '}' || c == ']')) {
+        depth--;
+      }
+    }
+    return depth;
+  }
+}

@@ -1,0 +1,182 @@
+package dev.dcore.node.work;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Does the jobs of a queue one after the other, until it is closed. It keeps a job for as long as
+/// the work on it runs, and a job costs an attempt only when that work fails. Thread-safe.
+///
+/// @param <J> a job that was taken
+/// @param <X> the failure that ends the worker
+public final class Worker<J, X extends Exception> {
+  /// An idle worker asks seldom, and an agent waits for twice as long at most.
+  private static final Duration WAIT = Duration.ofSeconds(10);
+
+  /// Extensions within one visibility timeout: one may be lost.
+  private static final int EXTENSIONS = 3;
+
+  /// How an attempt ended.
+  public enum Outcome {
+    DONE,
+    FAILED,
+    /// For a reason of the worker, not of the job.
+    CUT_SHORT
+  }
+
+  /// A queue and the work on its jobs. Calls to the queue are retried until it answers.
+  public interface Jobs<J, X extends Exception> {
+    /// Takes one job. An interrupt ends the wait, and loses no job that was taken.
+    ///
+    /// @return none when the wait is over
+    List<J> take(Duration wait) throws X, InterruptedException;
+
+    /// Does the job, and returns when nothing of that work runs any more.
+    Outcome run(J job) throws X, InterruptedException;
+
+    /// Restarts the job's visibility timeout. Called on another thread during [#run].
+    ///
+    /// @return false when the job is not this worker's any more
+    boolean extend(J job) throws X, InterruptedException;
+
+    void ack(J job) throws X, InterruptedException;
+
+    /// Gives a job that failed back, for its next attempt.
+    void release(J job) throws X, InterruptedException;
+
+    /// Gives a job back without counting the attempt.
+    void giveBack(J job, Duration delay) throws X, InterruptedException;
+  }
+
+  private final Jobs<J, X> jobs;
+  private final Duration time;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile @Nullable J running;
+
+  // Guarded by this.
+  private boolean closed;
+  private @Nullable Thread taking;
+
+  /// @param time the visibility timeout with which jobs are taken
+  public Worker(Jobs<J, X> jobs, Duration time) {
+    this.jobs = jobs;
+    this.time = time;
+  }
+
+  /// Works on the calling thread, once.
+  ///
+  /// @param idle ends the worker when there was no job for so long; null for never
+  public void run(@Nullable Duration idle) throws X, InterruptedException {
+    try {
+      long last = System.nanoTime();
+      while (!isClosed()) {
+        long left = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(last);
+        List<J> taken = take(Duration.ofMillis(Math.clamp(left, 1, WAIT.toMillis())));
+        // Only an answer says that no job waits: this process may have stood still.
+        if (taken.isEmpty() && left <= 0) {
+          return;
+        }
+        for (J job : taken) {
+          work(job);
+          last = System.nanoTime();
+        }
+      }
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  /// No job begins after this. One that runs is finished.
+  public synchronized void close() {
+    closed = true;
+    if (taking != null) {
+      taking.interrupt();
+    }
+  }
+
+  /// Waits until [#run] has returned.
+  ///
+  /// @return false when the time is over
+  public boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return ended.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /// Gives up a job whose work does not end. The next worker gets it after the visibility timeout,
+  /// as if this one had died, but the attempt is not counted.
+  public void abandon() throws X, InterruptedException {
+    J job = running;
+    if (job != null) {
+      jobs.giveBack(job, time);
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  private static long millisSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1_000_000;
+  }
+
+  private List<J> take(Duration wait) throws X, InterruptedException {
+    synchronized (this) {
+      if (closed) {
+        return List.of();
+      }
+      taking = Thread.currentThread();
+    }
+    try {
+      return jobs.take(wait);
+    } catch (InterruptedException e) {
+      if (isClosed()) {
+        return List.of();
+      }
+      throw e;
+    } finally {
+      synchronized (this) {
+        taking = null;
+        if (closed) {
+          boolean _ = Thread.interrupted();
+        }
+      }
+    }
+  }
+
+  private void work(J job) throws X, InterruptedException {
+    Outcome outcome = Outcome.CUT_SHORT;
+    try {
+      if (!isClosed()) {
+        outcome = attempt(job);
+      }
+    } finally {
+      switch (outcome) {
+        case DONE -> jobs.ack(job);
+        case FAILED -> jobs.release(job);
+        case CUT_SHORT -> jobs.giveBack(job, Duration.ZERO);
+      }
+    }
+  }
+
+  private Outcome attempt(J job) throws X, InterruptedException {
+    Thread keeper = Thread.ofVirtual().name("dcore-job-keeper").start(() -> keep(job));
+    running = job;
+    try {
+      return jobs.run(job);
+    } finally {
+      running = null;
+      keeper.interrupt();
+    }
+  }
+
+  private void keep(J job) {
+    try {
+      do {
+        Thread.sleep(time.dividedBy(EXTENSIONS));
+      } while (jobs.extend(job));
+    } catch (Exception _) {
+      // The attempt is over, or the queue refuses this worker, which its next call reports.
+    }
+  }
+}
