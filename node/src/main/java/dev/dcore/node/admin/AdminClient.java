@@ -25,8 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A client of an agent's admin API: one connection a request, in HTTP/1.0, where a body ends with
-/// the connection. The JDK's HTTP clients take longer to load than such a command runs.
+/// A client of an agent's admin API: one connection a request, unless [AdminConnections] keep them.
+/// It speaks HTTP/1.0, which has no chunks. The JDK's HTTP clients take longer to load than such a
+/// command runs.
 ///
 /// ```java
 /// agent.get("/v1/rtt", "from", from, "to", to).textOrNull("note");
@@ -230,20 +231,38 @@ public record AdminClient(
   }
 
   private String request(String method, String target, byte[] sent) throws IOException {
-    return request(method, target, sent, new CompletableFuture<>());
+    return request(method, target, sent, null);
   }
 
-  private String request(String method, String target, byte[] sent, CompletableFuture<?> withdrawn)
+  /// @param withdrawn null for a request that cannot be, whose connection can be kept
+  private String request(
+      String method, String target, byte[] sent, @Nullable CompletableFuture<?> withdrawn)
       throws IOException {
-    try (Socket socket = connect()) {
-      try {
-        write(socket, method, target, sent);
+    AdminConnections connections = withdrawn == null ? AdminConnections.inUse() : null;
+    Socket socket = connections == null ? connect() : connect(connections);
+    boolean kept = false;
+    try {
+      write(socket, method, target, sent, connections != null);
+      if (withdrawn != null) {
         var _ = withdrawn.thenRun(() -> endOutput(socket));
-        return answer(body(socket));
-      } catch (Refused e) {
-        throw e;
-      } catch (IOException e) {
-        throw method.equals("GET") ? e : new Unanswered(e);
+      }
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      Head head = head(in);
+      String body = text(in, head);
+      // An agent of release 0.2 closes the connection after a body that it refused, unannounced.
+      boolean reusable = head.keepsAlive && head.length >= 0 && (head.isOk() || sent.length == 0);
+      kept = connections != null && reusable && connections.keep(this, socket);
+      if (!head.isOk()) {
+        throw refused(head, body);
+      }
+      return body;
+    } catch (Refused e) {
+      throw e;
+    } catch (IOException e) {
+      throw method.equals("GET") ? e : new Unanswered(e);
+    } finally {
+      if (!kept) {
+        socket.close();
       }
     }
   }
@@ -256,16 +275,31 @@ public record AdminClient(
     }
   }
 
-  private static String answer(InputStream in) throws IOException {
-    byte[] body = in.readNBytes(ANSWER_BYTES_MAX + 1);
+  private static String text(InputStream in, Head head) throws IOException {
+    if (head.length > ANSWER_BYTES_MAX) {
+      throw new IOException("the answer is too large");
+    }
+    byte[] body = in.readNBytes(head.length < 0 ? ANSWER_BYTES_MAX + 1 : (int) head.length);
     if (body.length > ANSWER_BYTES_MAX) {
       throw new IOException("the answer is too large");
+    }
+    if (body.length < head.length) {
+      throw new IOException("it closed the connection in the middle of its answer");
     }
     return new String(body, StandardCharsets.UTF_8);
   }
 
+  private Socket connect(AdminConnections connections) throws IOException {
+    Socket kept = connections.take(this);
+    return kept != null ? kept : connect(AdminConnections.newSocket());
+  }
+
   private Socket connect() throws IOException {
-    Socket socket = open();
+    return connect(new Socket());
+  }
+
+  private Socket connect(Socket unconnected) throws IOException {
+    Socket socket = open(unconnected);
     try {
       Trust trusted = trust;
       if (trusted != null) {
@@ -282,8 +316,7 @@ public record AdminClient(
     }
   }
 
-  private Socket open() throws IOException {
-    Socket socket = new Socket();
+  private Socket open(Socket socket) throws IOException {
     try {
       socket.connect(
           new InetSocketAddress(address.host(), address.port()), (int) CONNECT_TIMEOUT.toMillis());
@@ -306,7 +339,7 @@ public record AdminClient(
     if (INSECURE.containsKey(address)) {
       return;
     }
-    try (Socket probe = open()) {
+    try (Socket probe = open(new Socket())) {
       String head = "GET /dashboard HTTP/1.0\r\nHost: " + address + "\r\n\r\n";
       probe.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       if (status(line(new BufferedInputStream(probe.getInputStream()))) == BAD_REQUEST) {
@@ -328,11 +361,17 @@ public record AdminClient(
   /// @return the body, after the header
   private InputStream exchange(Socket socket, String method, String target, byte[] sent)
       throws IOException {
-    write(socket, method, target, sent);
-    return body(socket);
+    write(socket, method, target, sent, false);
+    InputStream in = new BufferedInputStream(socket.getInputStream());
+    Head head = head(in);
+    if (!head.isOk()) {
+      throw refused(head, text(in, head));
+    }
+    return in;
   }
 
-  private void write(Socket socket, String method, String target, byte[] sent) throws IOException {
+  private void write(Socket socket, String method, String target, byte[] sent, boolean keep)
+      throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
     String head =
         method
@@ -342,6 +381,7 @@ public record AdminClient(
             + address
             + "\r\nAuthorization: Bearer "
             + token
+            + (keep ? "\r\nConnection: keep-alive" : "")
             + "\r\nContent-Length: "
             + sent.length
             + "\r\n\r\n";
@@ -351,17 +391,28 @@ public record AdminClient(
     socket.getOutputStream().write(whole.toByteArray());
   }
 
-  private static InputStream body(Socket socket) throws IOException {
-    InputStream in = new BufferedInputStream(socket.getInputStream());
+  /// @param length of the body, or -1 when it ends with the connection
+  private record Head(int status, long length, boolean keepsAlive) {
+    boolean isOk() {
+      return status < 300;
+    }
+  }
+
+  private static Head head(InputStream in) throws IOException {
     int status = status(line(in));
-    while (!line(in).isEmpty()) {
-      // Nothing in the header matters to this client.
+    long length = -1;
+    boolean keepsAlive = false;
+    for (String line = line(in); !line.isEmpty(); line = line(in)) {
+      int colon = line.indexOf(':');
+      String name = line.substring(0, Math.max(0, colon));
+      String value = line.substring(colon + 1).strip();
+      if (name.equalsIgnoreCase("Content-Length")) {
+        length = number(value);
+      } else if (name.equalsIgnoreCase("Connection")) {
+        keepsAlive = value.equalsIgnoreCase("keep-alive");
+      }
     }
-    if (status >= 300) {
-      String body = new String(in.readNBytes(HEADER_BYTES_MAX), StandardCharsets.UTF_8);
-      throw new Refused(status, sentence(status, body));
-    }
-    return in;
+    return new Head(status, length, keepsAlive);
   }
 
   private static int status(String line) throws IOException {
@@ -369,18 +420,22 @@ public record AdminClient(
     if (parts.length < 2 || !parts[0].startsWith("HTTP/1.")) {
       throw new IOException("it does not speak HTTP");
     }
+    return (int) number(parts[1]);
+  }
+
+  private static long number(String text) throws IOException {
     try {
-      return Integer.parseInt(parts[1]);
+      return Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new IOException("it does not speak HTTP", e);
     }
   }
 
-  private static String sentence(int status, String body) {
+  private static Refused refused(Head head, String body) {
     try {
-      return JsonObject.parse(body).text("error");
+      return new Refused(head.status, JsonObject.parse(body).text("error"));
     } catch (IOException _) {
-      return "the agent answered with status " + status;
+      return new Refused(head.status, "the agent answered with status " + head.status);
     }
   }
 

@@ -1,0 +1,102 @@
+package dev.dcore.node.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.kernel.transport.Address;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The test is the agent, so it sees each connection and decides how it ends.
+class AdminConnectionsTest {
+  private static final String ANSWER =
+      "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: keep-alive\r\n\r\n{}";
+
+  private AdminConnections connections = new AdminConnections(Duration.ofMinutes(1));
+  private ServerSocket agent;
+  private AdminClient client;
+
+  @BeforeEach
+  void listen() throws IOException {
+    agent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    Address address = new Address(agent.getInetAddress().getHostAddress(), agent.getLocalPort());
+    client = new AdminClient("n1", address, "token").within(Duration.ofMinutes(1));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    agent.close();
+  }
+
+  @Test
+  void requestsShareAConnectionAndOneThatBreaksIsNotRepeated() throws Exception {
+    try (Socket only = used()) {
+      Future<?> second = write();
+      answer(only, ANSWER);
+      second.get();
+
+      Future<?> third = write();
+      answer(only, ANSWER.replace("{}", "{"));
+      only.shutdownOutput();
+      assertEquals(AdminClient.Unanswered.class, failure(third));
+    }
+  }
+
+  @Test
+  void aWriteToAnAgentThatHasEndedIsKnownNotToBeDone() throws Exception {
+    used().close();
+    agent.close();
+
+    assertEquals(ConnectException.class, failure(write()));
+  }
+
+  @Test
+  void anIdleConnectionIsClosed() throws Exception {
+    connections = new AdminConnections(Duration.ofMillis(1));
+    try (Socket idle = used()) {
+      assertEquals(-1, idle.getInputStream().read());
+    }
+  }
+
+  /// The agent's end of a connection that has carried a request.
+  private Socket used() throws Exception {
+    Future<?> first = write();
+    Socket socket = agent.accept();
+    socket.setSoTimeout(30_000);
+    answer(socket, ANSWER);
+    first.get();
+    return socket;
+  }
+
+  private Future<?> write() {
+    FutureTask<?> call = new FutureTask<>(() -> connections.use(() -> client.post("/v1/write")));
+    Thread.startVirtualThread(call);
+    return call;
+  }
+
+  private static void answer(Socket socket, String answer) throws IOException {
+    var lines =
+        new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+    while (!lines.readLine().isEmpty()) {
+      // The request has no body.
+    }
+    socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static Class<?> failure(Future<?> call) {
+    return assertThrows(ExecutionException.class, call::get).getCause().getClass();
+  }
+}
