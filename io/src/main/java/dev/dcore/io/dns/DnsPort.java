@@ -106,7 +106,7 @@ public final class DnsPort implements AutoCloseable {
   /// Gives the port back. Not to be called on the loop.
   @Override
   public void close() {
-    thread.stop();
+    thread.stopAndWait();
     executor.shutdownNow();
   }
 

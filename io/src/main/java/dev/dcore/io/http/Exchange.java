@@ -2,6 +2,7 @@ package dev.dcore.io.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -24,6 +25,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +50,11 @@ final class Exchange implements Runnable {
   private final Connection connection;
   private final HttpRequest head;
   private final Room.Share workRoom;
-  private final Room.Share answerRoom;
+  private final AnswerRoom.Holder answerRoom;
+  private boolean bodyRead;
+
+  /// The header `Allow` of a refusal, or empty.
+  private String allowed = "";
 
   /// Set by whichever comes first: the answer, or the end of a client that waits for it.
   private final AtomicBoolean decided = new AtomicBoolean();
@@ -59,7 +67,7 @@ final class Exchange implements Runnable {
     this.connection = connection;
     this.head = head;
     this.workRoom = port.work().new Share();
-    this.answerRoom = port.answers().new Share();
+    this.answerRoom = port.answers().new Holder(connection::close);
   }
 
   @Override
@@ -68,7 +76,6 @@ final class Exchange implements Runnable {
     Runnable afterwards = () -> {};
     try {
       Answer answer = answer();
-      workRoom.close();
       afterwards = answer.afterwards();
       if (!decided.compareAndSet(false, true)) {
         throw new IOException("the client closed the connection");
@@ -99,6 +106,7 @@ final class Exchange implements Runnable {
       check();
       return handler.answer(new Request(head, this));
     } catch (RequestRefused e) {
+      allowed = e.allowed();
       return handler.refusal(e.status(), e.sentence());
     } catch (RuntimeException e) {
       LOG.warn("a request failed", e);
@@ -128,10 +136,20 @@ final class Exchange implements Runnable {
     if (head.protocolVersion().majorVersion() != 1) {
       throw new RequestRefused(505, "this server speaks HTTP/1.1 and HTTP/1.0 only");
     }
+    if (hasUnknownCoding()) {
+      throw new RequestRefused(
+          501, "the header Transfer-Encoding can only be chunked: send the body uncompressed");
+    }
     String expected = head.headers().get(HttpHeaderNames.EXPECT);
     if (expected != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)) {
       throw new RequestRefused(417, "the header Expect can only be 100-continue");
     }
+  }
+
+  private boolean hasUnknownCoding() {
+    List<String> codings = head.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
+    return !codings.isEmpty()
+        && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(String.join(",", codings));
   }
 
   @Nullable InetAddress client() {
@@ -173,7 +191,9 @@ final class Exchange implements Runnable {
     CompletableFuture<byte[]> whole = new CompletableFuture<>();
     port.later(() -> connection.read(bytesMax, whole));
     try {
-      return whole.get(); // The connection has a limit of time.
+      byte[] body = whole.get(); // The connection has a limit of time.
+      bodyRead = true;
+      return body;
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RequestRefused refused) {
         throw refused;
@@ -214,16 +234,30 @@ final class Exchange implements Runnable {
   private boolean send(Answer answer) throws IOException, InterruptedException {
     return switch (answer.content()) {
       case Answer.Whole(byte[] bytes) -> {
-        if (answerRoom.resize(bytes.length, Duration.ZERO)) {
+        // Until the answer has its own room, that of the request counts its bytes.
+        boolean fits = answerRoom.take(bytes.length);
+        workRoom.close();
+        if (fits) {
           yield send(answer, bytes);
         }
-        abandon();
-        String sentence = "other clients have not read their large answers yet: try again later";
-        Answer refusal = port.handler().refusal(503, sentence);
+        Answer refusal = noRoom();
         yield send(refusal, whole(refusal));
       }
-      case Answer.Written written -> send(answer, written);
+      case Answer.Written written -> {
+        workRoom.close();
+        yield send(answer, written);
+      }
     };
+  }
+
+  /// Clients repeat a request after a 503, so that is only for one which has left no effect.
+  private Answer noRoom() {
+    boolean undone = head.method().equals(HttpMethod.GET) || abandoned.get() != null;
+    abandon();
+    String reason = "other clients have not read their large answers yet";
+    return undone
+        ? port.handler().refusal(503, reason + ": try again later")
+        : port.handler().refusal(500, "the request was served, and its answer dropped: " + reason);
   }
 
   private boolean send(Answer answer, byte[] bytes) throws IOException, InterruptedException {
@@ -234,7 +268,7 @@ final class Exchange implements Runnable {
             ? new DefaultFullHttpResponse(VERSION, status(answer), Unpooled.wrappedBuffer(bytes))
             : new DefaultHttpResponse(VERSION, status(answer));
     describe(response, answer, keep);
-    challenge(response);
+    explain(response);
     write(response);
     if (first < bytes.length) {
       for (int at = 0; first > 0 && at < bytes.length; at += CHUNK_BYTES) {
@@ -249,10 +283,10 @@ final class Exchange implements Runnable {
   private boolean send(Answer answer, Answer.Written written)
       throws IOException, InterruptedException {
     boolean chunked = head.protocolVersion().isKeepAliveDefault();
-    boolean keep = chunked && isKept();
+    boolean keep = chunked && isKept() && !written.endless();
     HttpResponse response = new DefaultHttpResponse(VERSION, status(answer));
     describe(response, answer, keep);
-    challenge(response);
+    explain(response);
     HttpUtil.setTransferEncodingChunked(response, chunked);
     if (written.endless()) {
       Thread thread = Thread.currentThread();
@@ -261,11 +295,16 @@ final class Exchange implements Runnable {
     Output out = new Output(response);
     written.writer().write(out);
     out.finish();
-    return keep && !written.endless();
+    return keep;
   }
 
+  /// A body that was not read ends the connection, and the answer has to say so.
   private boolean isKept() {
-    return HttpUtil.isKeepAlive(head) && head.decoderResult().isSuccess();
+    return HttpUtil.isKeepAlive(head)
+        && head.decoderResult().isSuccess()
+        && (bodyRead
+            || (HttpUtil.getContentLength(head, 0L) == 0
+                && !head.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)));
   }
 
   static HttpResponseStatus status(Answer answer) {
@@ -278,6 +317,7 @@ final class Exchange implements Runnable {
 
   static void describe(HttpResponse response, Answer answer, boolean keep) {
     response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type());
+    response.headers().set(HttpHeaderNames.DATE, DateFormatter.format(Date.from(Instant.now())));
     // A browser takes the type as it is, and no other site can show a page of this server as its
     // own.
     response.headers().set("X-Content-Type-Options", "nosniff");
@@ -292,10 +332,14 @@ final class Exchange implements Runnable {
             keep ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
   }
 
-  private void challenge(HttpResponse response) {
+  /// Adds the headers that the status of a refusal requires.
+  private void explain(HttpResponse response) {
     String challenge = port.handler().challenge();
     if (response.status().equals(HttpResponseStatus.UNAUTHORIZED) && !challenge.isEmpty()) {
       response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, challenge);
+    }
+    if (!allowed.isEmpty()) {
+      response.headers().set(HttpHeaderNames.ALLOW, allowed);
     }
   }
 
@@ -309,6 +353,7 @@ final class Exchange implements Runnable {
     if (!written.isSuccess()) {
       throw new IOException("the client went away", written.cause());
     }
+    answerRoom.progressed();
   }
 
   /// Collects small pieces, and begins the answer with the first that it sends.

@@ -22,8 +22,8 @@ public record HttpLimits(
     long workBytesMax,
     long answerBytesMax) {
   /// For an agent with a heap of some hundred MiB, most of which belongs to its store: 64 of the
-  /// largest values at a time each way. Of more, requests wait their turn, and answers are refused.
-  /// Connections cost little, so that a program may have one for each of its threads.
+  /// largest values at a time each way. Of more, requests and answers wait their turn. Connections
+  /// cost little, so that a program may have one for each of its threads.
   public static final HttpLimits DEFAULT =
       new HttpLimits(
           2_048,

@@ -42,7 +42,7 @@ public final class HttpPort implements AutoCloseable {
   private final LoopThread thread;
   private final HttpLimits limits;
   private final Room work;
-  private final Room answers;
+  private final AnswerRoom answers;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Channel server;
   private volatile @Nullable RequestHandler handler;
@@ -64,7 +64,7 @@ public final class HttpPort implements AutoCloseable {
     this.thread = thread;
     this.limits = limits;
     this.work = new Room(limits.workBytesMax());
-    this.answers = new Room(limits.answerBytesMax());
+    this.answers = new AnswerRoom(limits);
     this.server =
         LoopThread.bound(
             thread
@@ -111,12 +111,12 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /// Gives the port back and closes all connections; handlers are interrupted, and not waited for.
-  /// Not to be called on the loop.
+  /// Returns when the sockets are closed. Not to be called on the loop.
   @Override
   public void close() {
     server.close().awaitUninterruptibly();
     later(() -> List.copyOf(connections).forEach(Connection::close));
-    thread.stop();
+    thread.stopAndWait();
     executor.shutdownNow();
   }
 
@@ -158,7 +158,7 @@ public final class HttpPort implements AutoCloseable {
     return work;
   }
 
-  Room answers() {
+  AnswerRoom answers() {
     return answers;
   }
 

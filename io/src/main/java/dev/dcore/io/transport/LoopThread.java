@@ -93,6 +93,17 @@ public final class LoopThread {
     var _ = loop.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
+  /// As [#stop], but returns when its sockets are closed, or the caller is interrupted. Not to be
+  /// called on the loop.
+  public void stopAndWait() {
+    stop();
+    try {
+      boolean _ = awaitStopped();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /// Not to be called on the loop.
   ///
   /// @return whether the thread has ended

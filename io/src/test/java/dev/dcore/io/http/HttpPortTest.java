@@ -92,6 +92,8 @@ class HttpPortTest {
                 throw new IllegalStateException("a bug");
               });
       case "/huge" -> Answer.of(200, "text/plain", new byte[HUGE_BYTES]);
+      case "/metrics" -> Answer.of(200, "text/plain", new byte[100 << 10]);
+      case "/read-only" -> throw RequestRefused.methodNotAllowed("it", List.of("GET", "HEAD"));
       case "/bug" -> throw new IllegalStateException("a bug");
       case "/unread" -> throw new RequestRefused(404, "there is no such thing");
       default -> {
@@ -171,6 +173,8 @@ class HttpPortTest {
         "400 | PUT /a HTTP/1.1~Transfer-Encoding: chunked~~zz~",
         "417 | PUT /a HTTP/1.1~Expect: a miracle~Content-Length: 1",
         "413 | PUT /a HTTP/1.1~Content-Length: 99999999999",
+        "501 | PUT /a HTTP/1.1~Transfer-Encoding: gzip, chunked~~1~a~0",
+        "501 | PUT /a HTTP/1.1~Transfer-Encoding: gzip~Transfer-Encoding: chunked~~1~a~0",
         "505 | PRI * HTTP/2.0",
         "200 | GET /no/host HTTP/1.1~Connection: close",
         "200 | GET http://here/a?b HTTP/1.1~Connection: close",
@@ -196,6 +200,23 @@ class HttpPortTest {
     assertStatus(414, "GET /" + huge + HEAD + "\r\n");
     assertStatus(431, "GET /" + HEAD + "Huge: " + huge + "\r\n\r\n");
     assertStatus(431, "GET /" + HEAD + "A: b\r\n".repeat(100_000) + "\r\n");
+  }
+
+  @Test
+  void anAnswerSaysWhetherItsConnectionIsKept() throws Exception {
+    try (RawClient client = ask("PUT /unread" + HEAD + "\r\n")) {
+      assertTrue(client.until("such thing").contains("connection: keep-alive"));
+      String last = client.send("PUT /unread" + HEAD + "Content-Length: 1\r\n\r\n").rest();
+      assertTrue(last.contains("connection: close"), last);
+    }
+  }
+
+  @Test
+  void aRefusedMethodNamesTheOthersAndEachAnswerItsDate() throws Exception {
+    String answer = ask("PUT /read-only" + HEAD + LAST).rest();
+    assertTrue(answer.startsWith("HTTP/1.1 405 ") && answer.contains("allow: GET, HEAD\r"), answer);
+    assertTrue(
+        answer.matches("(?s).*date: \\w{3}, \\d\\d \\w{3} \\d{4} [\\d:]{8} GMT\r.*"), answer);
   }
 
   private void assertStatus(int status, String request) throws Exception {
@@ -270,12 +291,35 @@ class HttpPortTest {
 
   /// Its answer takes memory, of which there is only so much.
   @Test
-  void aClientThatTakesNothingKeepsOnlyLargeAnswersFromOthers() throws Exception {
-    start(limits(8, Duration.ofMinutes(1), HUGE_BYTES + (1 << 20)));
+  void aClientThatTakesNothingKeepsNoSmallerAnswerWaiting() throws Exception {
+    start(limits(8, Duration.ofDays(1), HUGE_BYTES));
     try (RawClient stuck = RawClient.connect(port.address(), 4 << 10)) {
       stuck.send("GET /huge" + HEAD + "\r\n").until("\r\n\r\n");
-      assertStatus(503, "GET /huge" + HEAD + LAST);
+      assertStatus(200, "GET /metrics" + HEAD + LAST);
       answers();
+    }
+  }
+
+  @Test
+  void aClientThatTakesNothingGivesWayToALargeAnswer() throws Exception {
+    Duration wait = Duration.ofMinutes(1);
+    start(new HttpLimits(8, wait, wait, Duration.ofSeconds(3), HUGE_BYTES, HUGE_BYTES));
+    try (RawClient stuck = RawClient.connect(port.address(), 4 << 10)) {
+      stuck.send("GET /huge" + HEAD + "\r\n").until("\r\n\r\n");
+      try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
+        assertEquals("HTTP/1.1 200 OK\r\n", next.until("\r\n"));
+      }
+    }
+  }
+
+  /// A client would repeat the request after a 503.
+  @Test
+  void aChangeWhoseAnswerFindsNoRoomIsNotSaidToBeUndone() throws Exception {
+    start(impatientWithStalls(HUGE_BYTES));
+    try (Room.Share all = port.answers().room().new Share()) {
+      assertTrue(all.resize(HUGE_BYTES, Duration.ZERO));
+      assertStatus(503, "GET /huge" + HEAD + LAST);
+      assertStatus(500, "POST /huge" + HEAD + LAST);
     }
   }
 
@@ -319,7 +363,12 @@ class HttpPortTest {
   void aPortIsGivenBack() throws Exception {
     InetSocketAddress address = port.address();
     answers();
-    port.close();
+    try (RawClient client = ask("GET /stream" + HEAD + "\r\n")) {
+      client.until("begins\n\r\n");
+      port.close();
+      client.socket().setSoTimeout(1);
+      assertEquals("", client.rest(), "its connections are closed by then");
+    }
     port = HttpPort.take("again", address, HttpLimits.DEFAULT);
   }
 

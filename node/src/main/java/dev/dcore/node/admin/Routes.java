@@ -232,8 +232,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
         methods.values().stream().flatMap(each -> each.parameters.stream()).distinct().toList());
     Route route = methods.get(request.method());
     if (route == null) {
-      String all = String.join(", ", methods.keySet()).replaceFirst(", (\\w+)$", " and $1");
-      throw new RequestRefused(405, path + " takes " + all + " only");
+      throw RequestRefused.methodNotAllowed(path, methods.keySet());
     }
     if (holder.role().compareTo(route.role) < 0) {
       throw new RequestRefused(
