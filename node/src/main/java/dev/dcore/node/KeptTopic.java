@@ -1,11 +1,13 @@
 package dev.dcore.node;
 
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.topics.TopicFollower;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +54,23 @@ public final class KeptTopic<T> {
         TopicMessages.ANSWERS);
   }
 
+  /// Submits a command, and upgrades the store's topics first if it needs that.
+  static <A extends TopicAnswer> CompletableFuture<A> submit(
+      MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> calls,
+      TopicCommand command,
+      Class<A> type) {
+    return calls
+        .submit(command, type)
+        .exceptionallyCompose(
+            failure ->
+                TopicMachine.NEEDS_UPGRADE.equals(Deliveries.causeOf(failure).getMessage())
+                    ? calls
+                        .group()
+                        .submit(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade()))
+                        .thenCompose(_ -> calls.submit(command, type))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
   /// Adds a message. Those of one publisher are kept in their order; do not wait for each if there
   /// are many.
   ///
@@ -73,35 +92,58 @@ public final class KeptTopic<T> {
   /// four and so on.
   ///
   /// Programs on other nodes that subscribe under the same name wait, and go on when this one ends.
+  /// A handler is interrupted when its node cannot reach the store, before another may begin.
+  ///
+  /// After `close()` no call begins. One that runs continues, its progress is saved, and
+  /// [Node#close] waits for it.
   ///
   /// @param subscriber a name, 1 to 200 characters
+  /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(String subscriber, KeptHandler<T> handler) {
-    return subscribe(reader(named(subscriber), Insistence.TIME, 0, 1), handler, () -> true);
+    return subscribe(named(subscriber), Instant.EPOCH, Insistence.TIME, handler);
   }
 
   /// As [#subscribe(String, KeptHandler)], without a name: nothing remembers how far it is.
   ///
   /// @param from time of the first message; [Instant#EPOCH] for all that are kept
   public Subscription subscribe(Instant from, KeptHandler<T> handler) {
-    TopicReader reader = reader("", Duration.ZERO, 0, 1);
-    return subscribe(
-        reader,
-        handler,
-        () -> {
-          reader.handled(0, find(from).join() - 1);
-          return true;
-        });
+    return subscribe("", from, Insistence.TIME, handler);
   }
 
-  private Subscription subscribe(
-      TopicReader reader, KeptHandler<T> handler, Insistence.Ask<?> begin) {
+  /// As [StoreTopic] has the parameters.
+  Subscription subscribe(String subscriber, Instant from, Duration time, KeptHandler<T> handler) {
     var _ = Names.require("a topic's name", name);
-    TopicSubscription<T> subscription = new TopicSubscription<>(this, reader, handler);
-    Deliveries.CALLBACKS.execute(() -> subscription.run(begin));
-    return subscription;
+    OrderlyStop stop = calls.group().orderlyStop();
+    TopicFollower<KeptMessage> follower =
+        new TopicFollower<>(
+            new StoreTopic(this, stop, subscriber, from, time),
+            message -> {
+              try (OrderlyStop.Work _ = stop.track()) {
+                handler.handle(messages.decode(message.bytes(), type), message);
+              }
+            },
+            Job::delayAfter);
+    Subscription step =
+        stop.add(
+            OrderlyStop.Stage.WORK,
+            () -> {
+              follower.close();
+              try {
+                follower.join();
+              } catch (InterruptedException _) {
+                follower.join(); // The handler is interrupted too; then the progress is saved.
+              }
+            });
+    Deliveries.CALLBACKS.execute(
+        () -> {
+          try (step) {
+            follower.run();
+          }
+        });
+    return follower::close;
   }
 
-  private TopicReader reader(String subscriber, Duration time, long reader, long next) {
+  TopicReader reader(String subscriber, Duration time, long reader, long next) {
     return new TopicReader(calls, name, subscriber, time, reader, next);
   }
 
@@ -113,11 +155,37 @@ public final class KeptTopic<T> {
   /// @param reader [KeptPage#reader] of the page before, or 0
   /// @param handled number of the last message that was handled, or 0
   /// @param time after which another reader goes on unless this one asks again
-  /// @param wait how long to wait when there are none
+  /// @param wait how long to wait when there are none; zero while messages are still handled
+  /// @return cancel it to end the wait
   public CompletableFuture<KeptPage> read(
       String subscriber, long reader, long handled, Duration time, Duration wait) {
     TopicReader its = reader(named(subscriber), time, reader, handled + 1);
-    return Deliveries.supply(() -> reader == 0 ? its.begin(wait) : its.next(wait));
+    return read(its, wait, reader == 0);
+  }
+
+  /// @param begins whether only the page tells the caller what its reader is called
+  private static CompletableFuture<KeptPage> read(
+      TopicReader reader, Duration wait, boolean begins) {
+    CompletableFuture<KeptPage> page = new CompletableFuture<>();
+    Thread waiter =
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                if (!page.complete(reader.read(wait)) && begins) {
+                  var _ = reader.end();
+                }
+              } catch (Throwable e) {
+                page.completeExceptionally(Deliveries.causeOf(e));
+              }
+            });
+    var _ =
+        page.whenComplete(
+            (_, _) -> {
+              if (page.isCancelled()) {
+                waiter.interrupt();
+              }
+            });
+    return page;
   }
 
   /// Lets another reader of a subscriber go on at once.
@@ -132,7 +200,7 @@ public final class KeptTopic<T> {
   ///
   /// @param wait as for the other
   public CompletableFuture<KeptPage> read(long from, Duration wait) {
-    return Deliveries.supply(() -> reader("", Duration.ZERO, 0, from).next(wait));
+    return read(reader("", Duration.ZERO, 0, from), wait, false);
   }
 
   /// The number of the first message that was published at this time or later.
@@ -144,7 +212,7 @@ public final class KeptTopic<T> {
   }
 
   /// Lets a subscriber go on with the first message that was published at this time or later. It
-  /// begins to exist if there is none of this name.
+  /// begins to exist if there is none of this name. A handler that runs for it is interrupted.
   ///
   /// @param to [Instant#EPOCH] for the oldest message that is kept
   public CompletableFuture<Void> move(String subscriber, Instant to) {
@@ -180,17 +248,12 @@ public final class KeptTopic<T> {
   }
 
   private CompletableFuture<Boolean> change(TopicCommand command) {
-    return calls
-        .submit(command, TopicAnswer.Changed.class)
+    return submit(calls, command, TopicAnswer.Changed.class)
         .thenCompose(
             done ->
                 done.more()
                     ? change(command).thenApply(_ -> true)
                     : CompletableFuture.completedFuture(done.changed()));
-  }
-
-  T decode(byte[] body) throws IOException {
-    return messages.decode(body, type);
   }
 
   @Override

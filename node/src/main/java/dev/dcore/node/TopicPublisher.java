@@ -69,8 +69,8 @@ final class TopicPublisher {
     }
     List<byte[]> bodies = together.stream().map(Waiting::body).toList();
     var _ =
-        calls
-            .submit(
+        KeptTopic.submit(
+                calls,
                 new TopicCommand.Publish(topic, System.currentTimeMillis(), bodies),
                 TopicAnswer.Published.class)
             .whenComplete(

@@ -55,48 +55,35 @@ final class TopicReader {
     this.next = next;
   }
 
-  /// Whether it is still the subscriber's reader.
-  synchronized boolean is(long same) {
-    return reader == same;
+  /// The next page begins after this message.
+  synchronized void handled(long number) {
+    next = number + 1;
   }
 
-  /// @param as what the reader was called when it got the message
-  synchronized void handled(long as, long number) {
-    if (reader == as) {
-      next = number + 1;
-    }
+  /// `System.nanoTime()` before the store last confirmed this reader.
+  synchronized long savedNanos() {
+    return savedNanos;
   }
 
-  /// Waits for messages, and for the end of another reader of the same subscriber.
+  private synchronized long reader() {
+    return reader;
+  }
+
+  /// Waits for messages, for as long as this is the subscriber's reader. A new reader only waits
+  /// until no other one reads.
   ///
+  /// @param wait zero when a handler may be running
   /// @return without messages when the time is over
   KeptPage read(Duration wait) throws InterruptedException {
-    long begun = System.nanoTime();
-    while (true) {
-      KeptPage page =
-          isNone() ? begin(wait.minusNanos(System.nanoTime() - begun)) : new KeptPage(0, List.of());
-      if (page.messages().isEmpty() && !isNone()) {
-        page = next(wait.minusNanos(System.nanoTime() - begun));
-      }
-      if (!isNone() || System.nanoTime() - begun >= wait.toNanos()) {
-        return page;
-      }
+    long as = reader();
+    if (as == 0 && !subscriber.isEmpty()) {
+      return await(subscriber, () -> false, wait);
     }
-  }
-
-  /// Waits until no other reader reads for the subscriber.
-  KeptPage begin(Duration wait) throws InterruptedException {
-    return await(subscriber, () -> false, wait);
-  }
-
-  /// Waits for messages, for as long as this is the subscriber's reader.
-  KeptPage next(Duration wait) throws InterruptedException {
-    return await("", this::hasNews, wait);
-  }
-
-  /// Whether it has to begin, perhaps anew.
-  private boolean isNone() {
-    return !subscriber.isEmpty() && is(0);
+    KeptPage page = await("", this::hasNews, wait);
+    if (page.reader() != as && wait.isPositive()) {
+      var _ = follow(as, 0).join(); // It was dismissed, and handles nothing any more.
+    }
+    return page;
   }
 
   /// @param after the subscriber whose other reader is waited for, or empty
@@ -155,30 +142,26 @@ final class TopicReader {
 
   /// Tells the store how far this reader is, and that it lives.
   synchronized CompletableFuture<TopicAnswer.Place> save() {
-    long as = reader;
     long asked = System.nanoTime();
-    return follow(nanos).thenApply(place -> placed(as, asked, place));
+    return follow(reader, nanos).thenApply(place -> placed(asked, place));
   }
 
-  /// @param as what the reader was called when it asked; since then it may have begun anew
-  private synchronized TopicAnswer.Place placed(long as, long asked, TopicAnswer.Place place) {
-    if (reader == as) {
-      savedNext = place.next();
-      savedNanos = asked;
-      next = place.reader() == as ? Math.max(next, place.next()) : place.next();
-      reader = place.reader();
-    }
+  private synchronized TopicAnswer.Place placed(long asked, TopicAnswer.Place place) {
+    savedNext = place.next();
+    savedNanos = asked;
+    next = place.next();
+    reader = place.reader();
     return place;
   }
 
   /// Lets another reader go on at once.
-  CompletableFuture<?> end() {
-    return is(0) ? CompletableFuture.completedFuture(null) : follow(0);
+  synchronized CompletableFuture<?> end() {
+    return reader == 0 ? CompletableFuture.completedFuture(null) : follow(reader, 0);
   }
 
-  private synchronized CompletableFuture<TopicAnswer.Place> follow(long time) {
-    return calls.submit(
-        new TopicCommand.Follow(topic, subscriber, reader, next, time), TopicAnswer.Place.class);
+  private synchronized CompletableFuture<TopicAnswer.Place> follow(long as, long time) {
+    return KeptTopic.submit(
+        calls, new TopicCommand.Follow(topic, subscriber, as, next, time), TopicAnswer.Place.class);
   }
 
   private boolean hasNews() {
@@ -210,6 +193,9 @@ final class TopicReader {
     long expected = next;
     for (TopicBatch batch : found.batches()) {
       long number = batch.first();
+      if (batch.bodies().isEmpty()) {
+        expected = number; // Numbers that a restore has skipped are no lost messages.
+      }
       for (byte[] body : batch.bodies()) {
         if (number >= expected) {
           Instant time = Instant.ofEpochMilli(batch.atMillis());

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -197,5 +200,68 @@ class KeptTopicTest {
       GroupFailed why = assertInstanceOf(GroupFailed.class, failed.getCause());
       assertTrue(why.getMessage().contains("the limit is 524288"), why.getMessage());
     }
+  }
+
+  @Test
+  void numbersAndReadersContinueAboveWhatARestoreTookBack(@TempDir Path directory)
+      throws Exception {
+    Path home = directory.resolve("alone");
+    Path backup = directory.resolve("backup");
+    long reader;
+    try (Node node = Node.builder().name("alone").dataDirectory(home).start();
+        OutputStream out = Files.newOutputStream(backup)) {
+      KeptTopic<String> topic = node.topic("t", String.class);
+      reader = topic.read("s", 0, 0, LONG, LONG).get().reader();
+      long _ = node.store().backup(out);
+      assertEquals(1, topic.publish("taken back").get());
+    }
+    long _ = NodeStore.restore(backup, home, "dcore");
+    try (Node node = Node.builder().name("alone").dataDirectory(home).start()) {
+      KeptTopic<String> topic = node.topic("t", String.class);
+      long number = topic.publish("new").get();
+
+      KeptMessage byNumber = topic.read(2, Duration.ZERO).get().messages().getFirst();
+      assertEquals(List.of(number, 0L), List.of(byNumber.number(), byNumber.lost()));
+      assertEquals(new KeptPage(0, List.of()), topic.read("s", reader, 1, LONG, LONG).get());
+      KeptMessage anew = topic.read("s", 0, 0, LONG, Duration.ZERO).get().messages().getFirst();
+      assertEquals(List.of(number, 0L), List.of(anew.number(), anew.lost()));
+    }
+  }
+
+  @Test
+  void nodeThatClosesLetsAHandlerEndAndSavesItsProgress(@TempDir Path directory) throws Exception {
+    KeptTopic<String> closed;
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
+      closed = node.topic("t", String.class);
+      var _ = closed.publish("a").get();
+      var _ = closed.publish("b").get();
+      CountDownLatch stops = new CountDownLatch(1);
+      Subscription _ = node.onStop(stops::countDown);
+      Subscription _ =
+          closed.subscribe(
+              "s",
+              (text, _) -> {
+                seen.add(text);
+                stops.await();
+                seen.add("ended with " + node.topic("other", String.class).publish(text).get());
+              });
+      assertEquals("a", next(seen));
+    }
+    assertEquals(List.of("ended with 1"), List.copyOf(seen));
+    assertThrows(IllegalStateException.class, () -> closed.subscribe("s", (_, _) -> {}));
+    try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
+      KeptPage rest = node.topic("t", String.class).read("s", 0, 0, LONG, Duration.ZERO).get();
+      assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
+    }
+  }
+
+  @Test
+  void waitThatIsCancelledTakesNoSubscriber() throws Exception {
+    KeptTopic<String> topic = cluster.node(1).topic("cancelled", String.class);
+    long first = topic.read("s", 0, 0, LONG, LONG).get().reader();
+    assertTrue(topic.read("s", 0, 0, LONG, LONG).cancel(true));
+    topic.release("s", first, 0).get();
+    assertTrue(topic.read("s", 0, 0, LONG, LONG.dividedBy(2)).get().reader() > first);
   }
 }

@@ -4,126 +4,134 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.topics.TopicFollower;
+import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the messages that a topic keeps, as one of its subscribers or for itself.
-final class KeptMessages {
-  /// So a command that ends without a word is noticed soon, and an idle one asks seldom.
-  private static final long WAIT_MILLIS = 10_000;
+final class KeptMessages extends AgentTopic {
+  /// After Ctrl-C, for a line that is being printed and for saving the progress.
+  private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
   private final AgentOptions agents;
   private final Output output;
   private final String topic;
   private final @Nullable String subscriber;
+  private final @Nullable Instant from;
+  private final @Nullable Duration idle;
 
-  private volatile long reader;
+  private @Nullable CommandFailed failure;
+  private long activeNanos = System.nanoTime();
 
   /// Whether another program reads for the subscriber.
   private boolean waits;
 
-  /// Number of the last message that was printed.
-  private volatile long printed;
-
-  KeptMessages(AgentOptions agents, Output output, String topic, @Nullable String subscriber) {
+  /// @param from null for where the subscriber stopped
+  /// @param idle ends when there was no message for so long, or no agent; null to go on
+  KeptMessages(
+      AgentOptions agents,
+      Output output,
+      String topic,
+      @Nullable String subscriber,
+      @Nullable Instant from,
+      @Nullable Duration idle) {
+    super(topic, subscriber, from == null ? 0 : from.toEpochMilli(), TIME);
     this.agents = agents;
     this.output = output;
     this.topic = topic;
     this.subscriber = subscriber;
+    this.from = from;
+    this.idle = idle;
   }
 
-  /// @param from null for where the subscriber stopped
-  /// @param idle ends when there was no message for so long, or no agent; null to go on
-  int print(@Nullable Instant from, @Nullable Duration idle)
-      throws CommandFailed, InterruptedException {
-    long start = from == null ? 0 : from.toEpochMilli();
+  int print() throws CommandFailed, InterruptedException {
     if (from != null && subscriber != null) {
+      long start = from.toEpochMilli();
       var _ =
           agents.askStore(
               agent ->
                   agent.post(
                       "/v1/topic/move", "topic", topic, "subscriber", subscriber, "from", start));
     }
-    try (Interrupts _ = Interrupts.to(this::end)) {
-      long last = System.nanoTime();
-      while (true) {
-        long passed = (System.nanoTime() - last) / 1_000_000;
-        boolean begins = subscriber != null && reader == 0;
-        long left =
-            idle == null || begins ? WAIT_MILLIS : Math.min(idle.toMillis() - passed, WAIT_MILLIS);
-        JsonObject page = agents.insist(agent -> ask(agent, start, Math.max(1, left)), idle);
-        if (subscriber != null) {
-          placed(page.number("reader"));
-        }
-        // Only an answer says that no message waits: this process may have stood still.
-        if (left <= 0 && page.list("messages").isEmpty()) {
-          return end();
-        }
-        if (begins) {
-          last = System.nanoTime();
-        }
-        for (JsonObject message : page.list("messages")) {
-          print(message);
-          last = System.nanoTime();
-        }
-      }
-    } catch (IOException e) {
-      throw new CommandFailed("the answer cannot be read: " + e.getMessage(), e);
+    TopicFollower<Message> follower = new TopicFollower<>(this, this::print, _ -> Duration.ZERO);
+    // Only on a virtual thread does an interrupt end the wait for an agent's answer.
+    Thread reader = Thread.ofVirtual().name("dcore-subscriber").start(follower::run);
+    try (Interrupts _ = Interrupts.to(() -> stop(follower))) {
+      reader.join();
+    } finally {
+      var _ = stop(follower);
     }
+    if (failure != null) {
+      throw failure;
+    }
+    return 0;
   }
 
-  private void print(JsonObject message) throws IOException, CommandFailed {
+  private static int stop(TopicFollower<?> follower) {
+    follower.stop(STOP_TIME);
+    return 0;
+  }
+
+  @Override
+  public @Nullable Page<Message> read(long reader, long handled) throws InterruptedException {
+    boolean begins = subscriber != null && reader == 0;
+    long left =
+        idle == null || begins
+            ? waitMillisMax()
+            : idle.minusNanos(System.nanoTime() - activeNanos).toMillis();
+    long wait = Math.clamp(left, 1, waitMillisMax());
+    Page<Message> page;
     try {
-      Output.next(text(message));
-      printed = message.number("number");
+      page = agents.insist(agent -> page(agent, reader, handled, wait), idle);
     } catch (CommandFailed e) {
-      var _ = end();
-      throw e;
+      failure = Thread.currentThread().isInterrupted() ? null : e;
+      return null;
     }
+    if (begins) {
+      onBegun(page.reader() != 0);
+    }
+    // Only an answer says that no message waits: this process may have stood still.
+    return left <= 0 && page.messages().isEmpty() ? null : page;
   }
 
-  private void placed(long now) {
-    boolean others = now == 0 && reader == 0;
-    if (others && !waits) {
+  private void onBegun(boolean holds) {
+    if (!holds && !waits) {
       System.err.println(
           "dcore: another program reads as " + subscriber + "; this one goes on when that ends");
     }
-    waits = others;
-    if (now != reader) {
-      // It begins where the store says: the subscriber was moved, or another topic has the name.
-      printed = 0;
-    }
-    reader = now;
+    waits = !holds;
+    activeNanos = System.nanoTime();
   }
 
-  private JsonObject ask(AdminClient agent, long start, long wait) throws IOException {
-    return subscriber == null
-        ? agent.get(
-            "/v1/topic/messages",
-            "topic",
-            topic,
-            "from",
-            start,
-            "number",
-            printed == 0 ? null : printed + 1,
-            "wait",
-            wait)
-        : agent.post(
-            "/v1/topic/read",
-            "topic",
-            topic,
-            "subscriber",
-            subscriber,
-            "reader",
-            reader,
-            "handled",
-            printed,
-            "wait",
-            wait);
+  @Override
+  protected <T> T ask(Call<T> call) throws IOException, InterruptedException {
+    try {
+      return agents.askStore(call::ask);
+    } catch (CommandFailed e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public boolean isStopping() {
+    return failure != null;
+  }
+
+  private void print(Message message) throws CommandFailed {
+    try {
+      Output.next(text(message.json()));
+      activeNanos = System.nanoTime();
+    } catch (IOException e) {
+      failure = new CommandFailed("the answer cannot be read: " + e.getMessage(), e);
+      throw failure;
+    } catch (CommandFailed e) {
+      failure = e;
+      throw e;
+    }
   }
 
   private String text(JsonObject message) throws IOException {
@@ -134,31 +142,5 @@ final class KeptMessages {
             + message.number("number")
             + ": "
             + MessageText.among(message, "body");
-  }
-
-  /// Another reader goes on at once.
-  private int end() {
-    if (reader != 0) {
-      try {
-        var _ =
-            agents.askStore(
-                agent ->
-                    agent.post(
-                        "/v1/topic/release",
-                        "topic",
-                        topic,
-                        "subscriber",
-                        subscriber,
-                        "reader",
-                        reader,
-                        "handled",
-                        printed));
-      } catch (CommandFailed e) {
-        System.err.println("dcore: " + e.getMessage());
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
-    }
-    return 0;
   }
 }

@@ -53,7 +53,7 @@ public final class SubscribeCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     if (name != null || from != null) {
-      return new KeptMessages(agents, output, topic, name).print(from, idle);
+      return new KeptMessages(agents, output, topic, name, from, idle).print();
     }
     if (idle != null) {
       throw CommandFailed.usage("--idle is for kept messages: add --as NAME or --from start");

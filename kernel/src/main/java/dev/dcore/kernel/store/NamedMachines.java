@@ -101,7 +101,7 @@ public final class NamedMachines implements StateMachine {
     boolean known =
         !refusal.isEmpty()
             || machine.versionOf(request.body) <= request.version(state)
-            || all.allHave(feature(request.name, machine));
+            || votersKnow(all, request.name, needed(request, machine));
     return known
         ? refusal
         : "not all voters have this state machine \""
@@ -109,13 +109,36 @@ public final class NamedMachines implements StateMachine {
             + "\": start each of them with the same program";
   }
 
-  private static String feature(String name, StateMachine machine) {
-    return name + "/" + machine.version();
+  /// The version that voters must know. A program brings its state machines to all of them at once,
+  /// but those of the store itself get newer while agents are replaced one by one.
+  private static int needed(Request request, StateMachine machine) {
+    return request.name.startsWith(".") ? machine.versionOf(request.body) : machine.version();
+  }
+
+  /// Whether all voters know a version of the state machine of that name.
+  ///
+  /// @param state as [StateMachine#refusal] gets it
+  public static boolean votersKnow(StateReader state, String name, int version) {
+    return state instanceof StateHistory history && history.allHave(feature(name, version));
+  }
+
+  /// The version of keys and values that the store has allowed. From 3 on it waits for learners
+  /// too, so it tells that no replica is of an earlier release.
+  ///
+  /// @param state as [StateMachine#refusal] gets it
+  public static int storeVersion(StateReader state) {
+    return state instanceof StateHistory history ? history.storeVersion() : 1;
+  }
+
+  private static String feature(String name, int version) {
+    return name + "/" + version;
   }
 
   @Override
   public List<String> features() {
-    return named.entrySet().stream().map(each -> feature(each.getKey(), each.getValue())).toList();
+    return named.entrySet().stream()
+        .map(each -> feature(each.getKey(), each.getValue().version()))
+        .toList();
   }
 
   @Override

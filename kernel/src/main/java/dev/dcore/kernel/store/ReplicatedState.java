@@ -199,6 +199,11 @@ public final class ReplicatedState {
     write(position, store.nowNanos(), position, changes);
   }
 
+  static int version(StateView state) {
+    byte[] allowed = system(state, VERSION);
+    return allowed == null ? 1 : ByteBuffer.wrap(allowed).getInt();
+  }
+
   static long era(StateView state) {
     byte[] era = system(state, ERA);
     return era == null ? 0 : Bytes.getLong(era, 0);
@@ -318,8 +323,7 @@ public final class ReplicatedState {
   private void load() {
     sessions.load(store.latest());
     retention.load(store.latest());
-    byte[] allowed = system(VERSION);
-    version = allowed == null ? 1 : ByteBuffer.wrap(allowed).getInt();
+    version = version(latest());
   }
 
   private Applied onExecute(long position, long now, Operation.Execute execute)

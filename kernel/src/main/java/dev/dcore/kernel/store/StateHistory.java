@@ -49,9 +49,13 @@ public final class StateHistory implements StateReader {
     return space;
   }
 
+  int storeVersion() {
+    return ReplicatedState.version(view);
+  }
+
   /// Whether none of the voters lacks one of [StateMachine#features].
   boolean allHave(String feature) {
-    return all.features().contains(feature);
+    return all.lacking(List.of(feature)).isEmpty();
   }
 
   @Override

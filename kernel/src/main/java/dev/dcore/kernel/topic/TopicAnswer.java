@@ -23,7 +23,8 @@ public sealed interface TopicAnswer {
   /// @param born the position at which the topic began, or 0 when there is none
   /// @param first number of the oldest message that is kept
   /// @param next number that the next message gets
-  /// @param batches from that on which has the message that was asked for
+  /// @param batches from that on which has the message that was asked for. One without bodies
+  ///   stands for numbers that a restore has skipped: only messages from its `first` on are missing
   record Messages(long born, long first, long next, List<TopicBatch> batches)
       implements TopicAnswer {
     public Messages {
@@ -41,7 +42,8 @@ public sealed interface TopicAnswer {
     }
   }
 
-  /// A topic.
+  /// A topic. Its numbers are as if no restore had skipped any before `topic.next()`, so that their
+  /// differences count messages.
   record Listed(String name, TopicRecord topic, List<TopicSubscriber> subscribers) {
     public Listed {
       subscribers = List.copyOf(subscribers);

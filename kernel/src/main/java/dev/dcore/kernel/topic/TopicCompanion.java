@@ -41,7 +41,7 @@ final class TopicCompanion extends WakingCompanion {
   protected long dueNanos(Entry written) {
     boolean news =
         TopicState.isTopic(written.key())
-            || TopicState.read(TopicMessages.SUBSCRIBER, written.value()).reader() == 0;
+            || TopicState.read(TopicMessages.SUBSCRIBER, written.value()).reader() <= 0;
     return news ? 0 : NEVER;
   }
 

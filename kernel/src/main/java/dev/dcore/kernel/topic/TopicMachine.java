@@ -4,6 +4,7 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Companion;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
@@ -13,6 +14,7 @@ import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Commands are [TopicCommand]s, questions [TopicQuestion]s, and the bytes that come back
 /// [TopicAnswer]s ([TopicMessages]).
+///
+/// In version 2 numbers jump after a restore, so that none is given twice, and a reader that a move
+/// or a restore has dismissed keeps others away until it has stopped. A store changes to it by
+/// [#upgrade] only when it needs it, since replicas that know only version 1 stop there.
 public final class TopicMachine implements StateMachine {
   /// No user's state machine has it, since names of those do not begin with a dot.
   public static final String NAME = ".topic";
@@ -33,6 +39,16 @@ public final class TopicMachine implements StateMachine {
 
   /// A topic keeps at least this much, so that the largest message fits it.
   public static final long KEEP_BYTES_MIN = 1L << 20;
+
+  /// The refusal of a command that is to be submitted again after [#upgrade].
+  public static final String NEEDS_UPGRADE =
+      "after a restore or for a move, topics need a command of a newer release: use such an agent";
+
+  /// Came with version 2 of topics. A move is not worth stopping a learner that lacks it.
+  private static final int STORE_VERSION = 3;
+
+  /// A type that [TopicMessages#COMMANDS] leaves free.
+  private static final byte[] UPGRADE = {7};
 
   /// Bytes of all batches in one answer, unless it has only one.
   private static final long ANSWER_BYTES_MAX = 1 << 20;
@@ -49,8 +65,26 @@ public final class TopicMachine implements StateMachine {
     return topic + '\0' + subscriber;
   }
 
+  /// The command that changes a store's topics to version 2.
+  public static byte[] upgrade() {
+    return UPGRADE.clone();
+  }
+
+  @Override
+  public int version() {
+    return 2;
+  }
+
+  @Override
+  public int versionOf(byte[] command) {
+    return Arrays.equals(command, UPGRADE) ? 2 : 1;
+  }
+
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    if (Arrays.equals(command, UPGRADE)) {
+      return TopicMessages.ANSWERS.encode(new TopicState(state).upgrade());
+    }
     TopicCommand decoded =
         TopicMessages.COMMANDS.decodeOrThrow(command, "a command to a topic", UnknownCommand::new);
     TopicState topics = new TopicState(state);
@@ -104,7 +138,27 @@ public final class TopicMachine implements StateMachine {
           }
           return left[0] > 0;
         });
-    return new TopicAnswer.Messages(topic.born(), topic.first(), topic.next(), batches);
+    return new TopicAnswer.Messages(
+        topic.born(), topic.first(), topic.next(), withGaps(name, from, batches, state));
+  }
+
+  /// Adds an empty batch before each one that follows skipped numbers.
+  private static List<TopicBatch> withGaps(
+      String name, long from, List<TopicBatch> batches, StateHistory state) {
+    List<TopicBatch> all = new ArrayList<>();
+    long expected = from;
+    for (TopicBatch batch : batches) {
+      long missing =
+          batch.first() > expected
+              ? TopicGaps.of(state, name).relativeTo(batch.first(), expected)
+              : expected;
+      if (missing > expected) {
+        all.add(new TopicBatch(missing, batch.atMillis(), batch.keptNanos(), List.of()));
+      }
+      all.add(batch);
+      expected = batch.next();
+    }
+    return all;
   }
 
   /// Times never go back from one batch to the next.
@@ -117,13 +171,13 @@ public final class TopicMachine implements StateMachine {
     long from = topic.first();
     long to = topic.next();
     while (from < to) {
-      List<Entry> middle =
-          state.list(TopicState.from(name, from + (to - from) / 2), 1, Order.ASCENDING);
-      TopicBatch batch = TopicState.read(TopicMessages.BATCH, middle.getFirst().value());
+      long middle = from + (to - from) / 2;
+      List<Entry> found = state.list(TopicState.from(name, middle), 1, Order.ASCENDING);
+      TopicBatch batch = TopicState.read(TopicMessages.BATCH, found.getFirst().value());
       if (batch.atMillis() < atMillis) {
         from = batch.next();
       } else {
-        to = batch.first();
+        to = Math.min(middle, batch.first()); // The middle may be in a gap.
       }
     }
     return new TopicAnswer.Found(from);
@@ -139,8 +193,7 @@ public final class TopicMachine implements StateMachine {
     for (Entry entry : found.reversed()) {
       if (TopicState.isTopic(entry.key())) {
         TopicRecord topic = TopicState.read(TopicMessages.TOPIC, entry.value());
-        topics.add(
-            new TopicAnswer.Listed(TopicState.topic(entry.key()), topic, subscribers.reversed()));
+        topics.add(listed(TopicState.topic(entry.key()), topic, subscribers.reversed(), state));
         subscribers.clear();
       } else {
         subscribers.add(TopicState.read(TopicMessages.SUBSCRIBER, entry.value()));
@@ -153,10 +206,25 @@ public final class TopicMachine implements StateMachine {
     return new TopicAnswer.Topics(whole.reversed(), more);
   }
 
+  private static TopicAnswer.Listed listed(
+      String name, TopicRecord topic, List<TopicSubscriber> subscribers, StateHistory state) {
+    TopicGaps gaps = TopicGaps.of(state, name);
+    List<TopicSubscriber> all = new ArrayList<>();
+    for (TopicSubscriber each : subscribers) {
+      long next = gaps.relativeTo(topic.next(), each.next());
+      all.add(new TopicSubscriber(each.name(), next, each.reader(), each.untilNanos()));
+    }
+    return new TopicAnswer.Listed(
+        name, topic.from(gaps.relativeTo(topic.next(), topic.first())), all);
+  }
+
   // -------------------------------------------------------------------------------------- refusals
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    if (Arrays.equals(command, UPGRADE)) {
+      return "";
+    }
     TopicCommand decoded;
     try {
       decoded = TopicMessages.COMMANDS.decode(command);
@@ -166,6 +234,9 @@ public final class TopicMachine implements StateMachine {
     String name = NamedRules.name("a topic's name", decoded.topic());
     if (!name.isEmpty()) {
       return name;
+    }
+    if (needsUpgrade(decoded, state)) {
+      return NEEDS_UPGRADE;
     }
     return switch (decoded) {
       case TopicCommand.Publish publish -> refusal(publish, state);
@@ -177,6 +248,23 @@ public final class TopicMachine implements StateMachine {
       case TopicCommand.Keep keep -> refusal(keep, state);
       case TopicCommand.Trim _, TopicCommand.Delete _ -> "";
     };
+  }
+
+  /// While a voter knows only version 1, all commands are executed by that.
+  private static boolean needsUpgrade(TopicCommand command, StateReader state) {
+    boolean differs =
+        switch (command) {
+          case TopicCommand.Publish _, TopicCommand.Follow _ -> state.era() > 0;
+          case TopicCommand.Move move ->
+              isRead(move, state) && NamedMachines.storeVersion(state) >= STORE_VERSION;
+          case TopicCommand.Keep _, TopicCommand.Trim _, TopicCommand.Delete _ -> false;
+        };
+    return differs && !TopicState.isUpgraded(state) && NamedMachines.votersKnow(state, NAME, 2);
+  }
+
+  private static boolean isRead(TopicCommand.Move move, StateReader state) {
+    TopicSubscriber subscriber = TopicState.find(state, move.topic(), move.subscriber());
+    return subscriber != null && subscriber.untilNanos() > state.nowNanos();
   }
 
   private static String refusal(TopicCommand.Publish publish, StateReader state) {

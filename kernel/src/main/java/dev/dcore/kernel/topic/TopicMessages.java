@@ -58,6 +58,7 @@ public final class TopicMessages {
           .plain(4, "keep", TopicCommand.Keep.class)
           .plain(5, "trim", TopicCommand.Trim.class)
           .plain(6, "delete", TopicCommand.Delete.class)
+          // 7 is TopicMachine.upgrade().
           .typed();
 
   public static final MessageTable.Typed<TopicQuestion> QUESTIONS =

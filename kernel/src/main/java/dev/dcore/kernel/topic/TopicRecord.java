@@ -64,6 +64,11 @@ public record TopicRecord(
         most == 0 ? keepBytes : most);
   }
 
+  TopicRecord from(long number) {
+    return new TopicRecord(
+        born, number, next, bytes, oldestNanos, newestMillis, keepNanos, keepBytes);
+  }
+
   boolean hasMessages() {
     return first < next;
   }

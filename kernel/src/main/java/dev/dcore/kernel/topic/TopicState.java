@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// Topics in the state machine's own keys: their layout, and the writes of one command.
 ///
 /// ```text
+/// g topic 00 to:8               the first of the numbers below `to` that were skipped
 /// m topic 00 next:8             messages that were published together, by the number after the
 ///                               last of them                                  (TopicBatch)
 /// t topic 00                    the topic                                     (TopicRecord)
 /// t topic 00 subscriber         how far a subscriber is                       (TopicSubscriber)
+/// u                             version 2 is in use
 /// ```
 final class TopicState {
   /// Batches or subscribers that one command removes: a step of some milliseconds. Part of what a
@@ -33,6 +35,8 @@ final class TopicState {
 
   static final byte BATCH = 'm';
   static final byte TOPIC = 't';
+
+  private static final byte[] UPGRADED = {'u'};
 
   private final StateWriter state;
 
@@ -91,6 +95,15 @@ final class TopicState {
     return found == null ? null : read(TopicMessages.SUBSCRIBER, found);
   }
 
+  static boolean isUpgraded(StateReader state) {
+    return state.get(UPGRADED) != null;
+  }
+
+  /// Version 1 ignores restores.
+  private long era() {
+    return state.version() < 2 ? 0 : state.era();
+  }
+
   private TopicRecord begun(String topic) {
     TopicRecord found = find(state, topic);
     return found == null ? TopicRecord.bornAt(state.position()) : found;
@@ -98,11 +111,20 @@ final class TopicState {
 
   // ---------------------------------------------------------------------------------------- writes
 
+  TopicAnswer upgrade() {
+    var _ = state.overwrite(UPGRADED, new byte[0]);
+    return new TopicAnswer.Changed(true, false);
+  }
+
   TopicAnswer publish(TopicCommand.Publish publish) {
     String name = publish.topic();
     TopicRecord topic = begun(name);
     long at = Math.max(topic.newestMillis(), publish.atMillis());
-    TopicBatch batch = new TopicBatch(topic.next(), at, state.nowNanos(), publish.bodies());
+    long first = Math.max(topic.next(), era() + 1);
+    if (first > topic.next()) {
+      TopicGaps.add(state, name, topic.next(), first);
+    }
+    TopicBatch batch = new TopicBatch(first, at, state.nowNanos(), publish.bodies());
     Entry kept = state.overwrite(batch(name, batch.next()), TopicMessages.BATCH.encode(batch));
     write(name, trimmed(name, topic.with(batch, size(kept))));
     return new TopicAnswer.Published(batch.first());
@@ -162,6 +184,14 @@ final class TopicState {
     TopicSubscriber found = find(state, name, follow.subscriber());
     TopicSubscriber before =
         found == null ? new TopicSubscriber(follow.subscriber(), topic.first(), 0, 0) : found;
+    if (before.reader() < era()) {
+      // What its reader has handled may not be in the backup.
+      before = before.dismissed(before.next());
+    }
+    if (before.reader() < 0 && before.reader() == -follow.reader() && follow.nanos() == 0) {
+      before = new TopicSubscriber(before.name(), before.next(), 0, 0);
+      write(name, before);
+    }
     boolean same = before.reader() != 0 && before.reader() == follow.reader();
     boolean others = before.reader() != 0 && before.untilNanos() > now;
     // One that was replaced or has ended may be a request that nothing waits for any more.
@@ -180,7 +210,12 @@ final class TopicState {
     TopicRecord topic = begun(move.topic());
     long next = Math.clamp(move.next(), topic.first(), topic.next());
     write(move.topic(), topic);
-    write(move.topic(), new TopicSubscriber(move.subscriber(), next, 0, 0));
+    TopicSubscriber before = find(state, move.topic(), move.subscriber());
+    write(
+        move.topic(),
+        before == null || state.version() < 2
+            ? new TopicSubscriber(move.subscriber(), next, 0, 0)
+            : before.dismissed(next));
     return new TopicAnswer.Changed(true, false);
   }
 
@@ -201,6 +236,7 @@ final class TopicState {
               KeyRange.ofPrefix(NamedRules.keys(TOPIC, name)), REMOVED_MAX, Order.DESCENDING);
       rest.forEach(each -> Invariant.check(state.erase(each.key()), "what was read is there"));
       if (isTopic(rest.getLast().key())) {
+        TopicGaps.of(state, name).erase(state);
         return new TopicAnswer.Changed(true, false);
       }
     }

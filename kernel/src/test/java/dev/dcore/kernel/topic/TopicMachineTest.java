@@ -3,9 +3,16 @@ package dev.dcore.kernel.topic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.store.AppliedMachine;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.ReplicatedEntry;
+import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.UnknownCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -157,6 +164,83 @@ class TopicMachineTest {
     assertRefused("at least 1048576 bytes", new TopicCommand.Keep("t", 1, 1), all);
     assertRefused("0 to a year", new TopicCommand.Keep("t", -1, 1 << 20), all);
     assertRefused("0 to a year", new TopicCommand.Follow("t", "s", 0, 1, -1), all);
+  }
+
+  private static final long ERA = 1L << 40;
+
+  private String refusal(TopicCommand command, String... features) {
+    byte[] request =
+        NamedMachines.request(TopicMachine.NAME, TopicMessages.COMMANDS.encode(command));
+    return topics
+        .state()
+        .refusal(
+            Operation.Execute.once(request),
+            0,
+            new Abilities(2, Long.MAX_VALUE, List.of(features)));
+  }
+
+  private void upgrade() throws UnknownCommand {
+    Operation upgrade =
+        Operation.Execute.once(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade()));
+    ReplicatedState state = topics.state();
+    var _ =
+        state.apply(state.position() + 1, new ReplicatedEntry(state.nowNanos(), upgrade).encode());
+  }
+
+  private void restore(long era) {
+    topics.state().beginEra(era, new TreeMap<>());
+  }
+
+  @Test
+  void restoredStoreIsUpgradedFirstUnlessAVoterIsOlder() throws UnknownCommand {
+    TopicCommand publish = new TopicCommand.Publish("t", 0, List.of(new byte[1]));
+    assertEquals("", refusal(publish, ".topic/2"));
+    restore(ERA);
+    assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(publish, ".topic/2"));
+    assertEquals("", refusal(publish, ".topic/1"));
+    assertEquals(1, publish(1, "as the older voter numbers it"));
+    upgrade();
+    assertEquals("", refusal(publish, ".topic/2"));
+  }
+
+  @Test
+  void numbersJumpWithEachRestoreAndStillCountMessages() throws UnknownCommand {
+    upgrade();
+    var _ = topics.apply(1, new TopicCommand.Keep("t", 10 * SECOND, 0));
+    long _ = publish(1, "a", "b");
+    var _ = topics.apply(1, new TopicCommand.Move("t", "s", 2));
+    restore(ERA);
+    assertEquals(ERA + 1, publish(2, "c"));
+    restore(2 * ERA);
+    assertEquals(2 * ERA + 1, publish(3, "d"));
+    assertEquals(2 * ERA + 2, publish(4, "e"));
+
+    TopicRecord topic = listed().getFirst().topic();
+    assertEquals(5, topic.next() - topic.first());
+    assertEquals(4, topic.next() - listed().getFirst().subscribers().getFirst().next());
+    for (int second = 1; second <= 4; second++) {
+      assertEquals(second * 1_000L, from(find(second * 1_000L)).batches().getFirst().atMillis());
+    }
+
+    var _ = topics.apply(13, new TopicCommand.Trim("t"));
+    List<Long> firsts = from(2).batches().stream().map(TopicBatch::first).toList();
+    assertEquals(List.of(2 * ERA + 2 - 3, 2 * ERA + 2), firsts, "b, c and d are missing");
+  }
+
+  @Test
+  void readerThatARestoreOrAMoveDismissesKeepsOthersAwayUntilItHasStopped() throws UnknownCommand {
+    upgrade();
+    long _ = publish(1, "a", "b", "c");
+    long first = follow(1, 0, 1, 10).reader();
+    restore(ERA);
+    assertEquals(0, follow(2, first, 4, 10).reader());
+    assertEquals(0, follow(2, 0, 1, 10).reader());
+    var _ = follow(2, first, 4, 0);
+    assertEquals(1, follow(2, 0, 1, 10).next());
+
+    var _ = topics.apply(3, new TopicCommand.Move("t", "s", 3));
+    assertEquals(0, follow(11, 0, 1, 10).reader());
+    assertTrue(follow(12, 0, 1, 10).reader() > 0, "the time of the dismissed one is over");
   }
 
   private void assertRefused(String why, TopicCommand command, long heldBytesMax) {

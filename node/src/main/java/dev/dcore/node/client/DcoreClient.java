@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.Job;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
@@ -14,6 +15,8 @@ import dev.dcore.node.admin.AdminClient.Unanswered;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
+import dev.dcore.node.topics.TopicFollower;
+import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -51,8 +54,9 @@ public final class DcoreClient {
   private static final Duration SLACK = Duration.ofSeconds(5);
   private static final int PAGE = 1_000;
 
-  /// When another program goes on for a subscriber whose program has died.
-  private static final Duration READER_TIME = Duration.ofSeconds(30);
+  /// For a listener that runs when its subscription is closed; as long as a node gives its
+  /// handlers.
+  private static final Duration STOP_TIME = Duration.ofSeconds(15);
 
   /// How often a client that is in use asks whether its agent drains, and how long it waits for the
   /// answer.
@@ -304,7 +308,7 @@ public final class DcoreClient {
 
   /// Runs a loop on a thread of its own until it is closed. A listener may have caught the
   /// interrupt, so the loop looks at the flag too.
-  static Subscription start(Consumer<BooleanSupplier> loop) {
+  private static Subscription start(Consumer<BooleanSupplier> loop) {
     AtomicBoolean closed = new AtomicBoolean();
     BooleanSupplier isClosed = () -> closed.get() || Thread.currentThread().isInterrupted();
     Thread reader = Thread.ofVirtual().name("dcore-subscriber").start(() -> loop.accept(isClosed));
@@ -358,7 +362,11 @@ public final class DcoreClient {
 
   /// Calls the listener with each message that a topic keeps, one at a time and in order, on a
   /// virtual thread of its own; the subscriber goes on where it stopped. When the listener fails,
-  /// or an agent is gone, it gets the same message again.
+  /// or an agent is gone, it gets the same message again. A listener is interrupted when no agent
+  /// answers for 25 seconds, before another program may take the subscriber over.
+  ///
+  /// `close()` waits until a running listener has returned and the progress is saved. It interrupts
+  /// the listener after 15 seconds.
   ///
   /// @throws IllegalArgumentException when a name is not legal
   public <T> Subscription subscribeKept(
@@ -371,20 +379,27 @@ public final class DcoreClient {
         throw new IllegalArgumentException(refusal);
       }
     }
-    KeptReader reader = new KeptReader(this, topic, subscriber, READER_TIME);
-    return start(isClosed -> reader.run(type, listener, isClosed));
+    return subscribeKept(topic, subscriber, type, listener, AgentTopic.TIME, STOP_TIME);
   }
 
-  /// Asks what may be done twice.
-  JsonObject post(String path, Object... parameters) throws ClientFailed {
-    return ask(true, storeTimeout, agent -> agent.post(path, parameters));
+  /// @param time of the reader's lease
+  <T> Subscription subscribeKept(
+      String topic,
+      String subscriber,
+      Class<T> type,
+      Consumer<? super T> listener,
+      Duration time,
+      Duration stopTime) {
+    TopicFollower<AgentTopic.Message> follower =
+        new TopicFollower<>(
+            new ClientTopic(this, topic, subscriber, time, storeTimeout),
+            message -> listener.accept(codec.decode(bytes(message.json(), "body"), type)),
+            Job::delayAfter);
+    Thread.ofVirtual().name("dcore-subscriber").start(follower::run);
+    return () -> follower.stop(stopTime);
   }
 
-  <T> T decode(JsonObject from, String field, Class<T> type) throws IOException {
-    return codec.decode(bytes(from, field), type);
-  }
-
-  static void pause() {
+  private static void pause() {
     try {
       Thread.sleep(PAUSE_MILLIS);
     } catch (InterruptedException _) {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Awaited;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;
@@ -26,9 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -192,9 +197,7 @@ class DcoreClientTest {
           _ ->
               others.add(
                   topic.read("r", 0, 0, time, time.multipliedBy(3).dividedBy(2)).join().reader());
-      KeptReader reader = new KeptReader(client, "kept", "r", time);
-      try (Subscription _ =
-          DcoreClient.start(isClosed -> reader.run(String.class, slow, isClosed))) {
+      try (Subscription _ = client.subscribeKept("kept", "r", String.class, slow, time, SOON)) {
         assertEquals(0, others.poll(SOON.toSeconds(), TimeUnit.SECONDS));
       }
     }
@@ -244,13 +247,43 @@ class DcoreClientTest {
               // As many listeners do.
             }
           };
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, catching)) {
+      try (Subscription _ =
+          client.subscribeKept("kept", "r", String.class, catching, SOON, Duration.ZERO)) {
         assertEquals("a", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
       }
       BlockingQueue<String> next = new LinkedBlockingQueue<>();
       try (Subscription _ = client.subscribeKept("kept", "r", String.class, next::add)) {
         assertEquals("b", next.poll(SOON.toSeconds(), TimeUnit.SECONDS));
       }
+    }
+  }
+
+  @Test
+  void closingASubscriptionLetsItsListenerEndAndSavesItsProgress() throws Exception {
+    try (Agent one = start("n1")) {
+      DcoreClient client = DcoreClient.connect(directory);
+      long _ = client.publishKept("kept", "a");
+      long _ = client.publishKept("kept", "b");
+      Thread closer = Thread.currentThread();
+      Semaphore called = new Semaphore(0);
+      AtomicBoolean closes = new AtomicBoolean();
+      List<Boolean> interrupted = new CopyOnWriteArrayList<>();
+      Consumer<String> listener =
+          _ -> {
+            called.release();
+            while (!closes.get() || closer.getState() != Thread.State.TIMED_WAITING) {
+              Thread.yield();
+            }
+            interrupted.add(Thread.currentThread().isInterrupted());
+          };
+      try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
+        called.acquire();
+        closes.set(true);
+      }
+      assertEquals(List.of(false), interrupted);
+      KeptPage rest =
+          one.node().topic("kept", String.class).read("r", 0, 0, SOON, Duration.ZERO).join();
+      assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }
 
@@ -286,7 +319,10 @@ class DcoreClientTest {
           .join();
       JsonObject page =
           DcoreClient.connect(directory)
-              .post("/v1/topic/read", "topic", "small", "subscriber", "r");
+              .ask(
+                  true,
+                  SOON,
+                  agent -> agent.post("/v1/topic/read", "topic", "small", "subscriber", "r"));
       assertEquals(1_000, page.list("messages").size());
     }
   }

@@ -1,0 +1,43 @@
+package dev.dcore.kernel.topic;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
+import java.util.List;
+
+/// The numbers that a topic has skipped: one range for each restore after which it got a message.
+/// [TopicState] has the layout.
+record TopicGaps(List<Entry> entries) {
+  private static final byte GAP = 'g';
+
+  static TopicGaps of(StateReader state, String topic) {
+    KeyRange all = KeyRange.ofPrefix(NamedRules.keys(GAP, topic));
+    return new TopicGaps(state.list(all, Integer.MAX_VALUE, Order.ASCENDING));
+  }
+
+  /// @param to the first number after the gap
+  static void add(StateWriter state, String topic, long from, long to) {
+    byte[] key = Bytes.joined(NamedRules.keys(GAP, topic), Bytes.ofLong(to));
+    var _ = state.overwrite(key, Bytes.ofLong(from));
+  }
+
+  void erase(StateWriter state) {
+    entries.forEach(each -> state.erase(each.key()));
+  }
+
+  /// The number that a message would have if none had been skipped between it and a later one. So
+  /// the difference of the two counts messages.
+  long relativeTo(long later, long number) {
+    long skipped = 0;
+    for (Entry gap : entries) {
+      long from = Math.max(number, Bytes.getLong(gap.value(), 0));
+      long to = Math.min(later, Bytes.getLong(gap.key(), gap.key().length - Long.BYTES));
+      skipped += Math.max(0, to - from);
+    }
+    return number + skipped;
+  }
+}
