@@ -70,23 +70,45 @@ class TopicCommandsTest {
     String[] read = {"subscribe", "closed", "--as", "r", "--idle", "10s"};
     try (StandardStreams _ =
         StandardStreams.redirect(
-            InputStream.nullInputStream(), new OneLine(), OutputStream.nullOutputStream())) {
+            InputStream.nullInputStream(), new Lines(1), OutputStream.nullOutputStream())) {
       assertEquals(1, Main.execute(Map.of(), inDirectory(read)));
     }
     read[5] = "100ms";
     assertEquals("2: two\n", succeeds(read));
   }
 
-  /// As of `head -1`.
-  private static final class OneLine extends OutputStream {
-    private boolean closed;
+  @Test
+  void reliableMessageThatIsNotPrintedComesAgain() {
+    for (String text : new String[] {"one", "two", "three"}) {
+      succeeds("send", "n1", text, "--within", "1h");
+    }
+    for (String text : new String[] {"one", "two"}) {
+      Lines out = new Lines(2);
+      try (StandardStreams _ =
+          StandardStreams.redirect(
+              InputStream.nullInputStream(), out, OutputStream.nullOutputStream())) {
+        assertEquals(1, Main.execute(Map.of(), inDirectory("subscribe", "inbox")));
+      }
+      assertEquals("n1 prints what comes to inbox\nn1: " + text + "\n", out.text.toString());
+    }
+  }
+
+  /// As of `head`.
+  private static final class Lines extends OutputStream {
+    final StringBuilder text = new StringBuilder();
+    private int left;
+
+    Lines(int count) {
+      left = count;
+    }
 
     @Override
     public void write(int b) throws IOException {
-      if (closed) {
+      if (left == 0) {
         throw new IOException("Broken pipe");
       }
-      closed = b == '\n';
+      text.append((char) b);
+      left -= b == '\n' ? 1 : 0;
     }
   }
 

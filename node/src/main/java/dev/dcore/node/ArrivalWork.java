@@ -65,8 +65,8 @@ final class ArrivalWork implements Runnable {
   @Override
   public void run() {
     String failure = "";
-    try {
-      handleAll();
+    try (OrderlyStop.Work work = messages.orderlyStop().track()) {
+      handleAll(work);
     } catch (Throwable e) {
       // When the node stops or its disk fails, the rest comes again after the next start.
       LOG.debug("Messages on \"{}\" are not handled", arrival.channel(), e);
@@ -91,8 +91,12 @@ final class ArrivalWork implements Runnable {
     }
   }
 
-  private void handleAll() {
+  private void handleAll(OrderlyStop.Work work) {
     for (Item item : arrival.items()) {
+      if (messages.orderlyStop().hasBegun()) {
+        save(true, 0, Messages.STOPPING);
+        return;
+      }
       ReliableChannel.Handling<?> handling = channel.handlers.get(item.name());
       if (handling == null) {
         save(true, 0, "it has no handler for \"" + item.name() + "\"");
@@ -104,6 +108,10 @@ final class ArrivalWork implements Runnable {
         save(true, 0, String.valueOf(e.getMessage()));
         return;
       } catch (Throwable e) {
+        if (work.isCutShort()) {
+          save(true, 0, Messages.STOPPING);
+          return;
+        }
         LOG.warn("The handler for \"{}\" failed", item.name(), e);
         save(true, item.number(), "the handler for \"" + item.name() + "\" failed: " + e);
         return;

@@ -6,13 +6,13 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.service.Question;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +23,9 @@ final class Arrivals implements Messenger.Application {
   private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
 
   private static final byte[] NOTHING = {};
+
+  /// Begins the names of what nodes ask each other, which they answer until they have left.
+  private static final String OWN_PREFIX = "dcore-";
 
   /// Makes the bytes that the sender gets of a handler's answer.
   @FunctionalInterface
@@ -52,6 +55,11 @@ final class Arrivals implements Messenger.Application {
   void onBeside(String name, MessageHandler<byte[]> handler) {
     handlers.put(name, new Handling<>(byte[].class, handler));
     beside.add(name);
+  }
+
+  /// The member whose later messages wait for the calling thread, or null.
+  @Nullable NodeId senderInTurn() {
+    return mailboxes.sender();
   }
 
   boolean isBeside(String name) {
@@ -136,9 +144,8 @@ final class Arrivals implements Messenger.Application {
   /// @param many whether the sender reads a stream of answers
   private void receive(Member from, Letter letter, long answerTo, boolean many) {
     String name = LargeMessage.name(letter);
-    Handling<?> handling = handlers.get(name);
-    if (handling == null) {
-      answer(answerTo, new Outcome.Rejected("it has no handler for \"" + name + "\""));
+    if (!handlers.containsKey(name)) {
+      answer(answerTo, unknown(name));
       return;
     }
     long arrived = System.nanoTime();
@@ -146,15 +153,7 @@ final class Arrivals implements Messenger.Application {
         () -> {
           if (System.nanoTime() - arrived <= letter.timeoutNanos()) {
             Encoder encoder = many ? answer -> sources.begin(from, answer) : this::encode;
-            Outcome outcome = handle(handling, from, letter, encoder);
-            boolean _ =
-                messages.tell(
-                    new Messenger.Answer(answerTo, outcome),
-                    waits -> {
-                      if (!waits && many && outcome instanceof Outcome.Ok(byte[] first)) {
-                        sources.withdraw(first);
-                      }
-                    });
+            handle(from, letter, encoder, outcome -> answer(answerTo, outcome, many));
           }
         };
     if (beside.contains(name)) {
@@ -184,7 +183,7 @@ final class Arrivals implements Messenger.Application {
   }
 
   private void publish(Member from, Letter letter) {
-    watches(letter.name()).forEach(each -> each.add(from, letter.body()));
+    watches(letter.name()).forEach(each -> each.add(from, letter.body(), null));
     onHandled(from.id(), letter);
   }
 
@@ -192,13 +191,40 @@ final class Arrivals implements Messenger.Application {
     if (ended) {
       return;
     }
-    Handling<?> handling = handlers.get(LargeMessage.name(letter));
-    if (handling != null) {
-      var _ = handle(handling, from, letter, _ -> NOTHING);
-    } else if (LargeMessage.is(letter)) {
+    handle(from, letter, _ -> NOTHING, _ -> {});
+    onHandled(from.id(), letter);
+  }
+
+  /// Looks for the handler only now: it may have been closed while the letter waited.
+  ///
+  /// @param then gets the outcome before the node's stop continues
+  private void handle(Member from, Letter letter, Encoder encoder, Consumer<Outcome> then) {
+    String name = LargeMessage.name(letter);
+    Handling<?> handling = handlers.get(name);
+    if (handling == null) {
+      refuse(from, letter, unknown(name), then);
+    } else if (name.startsWith(OWN_PREFIX)) {
+      then.accept(handle(handling, from, letter, encoder));
+    } else {
+      try (OrderlyStop.Work work = messages.orderlyStop().admit()) {
+        if (work == null) {
+          refuse(from, letter, new Outcome.Rejected(Messages.STOPPING), then);
+        } else {
+          then.accept(handle(handling, from, letter, encoder));
+        }
+      }
+    }
+  }
+
+  private void refuse(Member from, Letter letter, Outcome why, Consumer<Outcome> then) {
+    then.accept(why);
+    if (LargeMessage.is(letter)) {
       LargeMessage.refuse(messages, from, letter);
     }
-    onHandled(from.id(), letter);
+  }
+
+  private static Outcome unknown(String name) {
+    return new Outcome.Rejected("it has no handler for \"" + name + "\"");
   }
 
   /// Lets the sender go on. Called for one letter of a lane at a time.
@@ -209,7 +235,7 @@ final class Arrivals implements Messenger.Application {
     boolean asked = letter.name().equals(Messenger.SETTLE);
     if (asked || restarted || letter.position() - told >= Messenger.HANDLED_COST) {
       handled.put(lane, letter.position());
-      tell(new Messenger.Handled(lane, letter.position()));
+      boolean _ = messages.tell(new Messenger.Handled(lane, letter.position()), _ -> {});
     }
   }
 
@@ -231,10 +257,18 @@ final class Arrivals implements Messenger.Application {
   }
 
   private void answer(long answerTo, Outcome outcome) {
-    tell(new Messenger.Answer(answerTo, outcome));
+    answer(answerTo, outcome, false);
   }
 
-  private void tell(Question<?> question) {
-    boolean _ = messages.tell(question, _ -> {});
+  /// @param many whether the outcome begins a stream of answers
+  private void answer(long answerTo, Outcome outcome, boolean many) {
+    boolean _ =
+        messages.tell(
+            new Messenger.Answer(answerTo, outcome),
+            waits -> {
+              if (!waits && many && outcome instanceof Outcome.Ok(byte[] first)) {
+                sources.withdraw(first);
+              }
+            });
   }
 }

@@ -28,6 +28,7 @@ final class Mailboxes {
   }
 
   private final Map<NodeId, Mailbox> busy = new TreeMap<>();
+  private final ScopedValue<NodeId> sender = ScopedValue.newInstance();
   private boolean ended;
 
   /// @param bounded whether the sender sees to it that not too many wait
@@ -40,7 +41,8 @@ final class Mailboxes {
     if (box == null) {
       Mailbox fresh = new Mailbox();
       busy.put(from, fresh);
-      Deliveries.CALLBACKS.execute(() -> drain(from, fresh));
+      Deliveries.CALLBACKS.execute(
+          () -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
       box = fresh;
     }
     boolean full = box.waiting.size() >= MESSAGES_MAX || box.bytes + bytes > BYTES_MAX;
@@ -50,6 +52,11 @@ final class Mailboxes {
     box.waiting.add(new Work(task, bytes));
     box.bytes += bytes;
     return true;
+  }
+
+  /// The member whose work the calling thread does, or null.
+  @Nullable NodeId sender() {
+    return sender.isBound() ? sender.get() : null;
   }
 
   /// Nothing more is begun.

@@ -29,7 +29,20 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
   }
 
   /// @param skipped the number of messages before it that had no room
-  private record Arrived(Member from, byte[] body, long skipped) {}
+  /// @param text null unless its sender waits for a confirmation
+  private record Arrived(Member from, byte[] body, long skipped, @Nullable InboxText text) {}
+
+  /// A message that its reader confirms itself.
+  ///
+  /// @param confirmation null unless the message came by the reliable channel [Messages#INBOX].
+  ///   Until it is run, the sender keeps the message, and it comes again to a later watcher
+  public record Unconfirmed<T>(Published<T> published, @Nullable Runnable confirmation) {
+    public void confirm() {
+      if (confirmation != null) {
+        confirmation.run();
+      }
+    }
+  }
 
   private final Backlog<T> backlog;
   private final Reader<T> reader;
@@ -53,30 +66,39 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
     }
   }
 
-  synchronized void add(Member from, byte[] body) {
+  synchronized void add(Member from, byte[] body, @Nullable InboxText text) {
     boolean full = waiting.size() >= backlog.messagesMax || bytes + body.length > BYTES_MAX;
     if (full && backlog.dropsNewest) {
       skipped++;
+      lose(text);
       return;
     }
-    waiting.add(new Arrived(from, body, skipped));
+    waiting.add(new Arrived(from, body, skipped, text));
     skipped = 0;
     bytes += body.length;
     while (waiting.size() > backlog.messagesMax || (bytes > BYTES_MAX && waiting.size() > 1)) {
       Arrived oldest = waiting.remove();
       bytes -= oldest.body().length;
       lost += oldest.skipped() + 1;
+      lose(oldest.text());
     }
     notifyAll();
+  }
+
+  private void lose(@Nullable InboxText text) {
+    if (text != null) {
+      text.onLost(this);
+    }
   }
 
   /// Puts each message in the place of the last one with its key.
   private void sort(Function<? super T, ?> key) {
     try {
       while (!isClosed()) {
-        Published<T> next = read(POLL);
+        Unconfirmed<T> next = read(POLL);
         if (next != null) {
-          sort(key, next);
+          next.confirm(); // This backlog is meant to lose messages.
+          sort(key, next.published());
         }
       }
     } catch (InterruptedException _) {
@@ -104,17 +126,27 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
 
   @Override
   public @Nullable Published<T> poll(Duration timeout) throws InterruptedException {
+    Unconfirmed<T> next = pollUnconfirmed(timeout);
+    if (next == null) {
+      return null;
+    }
+    next.confirm();
+    return next.published();
+  }
+
+  /// As [#poll], for a watcher that says itself when it has handled a message.
+  public @Nullable Unconfirmed<T> pollUnconfirmed(Duration timeout) throws InterruptedException {
     return backlog.key == null ? read(timeout) : readLatest(timeout);
   }
 
-  private synchronized @Nullable Published<T> readLatest(Duration timeout)
+  private synchronized @Nullable Unconfirmed<T> readLatest(Duration timeout)
       throws InterruptedException {
     boolean _ = Monitors.await(this, timeout.toNanos(), () -> closed || !latest.isEmpty());
     Map.Entry<Object, Published<T>> first = latest.pollFirstEntry();
-    return first == null ? null : first.getValue();
+    return first == null ? null : new Unconfirmed<>(first.getValue(), null);
   }
 
-  private @Nullable Published<T> read(Duration timeout) throws InterruptedException {
+  private @Nullable Unconfirmed<T> read(Duration timeout) throws InterruptedException {
     long until = System.nanoTime() + timeout.toNanos();
     for (Arrived next = take(until); next != null; next = take(until)) {
       // Not under the lock, which the node's loop takes: reading may be slow.
@@ -125,9 +157,16 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
         synchronized (this) {
           lost += next.skipped() + 1;
         }
+        lose(next.text());
         continue;
       }
-      return new Published<>(next.from(), message, next.skipped());
+      InboxText text = next.text();
+      if (text != null) {
+        text.onTaken(this);
+      }
+      return new Unconfirmed<>(
+          new Published<>(next.from(), message, next.skipped()),
+          text == null ? null : text::confirm);
     }
     return null;
   }
@@ -145,7 +184,7 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
     bytes -= next.body().length;
     long before = lost + next.skipped();
     lost = 0;
-    return new Arrived(next.from(), next.body(), before);
+    return new Arrived(next.from(), next.body(), before, next.text());
   }
 
   /// How many wait for the watcher.

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Courier;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
@@ -43,33 +44,27 @@ public final class Messages {
   /// The topic and the reliable channel for texts that people send to one member.
   public static final String INBOX = "inbox";
 
+  /// Why a member does not handle a message.
+  static final String STOPPING = "it is stopping";
+
   private static final Duration YEAR = Duration.ofDays(365);
-  private static final int UNREAD_MAX = 10;
-  private static final long PAUSE_MILLIS = 5;
 
   private final Codec codec;
   private final Map<String, ReliableChannel.Shared> channels = new ConcurrentHashMap<>();
   private final Postbox postbox = new Postbox(this);
   private final Arrivals arrivals = new Arrivals(this);
+  private final SendCycles cycles = new SendCycles(this);
 
   private volatile @Nullable Node node;
 
   Messages(Codec codec) {
     this.codec = codec;
     var _ = reliable(INBOX).on(INBOX, RAW, this::toInbox);
+    onBeside(SendCycles.NAME, (sender, _) -> cycles.awaitedFor(sender));
   }
 
-  /// Waits until all readers have read most of what came before: they would lose the oldest.
   private void toInbox(byte[] text, Received received) throws NotReady, InterruptedException {
-    List<MessageWatch<?>> readers = arrivals.watches(INBOX);
-    while (readers.stream().anyMatch(each -> each.waiting() >= UNREAD_MAX)) {
-      Thread.sleep(PAUSE_MILLIS);
-      readers = arrivals.watches(INBOX);
-    }
-    if (readers.isEmpty()) {
-      throw new NotReady("nothing reads the topic \"" + INBOX + "\" there");
-    }
-    readers.forEach(each -> each.add(received.from(), text));
+    new InboxText().deliver(arrivals, orderlyStop(), received.from(), text);
   }
 
   /// The node runs, and sends. When it stops, nothing more comes.
@@ -98,7 +93,8 @@ public final class Messages {
     postbox.onMembers();
   }
 
-  /// Handles messages of this type, and answers requests with them.
+  /// Handles messages of this type, and answers requests with them. [Node#close] waits for a call
+  /// that runs, and lets no further one begin.
   ///
   /// @throws IllegalArgumentException when another handler has the name already
   public <M> Subscription on(Class<M> type, MessageHandler<? super M> handler) {
@@ -123,7 +119,8 @@ public final class Messages {
   ///
   /// @param member a name or an id
   /// @return done when it is on its way: at once, or when the member has handled some of those that
-  ///   wait there
+  ///   wait there. When handlers wait for each other in this way, it is done once the message is
+  ///   queued here
   public CompletableFuture<Void> send(String member, Object message) {
     return tell(member, nameOf(message), false, message);
   }
@@ -144,8 +141,13 @@ public final class Messages {
       String to, String name, boolean topic, Object message, IntFunction<A> answer) {
     try {
       Letter letter = letter(to, name, topic, message, 0);
-      CompletableFuture<A> sent = postbox.post(to, letter, answer);
-      return LargeMessage.is(letter) ? whenFetched(letter, sent) : sent;
+      NodeId sender = topic ? null : arrivals.senderInTurn();
+      CompletableFuture<@Nullable Void> taken = sender == null ? null : new CompletableFuture<>();
+      CompletableFuture<A> sent = postbox.post(to, letter, answer, taken);
+      CompletableFuture<A> done = LargeMessage.is(letter) ? whenFetched(letter, sent) : sent;
+      return sender == null || taken == null || done.isDone()
+          ? done
+          : cycles.watch(sender, to, done, taken.thenApply(_ -> answer.apply(1)));
     } catch (IOException | IllegalArgumentException e) {
       return CompletableFuture.failedFuture(unsendable(name, e));
     }
@@ -175,8 +177,7 @@ public final class Messages {
     if (body.length <= Letter.BODY_BYTES_MAX) {
       return new Letter(name, topic, body, timeoutNanos);
     }
-    Node self = node;
-    Member receiver = self == null ? null : Member.named(to, self.members());
+    Member receiver = member(to);
     if (receiver == null) {
       throw new IOException("no member \"" + to + "\" is alive");
     }
@@ -287,11 +288,7 @@ public final class Messages {
   /// Requests that are sent again when they failed, and that spare members which do not answer.
   /// Make one for each kind of request and keep it.
   public GuardedRequests guarded(RequestPolicy policy) {
-    Node self = node;
-    if (self == null) {
-      throw new IllegalStateException("the node has not started");
-    }
-    return new GuardedRequests(this, policy, self);
+    return new GuardedRequests(this, policy, node());
   }
 
   /// Asks all members that live and have these tags, each as by [#request].
@@ -346,6 +343,25 @@ public final class Messages {
 
   static MessageFailed unsendable(String name, Exception why) {
     return new MessageFailed("\"" + name + "\" cannot be sent" + why(why), false);
+  }
+
+  /// @return null when none of this name or id is alive
+  @Nullable Member member(String nameOrId) {
+    Node self = node;
+    return self == null ? null : Member.named(nameOrId, self.members());
+  }
+
+  /// @throws IllegalStateException before the node has started
+  Node node() {
+    Node self = node;
+    if (self == null) {
+      throw new IllegalStateException("the node has not started");
+    }
+    return self;
+  }
+
+  OrderlyStop orderlyStop() {
+    return node().orderlyStop();
   }
 
   boolean isDown() {

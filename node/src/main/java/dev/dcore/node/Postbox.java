@@ -54,16 +54,24 @@ final class Postbox {
 
   /// @param to as [Outgoing#to]
   /// @param answer makes it of the number of members that get the message
+  /// @param taken completed, perhaps on the loop, when the message is on its way or queued
   /// @return fails with [MessageFailed], and as [Messages#ask]
-  <A> CompletableFuture<A> post(String to, Letter letter, IntFunction<A> answer) {
+  <A> CompletableFuture<A> post(
+      String to,
+      Letter letter,
+      IntFunction<A> answer,
+      @Nullable CompletableFuture<@Nullable Void> taken) {
     Integer members = prompt ? known.get(to) : null;
     if (members != null) {
       Exception refusal = add(new Outgoing(to, letter, SILENT));
+      if (refusal == null && taken != null) {
+        taken.complete(null);
+      }
       return refusal == null
           ? CompletableFuture.completedFuture(answer.apply(members))
           : CompletableFuture.failedFuture(refusal);
     }
-    Open<A> sending = new Open<>(to, answer);
+    Open<A> sending = new Open<>(to, answer, taken);
     open.add(sending);
     Exception refusal = add(new Outgoing(to, letter, sending));
     if (refusal != null) {
@@ -107,7 +115,8 @@ final class Postbox {
   }
 
   private void callLoop(Batch next) {
-    boolean taken = messages.tell(new Messenger.Tell(() -> take(next)), atOnce -> prompt = atOnce);
+    boolean taken =
+        messages.tell(new Messenger.Tell(() -> take(next)), atOnce -> onTold(next, atOnce));
     if (!taken && !messages.isDown()) {
       // The loop has no room for another question.
       Deliveries.CALLBACKS.execute(
@@ -115,6 +124,16 @@ final class Postbox {
             LockSupport.parkNanos(PAUSE_NANOS);
             callLoop(next);
           });
+    }
+  }
+
+  /// On the loop, which has sent, queued or refused each message.
+  private void onTold(Batch told, boolean atOnce) {
+    prompt = atOnce;
+    for (Outgoing each : told.messages) {
+      if (each.sent() instanceof Open<?> sending) {
+        sending.onTaken();
+      }
     }
   }
 
@@ -142,8 +161,10 @@ final class Postbox {
     final CompletableFuture<A> future = new CompletableFuture<>();
     private final String to;
     private final IntFunction<A> answer;
+    private @Nullable CompletableFuture<@Nullable Void> taken;
 
-    Open(String to, IntFunction<A> answer) {
+    Open(String to, IntFunction<A> answer, @Nullable CompletableFuture<@Nullable Void> taken) {
+      this.taken = taken;
       this.to = to;
       this.answer = answer;
     }
@@ -156,7 +177,15 @@ final class Postbox {
         known.put(to, members);
         Deliveries.CALLBACKS.execute(() -> future.complete(answer.apply(members)));
       } else {
+        taken = null;
         fail(new MessageFailed(refusal, false));
+      }
+    }
+
+    /// On the loop.
+    void onTaken() {
+      if (taken != null) {
+        taken.complete(null);
       }
     }
 

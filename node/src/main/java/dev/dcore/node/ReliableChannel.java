@@ -70,7 +70,7 @@ public final class ReliableChannel {
     return new ReliableChannel(messages, name, shared, time);
   }
 
-  /// Handles messages of this type.
+  /// Handles messages of this type. [Node#close] waits for a call that runs, and saves its result.
   ///
   /// @throws IllegalArgumentException when another handler has the type already
   public <M> Subscription on(Class<M> type, ReliableHandler<? super M> handler) {

@@ -38,37 +38,20 @@ public final class Topic<T> {
   }
 
   /// Calls the listener with each message, one at a time, on a virtual thread of its own. What it
-  /// throws is logged. A slow one loses the oldest messages, and delays no other.
+  /// throws is logged. A slow one loses the oldest messages, and delays no other. [Node#close]
+  /// waits for a call that runs.
+  ///
+  /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(Consumer<? super T> listener) {
     return subscribe(Backlog.usual(), listener);
   }
 
   /// As [#subscribe(Consumer)], with other messages that a slow listener loses.
   public Subscription subscribe(Backlog<T> backlog, Consumer<? super T> listener) {
-    MessageWatch<T> watch = watch(backlog);
-    Deliveries.CALLBACKS.execute(() -> pump(watch, listener));
-    return watch::close;
-  }
-
-  private void pump(MessageWatch<T> watch, Consumer<? super T> listener) {
-    try {
-      while (!watch.isClosed()) {
-        Published<T> next = watch.poll(POLL);
-        if (next != null) {
-          call(next.message(), listener);
-        }
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void call(T message, Consumer<? super T> listener) {
-    try {
-      listener.accept(message);
-    } catch (Throwable e) {
-      LOG.warn("A subscriber of \"{}\" failed", name, e);
-    }
+    messages.orderlyStop().requireRunning();
+    Pump pump = new Pump(watch(backlog), listener);
+    Deliveries.CALLBACKS.execute(pump);
+    return pump;
   }
 
   /// The messages at the watcher's own pace; close it when done.
@@ -79,5 +62,67 @@ public final class Topic<T> {
   /// As [#watch()], with other messages that a slow watcher loses.
   public MessageWatch<T> watch(Backlog<T> backlog) {
     return messages.watch(name, type, backlog);
+  }
+
+  /// Calls a listener with the messages of a watch.
+  private final class Pump implements Runnable, Subscription {
+    private final MessageWatch<T> watch;
+    private final Consumer<? super T> listener;
+
+    // Guarded by this.
+    private boolean closed;
+    private boolean calling;
+
+    Pump(MessageWatch<T> watch, Consumer<? super T> listener) {
+      this.watch = watch;
+      this.listener = listener;
+    }
+
+    @Override
+    public void run() {
+      try (watch) {
+        while (!watch.isClosed()) {
+          MessageWatch.Unconfirmed<T> next = watch.pollUnconfirmed(POLL);
+          if (next != null && !call(next)) {
+            return;
+          }
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    /// @return false when no further call may begin
+    private boolean call(MessageWatch.Unconfirmed<T> next) {
+      try (OrderlyStop.Work work = messages.orderlyStop().admit()) {
+        if (work == null || !isOpen(true)) {
+          return false;
+        }
+        try {
+          listener.accept(next.published().message());
+        } catch (Throwable e) {
+          LOG.warn("A subscriber of \"{}\" failed", name, e);
+        }
+        if (!work.isCutShort()) {
+          next.confirm();
+        }
+        return isOpen(false);
+      }
+    }
+
+    /// @param calls whether a call begins, or has ended
+    private synchronized boolean isOpen(boolean calls) {
+      calling = calls;
+      return !closed;
+    }
+
+    /// The watch stays open during a call, which may yet confirm its message.
+    @Override
+    public synchronized void close() {
+      closed = true;
+      if (!calling) {
+        watch.close();
+      }
+    }
   }
 }

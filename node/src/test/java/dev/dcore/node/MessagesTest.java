@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.letters.Messenger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -375,6 +376,73 @@ class MessagesTest {
       Thread.sleep(20);
       assertTrue(handled.get() <= before + 1, before + " and then " + handled.get());
     }
+  }
+
+  @Test
+  void handlersThatWaitForTheirSendsToEachOtherGoOn() throws Exception {
+    int count = 12;
+    CountDownLatch arrived = new CountDownLatch(3 * count);
+    CountDownLatch full = new CountDownLatch(1);
+    List<Subscription> ring = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      Messages own = cluster.nodes().get(i).messages();
+      String next = name((i + 1) % 3);
+      ring.add(
+          own.on(
+              "forward",
+              byte[].class,
+              (_, _) -> {
+                full.await();
+                return own.send(next, "forwarded", new byte[1]).get();
+              }));
+      ring.add(
+          own.on(
+              "forwarded",
+              byte[].class,
+              (_, _) -> {
+                arrived.countDown();
+                return null;
+              }));
+    }
+    for (int i = 0; i < 3 * count; i++) {
+      var _ =
+          cluster
+              .nodes()
+              .get(i % 3)
+              .messages()
+              .send(name((i + 1) % 3), "forward", new byte[1 << 20]);
+    }
+    for (int i = 0; i < 3; i++) {
+      // It is answered after the loop has taken them.
+      var _ = cluster.nodes().get(i).ask(new Messenger.Tell(List::of)).get();
+    }
+    full.countDown();
+    assertTrue(arrived.await(SOON.toSeconds(), TimeUnit.SECONDS));
+    ring.forEach(Subscription::close);
+  }
+
+  @Test
+  void aRequestThatWaitsIsNotHandledAfterItsHandlerIsClosed() throws Exception {
+    Semaphore called = new Semaphore(0);
+    CountDownLatch closed = new CountDownLatch(1);
+    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+    two.onBeside("passes", (_, _) -> true);
+    one.onBeside("passes", (_, _) -> true);
+    MessageHandler<Block> handler =
+        (_, _) -> {
+          called.release();
+          return closed.await(SOON.toSeconds(), TimeUnit.SECONDS);
+        };
+    try (Subscription _ = two.on(Block.class, handler)) {
+      answers.add(one.request(name(1), new Block(), Boolean.class, SOON));
+      answers.add(one.request(name(1), new Block(), Boolean.class, SOON));
+      assertTrue(one.request(name(1), "passes", new byte[0], Boolean.class, SOON).get());
+      called.acquire();
+    }
+    closed.countDown();
+    assertTrue(answers.getFirst().get());
+    CompletionException failed = assertThrows(CompletionException.class, answers.getLast()::join);
+    assertFalse(assertInstanceOf(MessageFailed.class, failed.getCause()).indeterminate());
   }
 
   @Test

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -189,6 +191,46 @@ class ReliableChannelTest {
       }
       assertEquals(Optional.of(2), sales(one).get("tea", Integer.class).get());
       assertThrows(IllegalStateException.class, () -> last.get().put("tea", 3));
+    }
+  }
+
+  @Test
+  void aNodeThatClosesLetsRunningHandlersEndAndBeginsNoOther() throws Exception {
+    CompletableFuture<String> answer;
+    long last;
+    try (Node one = start("n1")) {
+      CountDownLatch running = new CountDownLatch(2);
+      CountDownLatch stops = new CountDownLatch(1);
+      Subscription _ = one.onStop(stops::countDown);
+      sales(one)
+          .on(
+              Sale.class,
+              (sale, received) -> {
+                running.countDown();
+                stops.await();
+                received.put(sale.item(), sale.count());
+              });
+      one.messages()
+          .on(
+              Sale.class,
+              (sale, _) -> {
+                running.countDown();
+                stops.await();
+                var _ = one.topic("sold", Sale.class).publish(sale).get();
+                return "sold";
+              });
+      var _ = sales(one).send("n1", new Sale("tea", 100));
+      last = sales(one).send("n1", new Sale("tea", 1)).join();
+      answer =
+          one.messages().request("n1", new Sale("tea", 1), String.class, Duration.ofMinutes(1));
+      running.await();
+    }
+    assertEquals("sold", answer.get());
+    try (Node one = start("n1")) {
+      assertEquals(Optional.of(100), sales(one).get("tea", Integer.class).get());
+      count(one);
+      sales(one).handled(last).get(30, TimeUnit.SECONDS);
+      assertEquals(Optional.of(101), sales(one).get("tea", Integer.class).get());
     }
   }
 }

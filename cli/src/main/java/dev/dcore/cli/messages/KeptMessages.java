@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Prints the messages that a topic keeps, as one of its subscribers or for itself.
 final class KeptMessages extends AgentTopic {
   /// After Ctrl-C, for a line that is being printed and for saving the progress.
-  private static final Duration STOP_TIME = Duration.ofSeconds(5);
+  static final Duration STOP_TIME = Duration.ofSeconds(5);
 
   private final AgentOptions agents;
   private final Output output;

@@ -7,8 +7,8 @@ import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.topics.remote.AgentMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,22 +58,22 @@ public final class SubscribeCommand extends AskingCommand {
     if (idle != null) {
       throw CommandFailed.usage("--idle is for kept messages: add --as NAME or --from start");
     }
-    try (Interrupts _ = Interrupts.to(() -> 0)) {
-      AdminClient asked = agents.any();
-      AgentOptions.ask(asked, this::print);
-      throw new CommandFailed("the agent " + asked.name() + " has stopped");
+    AgentMessages messages = new AgentMessages(topic);
+    try (Interrupts _ = Interrupts.to(() -> stop(messages))) {
+      return AgentOptions.ask(
+          agents.any(),
+          agent -> {
+            messages.read(
+                agent,
+                (line, said) -> Output.next(output.json() ? ShownText.json(line) : text(said)));
+            return 0;
+          });
     }
   }
 
-  private int print(AdminClient agent) throws IOException, CommandFailed {
-    try (AdminClient.Events lines = agent.stream("/v1/message/subscribe", "topic", topic)) {
-      for (String line = lines.next(Long.MAX_VALUE);
-          line != null;
-          line = lines.next(Long.MAX_VALUE)) {
-        Output.next(output.json() ? ShownText.json(line) : text(JsonObject.parse(line)));
-      }
-      return 0;
-    }
+  private static int stop(AgentMessages messages) {
+    messages.stop(KeptMessages.STOP_TIME);
+    return 0;
   }
 
   private String text(JsonObject said) throws IOException {

@@ -12,7 +12,6 @@ import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.DeadLetters;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
-import dev.dcore.node.Published;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Topic;
 import java.time.Duration;
@@ -32,6 +31,7 @@ final class MessageRoutes {
 
   private final Node node;
   private final Messages messages;
+  private final ConfirmedMessages streams = new ConfirmedMessages();
 
   MessageRoutes(Node node, Routes routes) {
     this.node = node;
@@ -50,7 +50,13 @@ final class MessageRoutes {
     routes.get("/v1/message/dead", List.of("after", "limit"), this::deadLetters);
     routes.post("/v1/message/retry", List.of("number"), request -> json(revive(request, true)));
     routes.post("/v1/message/discard", List.of("number"), request -> json(revive(request, false)));
-    routes.get("/v1/message/subscribe", List.of("topic"), request -> subscribe(request, routes));
+    routes.get(
+        "/v1/message/subscribe",
+        List.of("topic", "confirm"),
+        request -> subscribe(request, routes));
+    Routes.Route confirm = routes.post("/v1/message/confirm", List.of("receipt"), this::confirm);
+    confirm.needs(Role.READ); // As for the stream that it belongs to.
+    confirm.answersWhileLeaving();
   }
 
   /// The nodes' own questions to each other need more than this role.
@@ -161,18 +167,18 @@ final class MessageRoutes {
 
   private Answer subscribe(Request request, Routes routes) throws RequestRefused {
     Topic<byte[]> topic = topic(request);
+    String confirm = request.textOr("confirm", "false");
+    if (!confirm.equals("true") && !confirm.equals("false")) {
+      throw new RequestRefused(400, "confirm must be true or false");
+    }
     return routes.stream(
-        topic::watch,
+        () -> streams.stream(topic.watch(), confirm.equals("true")),
         _ -> List.of(new JsonObject().with("type", "begin").with("name", node.name())),
-        MessageRoutes::published);
+        json -> json);
   }
 
-  private static JsonObject published(Published<byte[]> published) {
-    return new JsonObject()
-        .with("type", "message")
-        .with("from", published.from().name())
-        .withBytes("body", "encoding", published.message())
-        .with("lost", published.lost());
+  private Answer confirm(Request request) throws RequestRefused {
+    return json(new JsonObject().with("confirmed", streams.confirm(number(request, "receipt"))));
   }
 
   private static Duration timeout(Request request) throws RequestRefused {

@@ -16,6 +16,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
 import dev.dcore.node.topics.TopicFollower;
+import dev.dcore.node.topics.remote.AgentMessages;
 import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -296,51 +295,30 @@ public final class DcoreClient {
 
   /// Calls the listener with each message of a topic, one at a time, on a virtual thread of its
   /// own. What it throws is logged, as are messages of another type. When an agent is gone the next
-  /// one is asked; what is published meanwhile is lost.
+  /// one is asked; what is published meanwhile is lost. `close()` waits as for [#subscribeKept].
   public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
-    return start(
-        isClosed -> {
-          while (!isClosed.getAsBoolean()) {
-            read(topic, type, listener, isClosed);
+    AgentMessages messages = new AgentMessages(topic);
+    AgentMessages.Handler<IOException> handler =
+        (_, said) -> {
+          if (said.exact("type").equals("message")) {
+            byte[] body = bytes(said, "body");
+            try {
+              listener.accept(codec.decode(body, type));
+            } catch (Throwable e) {
+              LOG.warn("A message of \"{}\" was not handled", topic, e);
+            }
           }
-        });
+        };
+    Thread.ofVirtual().name("dcore-subscriber").start(() -> read(messages, handler));
+    return () -> messages.stop(STOP_TIME);
   }
 
-  /// Runs a loop on a thread of its own until it is closed. A listener may have caught the
-  /// interrupt, so the loop looks at the flag too.
-  private static Subscription start(Consumer<BooleanSupplier> loop) {
-    AtomicBoolean closed = new AtomicBoolean();
-    BooleanSupplier isClosed = () -> closed.get() || Thread.currentThread().isInterrupted();
-    Thread reader = Thread.ofVirtual().name("dcore-subscriber").start(() -> loop.accept(isClosed));
-    return () -> {
-      closed.set(true);
-      reader.interrupt();
-    };
-  }
-
-  private <T> void read(
-      String topic, Class<T> type, Consumer<? super T> listener, BooleanSupplier isClosed) {
-    List<AdminClient> known = agents;
-    AdminClient agent = known.get(last % known.size());
-    try (AdminClient.Events events = agent.stream("/v1/message/subscribe", "topic", topic)) {
-      while (!isClosed.getAsBoolean()) {
-        String line = events.next(Long.MAX_VALUE);
-        if (line == null || isClosed.getAsBoolean()) {
-          return;
-        }
-        JsonObject said = JsonObject.parse(line);
-        if (said.exact("type").equals("message")) {
-          byte[] body = bytes(said, "body");
-          try {
-            listener.accept(codec.decode(body, type));
-          } catch (Throwable e) {
-            LOG.warn("A message of \"{}\" was not handled", topic, e);
-          }
-        }
-      }
-    } catch (IOException _) {
-      // Closing the subscription closes its socket, which says nothing about the agent.
-      if (!isClosed.getAsBoolean()) {
+  private void read(AgentMessages messages, AgentMessages.Handler<IOException> handler) {
+    while (!messages.isStopped() && !Thread.currentThread().isInterrupted()) {
+      List<AdminClient> known = agents;
+      try {
+        messages.read(known.get(last % known.size()), handler);
+      } catch (IOException _) {
         leaveAgent();
         pause();
       }
