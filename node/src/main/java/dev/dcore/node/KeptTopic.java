@@ -181,7 +181,7 @@ public final class KeptTopic<T> {
     var _ =
         page.whenComplete(
             (_, _) -> {
-              if (page.isCancelled()) {
+              if (!waiter.equals(Thread.currentThread())) {
                 waiter.interrupt();
               }
             });

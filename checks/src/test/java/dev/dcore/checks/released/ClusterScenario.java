@@ -194,6 +194,7 @@ final class ClusterScenario {
     String number = dcore.run("send --agent=n1 --within=1h n2 hello").field("number");
     dcore.run("explain --agent=n1 --message=" + number);
     n1.ask("GET /v1/message/explain?number=" + number);
+    n2.ask("POST /v1/message/confirm?receipt=1");
   }
 
   private void topics() throws Exception {

@@ -1,5 +1,7 @@
 package dev.dcore.node.admin;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import static dev.dcore.node.admin.Routes.await;
 import static dev.dcore.node.admin.Routes.json;
 
@@ -22,6 +24,9 @@ import java.util.List;
 final class TopicRoutes {
   /// Of one page: small messages take more room in JSON than in the store.
   private static final int MESSAGES_MAX = 1_000;
+
+  /// Ends the wait of a client that is gone.
+  private static final KeptPage NO_PAGE = new KeptPage(0, List.of());
 
   private final Node node;
 
@@ -77,18 +82,26 @@ final class TopicRoutes {
     KeptTopic<byte[]> topic = topic(request);
     String subscriber = subscriber(request);
     long reader = number(request, "reader");
-    KeptPage page =
-        await(
-            topic.read(
-                subscriber,
-                reader,
-                number(request, "handled"),
-                QueueRoutes.millis(request, "time", 1, QueueRoutes.TIME_MILLIS),
-                QueueRoutes.waiting(request)));
+    Duration wait = QueueRoutes.waiting(request);
+    CompletableFuture<KeptPage> wanted =
+        topic.read(
+            subscriber,
+            reader,
+            number(request, "handled"),
+            QueueRoutes.millis(request, "time", 1, QueueRoutes.TIME_MILLIS),
+            wait);
+    request.onAbandoned(
+        wait.isPositive(),
+        () -> {
+          if (!wanted.complete(NO_PAGE) && reader == 0) {
+            var _ = wanted.thenCompose(begun -> topic.release(subscriber, begun.reader(), 0));
+          }
+        });
+    KeptPage page = await(wanted);
     try {
       return json(page(request, page).with("reader", page.reader()));
     } catch (RequestRefused e) {
-      if (page.reader() != reader) {
+      if (reader == 0) {
         // The client does not learn what its reader is called.
         await(topic.release(subscriber, page.reader(), 0));
       }
@@ -138,7 +151,10 @@ final class TopicRoutes {
         request.textOrNull("number") == null
             ? await(topic.find(from(request)))
             : number(request, "number");
-    return json(page(request, await(topic.read(first, QueueRoutes.waiting(request)))));
+    Duration wait = QueueRoutes.waiting(request);
+    CompletableFuture<KeptPage> wanted = topic.read(first, wait);
+    request.onAbandoned(wait.isPositive(), () -> wanted.complete(NO_PAGE));
+    return json(page(request, await(wanted)));
   }
 
   private Answer keep(Request request) throws RequestRefused {
