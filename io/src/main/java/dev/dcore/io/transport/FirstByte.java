@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
 
 /// Looks at the first byte of a stream that a peer opened, and takes it encrypted or not. Until
 /// then the stream needs no memory for encryption.
@@ -33,7 +34,10 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
-      ctx.pipeline().addAfter(ctx.name(), null, transport.onHandshake(stream));
+      SslHandler tls = transport.onHandshake(stream);
+      ctx.pipeline()
+          .addAfter(ctx.name(), null, tls)
+          .addAfter(ctx.name(), null, transport.pace().until(tls.handshakeFuture()));
     } else if (!transport.takesPlain()) {
       bytes.release();
       var _ = ctx.writeAndFlush(Unpooled.wrappedBuffer(REFUSAL));

@@ -86,6 +86,7 @@ public final class NettyTransport implements NodeTransport {
   private final Map<Long, InboundStream> handshakes = new LinkedHashMap<>();
 
   private final Turns turns;
+  private final HandshakePace pace;
   private Address advertised;
   private Consumer<TransportEvent> sink = event -> {};
   private Refusals refusals = (peer, reason) -> {};
@@ -99,6 +100,7 @@ public final class NettyTransport implements NodeTransport {
     this.thread = thread;
     this.webSockets = webSockets;
     this.turns = new Turns(thread.loop());
+    this.pace = new HandshakePace(System::nanoTime, thread::after);
     this.resolver = new HostResolver(thread);
     this.sockets =
         Sockets.bind(
@@ -176,6 +178,10 @@ public final class NettyTransport implements NodeTransport {
     }
     handshakes.put(stream.id(), stream);
     return guard().called();
+  }
+
+  HandshakePace pace() {
+    return pace;
   }
 
   /// Whether peers may open streams without encryption.

@@ -1,0 +1,93 @@
+package dev.dcore.io.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// Handshakes of a crowd leave the loop half of its time.
+final class HandshakePaceTest {
+  private static final Duration STEP = Duration.ofMillis(3);
+  private static final String LAST = "finished";
+
+  private final Queue<Runnable> timers = new ArrayDeque<>();
+  private final List<Duration> pauses = new ArrayList<>();
+  private final List<Object> computed = new ArrayList<>();
+  private long nanos;
+  private final HandshakePace pace =
+      new HandshakePace(
+          () -> nanos,
+          (pause, task) -> {
+            pauses.add(pause);
+            timers.add(task);
+          });
+
+  @Test
+  void eachStepIsFollowedByAPauseOfItsLength() {
+    List<EmbeddedChannel> crowd = List.of(caller(), caller(), caller());
+    for (int i = 0; i < crowd.size(); i++) {
+      crowd.get(i).writeInbound(i);
+    }
+
+    assertEquals(List.of(0), computed);
+    assertFalse(crowd.getLast().config().isAutoRead());
+    timers.remove().run();
+    assertEquals(List.of(0, 1), computed);
+    timers.remove().run();
+    assertEquals(List.of(0, 1, 2), computed);
+    assertEquals(List.of(STEP, STEP, STEP), pauses);
+    assertTrue(crowd.getLast().config().isAutoRead());
+  }
+
+  @Test
+  void streamDoesNotWaitAfterItsHandshake() {
+    EmbeddedChannel member = caller();
+    member.writeInbound(LAST);
+    caller().writeInbound("hello");
+
+    member.writeInbound("frame");
+
+    assertEquals(List.of(LAST, "frame"), computed);
+  }
+
+  @Test
+  void callerThatClosesCostsNoHandshakeButLosesNoFrame() {
+    EmbeddedChannel member = caller();
+    EmbeddedChannel impatient = caller();
+    member.writeInbound("hello");
+    impatient.writeInbound("unheard");
+    member.writeInbound(LAST, "frame");
+
+    assertFalse(impatient.finish());
+    assertFalse(member.finish());
+    timers.remove().run();
+
+    assertEquals(List.of("hello", LAST, "frame"), computed);
+  }
+
+  private EmbeddedChannel caller() {
+    CompletableFuture<Void> handshake = new CompletableFuture<>();
+    return new EmbeddedChannel(
+        pace.until(handshake),
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext ctx, Object message) {
+            nanos += STEP.toNanos();
+            computed.add(message);
+            if (message.equals(LAST)) {
+              handshake.complete(null);
+            }
+          }
+        });
+  }
+}
