@@ -39,7 +39,7 @@ public final class PrivateFiles {
   private static final Pattern OWN =
       Pattern.compile(
           "(identity|ballot|members)\\.\\d|lock|port|token|credentials|state-machine|state|wal|checkpoint"
-              + "|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
+              + "|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
 
   private static final int OTHERS = 077;
   private static final int ROOT = 0;
@@ -133,11 +133,14 @@ public final class PrivateFiles {
     for (Ownership found :
         List.of(Ownership.of(directory, LinkOption.NOFOLLOW_LINKS), Ownership.of(directory))) {
       if (found.user() != self && found.user() != ROOT) {
+        String owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
         throw new IOException(
             directory
                 + " belongs to another user, "
-                + Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
-                + ": choose a directory of your own");
+                + owner
+                + ": run the command as that user, with `sudo -u "
+                + owner
+                + "`, or choose a directory of your own");
       }
     }
   }

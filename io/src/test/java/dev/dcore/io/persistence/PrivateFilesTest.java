@@ -80,6 +80,8 @@ final class PrivateFilesTest {
     Files.setAttribute(home, "unix:uid", ANOTHER_USER);
     IOException refused = assertThrows(IOException.class, () -> PrivateFiles.requireOwn(home));
     assertTrue(String.valueOf(refused.getMessage()).contains("another user"), refused::toString);
+    String advice = "`sudo -u " + Files.getOwner(home).getName() + "`";
+    assertTrue(String.valueOf(refused.getMessage()).contains(advice), refused::toString);
   }
 
   private static Path open(Path path, String mode) throws IOException {
