@@ -404,7 +404,7 @@ public final class Node implements AutoCloseable {
 
   /// Called once, before anything else uses the node.
   void secure(Path credentials, Protection protection, List<String> hosts) {
-    Security own = new Security(this, credentials, protection, hosts, loop::server);
+    Security own = new Security(this, credentials, protection, hosts, loop);
     security = own;
     loop.enrol(own::enrol);
   }

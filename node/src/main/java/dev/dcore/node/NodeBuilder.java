@@ -446,7 +446,7 @@ public final class NodeBuilder {
   }
 
   /// A token of `dcore token create`, with which a node without credentials, or with a certificate
-  /// that has ended, gets them from the members in [#seeds].
+  /// that has ended, gets them from its seeds.
   public NodeBuilder joinToken(String value) {
     joinToken = JoinToken.parse(value);
     return this;
@@ -455,8 +455,9 @@ public final class NodeBuilder {
   /// Finds the node's credentials, or gets them where it can.
   ///
   /// @return null for a node without
-  private @Nullable Path credentialsOf(String member, Path directory, boolean loopback)
+  private @Nullable Path credentialsOf(String member, Path directory, InetSocketAddress socket)
       throws NodeFailed {
+    boolean loopback = socket.getAddress().isLoopbackAddress();
     Path named = credentials;
     Path own = directory.resolve(Credentials.DIRECTORY);
     boolean first = seeds.isEmpty() && seedFiles.isEmpty() && seedNames.isEmpty();
@@ -470,14 +471,15 @@ public final class NodeBuilder {
           && (token == null || Tls.distrust(Credentials.load(own), cluster).isEmpty())) {
         return own;
       }
-      Path authority = LocalMembers.authority(seeds);
+      List<Address> members = seedSources(socket).current();
+      Path authority = LocalMembers.authority(members);
       if (token == null && authority == null && (loopback || !first)) {
         Credentials.requireNoneLost(own);
         return null;
       }
       Peer peer = new Peer(cluster, member, Node.identity(directory));
       if (token != null) {
-        enrol(token, peer, own);
+        enrol(token, peer, members, own);
         return own;
       }
       if (authority == null) {
@@ -495,9 +497,11 @@ public final class NodeBuilder {
     }
   }
 
-  private void enrol(JoinToken token, Peer peer, Path own) throws IOException {
-    IOException last = new IOException("name a member to join through, which gives it");
-    for (Address seed : seeds) {
+  private void enrol(JoinToken token, Peer peer, List<Address> members, Path own)
+      throws IOException {
+    IOException last =
+        new IOException("no seed is named or found, so there is no member to ask for it");
+    for (Address seed : members) {
       try {
         Enrolment.enrol(seed, token, peer, hosts(), own);
         return;
@@ -534,7 +538,7 @@ public final class NodeBuilder {
     Path directory = dataDirectory == null ? Path.of(".dcore", checkedName) : dataDirectory;
     InetSocketAddress socket = socket();
     boolean loopback = socket.getAddress().isLoopbackAddress();
-    Path certified = credentialsOf(checkedName, directory, loopback);
+    Path certified = credentialsOf(checkedName, directory, socket);
     requireProtected(loopback || insecure || certified != null);
     StateKind kind = stateKind(directory);
     GroupConfig joined = group(directory, kind);

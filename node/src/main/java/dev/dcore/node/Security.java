@@ -4,16 +4,22 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
 import dev.dcore.io.identity.JoinToken;
-import dev.dcore.io.identity.Tls;
+import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.Keyring;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.secrets.Announced;
 import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.secrets.Revocations;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -24,14 +30,17 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -46,13 +55,19 @@ import org.slf4j.LoggerFactory;
 public final class Security {
   private static final String SUBJECT = "certificate";
   private static final byte[] NONE = {};
-  private static final String ISSUES = "issues";
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration FILES_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK_PERIOD = Duration.ofHours(1);
 
   /// Before an end that is this near, each look that renews nothing is a warning.
   private static final Duration WARNING = Duration.ofDays(30);
 
+  /// Certificates of former members that stay listed, since each passing program leaves one. Of
+  /// more, those that expire first are dropped.
+  private static final int FORMER_MEMBERS_MAX = 1_000;
+
+  private static final int STAMP_BYTES = 4;
+  private static final int HEXADECIMAL = 16;
   private static final Duration SPREAD_PAUSE = Duration.ofMillis(50);
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
@@ -75,25 +90,25 @@ public final class Security {
   private final String cluster;
   private final Path directory;
   private final List<String> hosts;
-  private final Supplier<SSLEngine> servers;
+  private final NodeLoop loop;
+  private final AuthorityChange authorityChange;
+
+  /// Held while a certificate is replaced, so that the files of two renewals do not mix.
+  private final Object renewing = new Object();
 
   /// Whether it has asked for a certificate with its hosts.
   private boolean named;
 
   private volatile Protection protection;
 
-  Security(
-      Node node,
-      Path directory,
-      Protection protection,
-      List<String> hosts,
-      Supplier<SSLEngine> servers) {
+  Security(Node node, Path directory, Protection protection, List<String> hosts, NodeLoop loop) {
     this.node = node;
     this.cluster = node.cluster().label();
     this.directory = directory;
     this.protection = protection;
     this.hosts = hosts;
-    this.servers = servers;
+    this.loop = loop;
+    this.authorityChange = new AuthorityChange(node, this, directory);
   }
 
   void protect(Protection newer) {
@@ -107,7 +122,7 @@ public final class Security {
   /// The server's end of a TLS connection, for a server of yours that shows the certificate which
   /// this node has now. Clients need none.
   public SSLEngine server() {
-    return servers.get();
+    return loop.server();
   }
 
   /// Answers a machine that has no certificate yet.
@@ -124,6 +139,7 @@ public final class Security {
                 SUBJECT,
                 byte[].class,
                 (request, from) -> Enrolment.Reply.CODEC.encode(signed(request, from)));
+    authorityChange.serve();
     Deliveries.CALLBACKS.execute(this::look);
   }
 
@@ -207,90 +223,262 @@ public final class Security {
 
   // -------------------------------------------------------------------------------- certificates
 
-  /// The certificates that members had when they last started, or since they renewed them.
+  /// The certificates that members use, or used when they were last members.
   public List<Certificate> certificates() throws NodeFailed {
     Secrets secrets = secrets();
+    Revocations revocations = new Revocations(secrets);
     List<Certificate> all = new ArrayList<>();
-    secrets
-        .all(Secrets.CERTIFICATE)
-        .forEach(
-            (member, value) -> {
-              String[] parts = new String(value, StandardCharsets.UTF_8).split(" ", -1);
-              try {
-                boolean revoked = secrets.get(Secrets.REVOKED + parts[0]) != null;
-                boolean issues = parts[3].equals(ISSUES);
-                all.add(
-                    new Certificate(
-                        member, parts[1], parts[0], Instant.parse(parts[2]), issues, revoked));
-              } catch (DateTimeParseException | ArrayIndexOutOfBoundsException _) {
-                LOG.warn("What {} says of its certificate cannot be read", member);
-              }
-            });
+    for (Announced each : Announced.in(secrets)) {
+      try {
+        Instant ends = Instant.parse(each.expiry());
+        all.add(
+            new Certificate(
+                each.member(),
+                each.id(),
+                each.serial(),
+                ends,
+                each.issues(),
+                revocations.covers(each)));
+      } catch (DateTimeParseException _) {
+        LOG.warn("What {} says of its certificate cannot be read", each.member());
+      }
+    }
     return all;
   }
 
-  /// Shuts out a member at once: all certificates that it has got are worth nothing any more. With
-  /// a number it is that certificate alone. One that has the authority's key can make itself
-  /// another.
+  /// Shuts out a member at once, and ends all join tokens. Every certificate for its name is
+  /// refused, also one that is issued later or for another disk, until [#admit] or until a machine
+  /// joins under that name with a new token. With a number, only that certificate is revoked. A
+  /// member that has the authority's key can sign one for another name: see [#replaceAuthority].
   ///
   /// @param memberOrSerial a name, or a certificate's number
   /// @return the numbers of the certificates, of each member the last one
+  /// @throws NodeFailed when no such member is known, or other members share its certificate's name
   public List<String> revoke(String memberOrSerial) throws NodeFailed {
-    byte[] now = Bytes.utf8(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-    List<String> numbers = new ArrayList<>();
-    SortedMap<String, byte[]> revoked = new TreeMap<>();
-    for (Certificate each : certificates()) {
-      boolean member = each.member().equals(memberOrSerial);
-      if (member || each.serial().equals(memberOrSerial)) {
-        numbers.add(each.serial());
-        revoked.put(Secrets.REVOKED + each.serial(), Bytes.utf8(each.id()));
-      }
-      if (member) {
-        revoked.put(Secrets.REVOKED + each.id(), now);
-      }
+    List<Announced> all = Announced.in(secrets());
+    if (all.stream().anyMatch(each -> each.member().equals(memberOrSerial))
+        || node.members().stream().anyMatch(each -> each.name().equals(memberOrSerial))) {
+      return revokeName(memberOrSerial);
     }
-    if (revoked.isEmpty()) {
-      throw new NodeFailed("no member \"" + memberOrSerial + "\" has shown a certificate");
+    String serial = serial(memberOrSerial);
+    List<Announced> meant = all.stream().filter(each -> each.serial().equals(serial)).toList();
+    if (meant.isEmpty()) {
+      throw new NodeFailed(
+          "no member \""
+              + memberOrSerial
+              + "\" has shown a certificate: if the name is right, revoke it with --unseen");
     }
-    // The machine may have one, and would come back with it.
-    secrets().all(JoinToken.ABOUT).keySet().forEach(id -> revoked.put(JoinToken.ABOUT + id, NONE));
-    change(revoked);
-    return numbers;
+    return revoke(meant, new TreeMap<>());
   }
 
-  /// Gets another certificate for this node. It counts within some seconds; nothing is interrupted.
-  public void renew() throws NodeFailed {
-    Credentials now = load();
-    KeyPair keys = Authority.newKeys();
-    Enrolment.Request request =
-        new Enrolment.Request(
-            "",
-            cluster,
-            node.name(),
-            now.node().id(),
-            keys.getPublic().getEncoded(),
-            Stream.concat(now.hosts().stream(), hosts.stream())
-                .distinct()
-                .collect(Collectors.joining(" ")));
-    try {
-      Enrolment.Reply reply =
-          Authority.isIn(directory)
-              ? Enrolment.issue(directory, request, secrets())
-              : forwarded(Enrolment.proved(request, secrets()));
-      // What this node knows of the cluster may be newer than what the other does.
-      Enrolment.accept(reply.with(secrets()), keys, directory);
-      tell(load());
-    } catch (IOException e) {
-      throw new NodeFailed("there is no new certificate: " + e.getMessage(), e);
+  /// As [#revoke], for a name that no member needs to have had.
+  public List<String> revokeName(String name) throws NodeFailed {
+    requireName(name);
+    List<Announced> all = Announced.in(secrets());
+    List<Announced> meant = all.stream().filter(each -> each.member().equals(name)).toList();
+    String now = now();
+    String stamp = JoinToken.random(STAMP_BYTES);
+    SortedMap<String, byte[]> changes = Revocations.ofName(name, stamp);
+    for (Announced each : meant) {
+      requireUnshared(each, all);
+      changes.putAll(Revocations.ofName(each.subject(), stamp));
+      changes.putAll(Revocations.ofNode(each.id(), now));
     }
+    // What was announced may be the certificate of an earlier disk.
+    node.members().stream()
+        .filter(each -> each.name().equals(name))
+        .forEach(each -> changes.putAll(Revocations.ofNode(each.id().toString(), now)));
+    return revoke(meant, changes);
+  }
+
+  private List<String> revoke(List<Announced> meant, SortedMap<String, byte[]> changes)
+      throws NodeFailed {
+    meant.forEach(each -> changes.put(Secrets.REVOKED + each.serial(), Bytes.utf8(each.id())));
+    // The machine may have one, and would come back with it.
+    changes.putAll(withoutJoinTokens());
+    change(changes);
+    return meant.stream().map(Announced::serial).toList();
+  }
+
+  private void requireUnshared(Announced revoked, List<Announced> all) throws NodeFailed {
+    Set<String> others = new TreeSet<>();
+    node.members().stream()
+        .filter(member -> member.state().participates() && !member.name().equals(revoked.member()))
+        .forEach(member -> others.add(member.name()));
+    List<String> sharing =
+        all.stream()
+            .filter(
+                each ->
+                    each.subject().equals(revoked.subject())
+                        || each.serial().equals(revoked.serial()))
+            .map(Announced::member)
+            .filter(others::contains)
+            .toList();
+    if (!sharing.isEmpty()) {
+      throw new NodeFailed(
+          revoked.member()
+              + " shares the name in its certificate with "
+              + String.join(", ", sharing)
+              + ", which would be shut out too: first give these certificates with their own"
+              + " names");
+    }
+  }
+
+  /// Lets a revoked name in again, with certificates that are issued from now on. Those from before
+  /// stay revoked, also the ones that were issued while the name was.
+  ///
+  /// @throws NodeFailed when the name was never revoked
+  public void admit(String name) throws NodeFailed {
+    admitWith(name, "");
+  }
+
+  /// As [#admit(String)], and with one certificate that is older or backdated.
+  ///
+  /// @param serial its number in hexadecimal digits
+  /// @throws NodeFailed also when that very certificate is revoked
+  public void admit(String name, String serial) throws NodeFailed {
+    String number = serial(serial);
+    if (number.isEmpty()) {
+      throw new NodeFailed(
+          "a certificate's number has hexadecimal digits, unlike \"" + serial + "\"");
+    }
+    if (secrets().get(Secrets.REVOKED + number) != null) {
+      throw new NodeFailed("the certificate " + number + " is revoked for good: get a new one");
+    }
+    admitWith(name, number);
+  }
+
+  private void admitWith(String name, String serial) throws NodeFailed {
+    SortedMap<String, byte[]> changes = admission(name, serial);
+    if (changes.isEmpty()) {
+      throw new NodeFailed(
+          "the name \"" + name + "\" is not revoked, so any good certificate lets it in");
+    }
+    change(changes);
+  }
+
+  private SortedMap<String, byte[]> admission(String name, String serial) throws NodeFailed {
+    Secrets secrets = secrets();
+    Revocations revocations = new Revocations(secrets);
+    SortedMap<String, byte[]> changes = revocations.admission(name, now(), serial);
+    Announced.in(secrets).stream()
+        .filter(each -> each.member().equals(name))
+        .forEach(each -> changes.putAll(revocations.admission(each.subject(), now(), serial)));
+    return changes;
+  }
+
+  /// A number as openssl prints it, in the form of [Certificate#serial]; empty when it is none.
+  private static String serial(String typed) {
+    String digits = typed.replaceFirst("^serial=", "").replace(":", "");
+    return digits.matches("[0-9a-fA-F]{1,100}")
+        ? new BigInteger(digits, HEXADECIMAL).toString(HEXADECIMAL)
+        : "";
+  }
+
+  private static void requireName(String name) throws NodeFailed {
+    try {
+      MemberName.require("a member's name", name);
+    } catch (IllegalArgumentException e) {
+      throw new NodeFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static String now() {
+    return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /// Why this node is shut out, in one sentence; empty while it sees another member alive, and
+  /// unless a member has refused its certificate.
+  public Optional<String> rejection() {
+    return loop.rejectedBy()
+        .filter(_ -> node.members().stream().skip(1).noneMatch(Member::alive))
+        .map(
+            peer ->
+                "the member at "
+                    + peer
+                    + " refuses the certificate of "
+                    + node.name()
+                    + ", which is revoked, has expired, or is from a replaced authority: `dcore"
+                    + " certs show` at another agent says which, and docs/security.md how to admit "
+                    + node.name()
+                    + " again");
+  }
+
+  /// Gives the cluster a new authority, whose key only this node has, and every living member a
+  /// certificate of it. The old one is trusted no more, and all join tokens end. Members that are
+  /// away need a new token, and clients the new `authority.pem`. Requests between members may fail
+  /// once, since their streams are opened again.
+  ///
+  /// @return the names of the members with a new certificate
+  /// @throws NodeFailed when a member fails; the cluster keeps working, and the call can be
+  ///   repeated
+  public List<String> replaceAuthority() throws NodeFailed {
+    return authorityChange.run();
+  }
+
+  /// Gets another certificate for this node, and uses it; nothing is interrupted.
+  public void renew() throws NodeFailed {
+    renewAt(issuers());
+  }
+
+  /// @param issuers the members to ask, unless this node has the authority's key
+  void renewAt(List<String> issuers) throws NodeFailed {
+    synchronized (renewing) {
+      Credentials now = load();
+      KeyPair keys = Authority.newKeys();
+      Enrolment.Request request =
+          new Enrolment.Request(
+              "",
+              cluster,
+              node.name(),
+              now.node().id(),
+              keys.getPublic().getEncoded(),
+              Stream.concat(now.hosts().stream(), hosts.stream())
+                  .distinct()
+                  .collect(Collectors.joining(" ")));
+      try {
+        Enrolment.Reply reply =
+            Authority.isIn(directory)
+                ? Enrolment.issue(directory, request, secrets())
+                : forwarded(Enrolment.proved(request, secrets()), issuers);
+        // The running node saves its own secrets, which may be newer.
+        Enrolment.accept(reply.with(Secrets.NONE), keys, directory);
+      } catch (IOException e) {
+        throw new NodeFailed("there is no new certificate: " + e.getMessage(), e);
+      }
+      reload();
+    }
+  }
+
+  /// Uses the files of the credentials as they are now.
+  void reload() throws NodeFailed {
+    String defect = await(loop.reloadCredentials());
+    if (!defect.isEmpty()) {
+      throw new NodeFailed("the new credentials cannot be used, since " + defect);
+    }
+  }
+
+  /// The other members that have the authority's key.
+  private List<String> issuers() throws NodeFailed {
+    return certificates().stream()
+        .filter(each -> each.issues() && !each.revoked() && !each.member().equals(node.name()))
+        .map(Certificate::member)
+        .toList();
+  }
+
+  void endJoinTokens() throws NodeFailed {
+    change(withoutJoinTokens());
+  }
+
+  private SortedMap<String, byte[]> withoutJoinTokens() throws NodeFailed {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    secrets().all(JoinToken.ABOUT).keySet().forEach(id -> changes.put(JoinToken.ABOUT + id, NONE));
+    return changes;
   }
 
   /// Makes a token that lets machines join for some time.
   public String createToken(Duration valid) throws NodeFailed {
-    boolean signed =
-        Authority.isIn(directory)
-            || certificates().stream().anyMatch(each -> each.issues() && !each.revoked());
-    if (!signed) {
+    if (!Authority.isIn(directory) && issuers().isEmpty()) {
       throw new NodeFailed(
           "no member has the authority's key, so none could give a machine its certificate: make it"
               + " with the command certs issue");
@@ -332,16 +520,27 @@ public final class Security {
         return Enrolment.Reply.refused(refusal);
       }
       if (Authority.isIn(directory)) {
-        return Enrolment.issue(directory, request, secrets());
+        Enrolment.Reply reply = Enrolment.issue(directory, request, secrets());
+        return own ? reply : admitted(request.name(), reply);
       }
       return from == null
-          ? forwarded(request)
+          ? forwarded(request, issuers())
           : Enrolment.Reply.refused(node.name() + " has no authority");
     } catch (MalformedFrame e) {
       return Enrolment.Reply.refused("the request cannot be read: " + e.reason());
     } catch (IOException | NodeFailed e) {
       return Enrolment.Reply.refused(String.valueOf(e.getMessage()));
     }
+  }
+
+  /// A revocation ends all join tokens, so an administrator has made this machine's token since.
+  private Enrolment.Reply admitted(String name, Enrolment.Reply reply)
+      throws IOException, NodeFailed {
+    SortedMap<String, byte[]> changes = admission(name, reply.serial());
+    if (!changes.isEmpty()) {
+      change(changes);
+    }
+    return reply.with(secrets());
   }
 
   private String refusal(Enrolment.Request request) throws NodeFailed {
@@ -362,36 +561,33 @@ public final class Security {
     return taken ? "a member has the name " + request.name() + " already" : "";
   }
 
+  void requireComplete() throws NodeFailed {
+    if (protection != Protection.COMPLETE) {
+      throw new NodeFailed(tooEarly().refusal());
+    }
+  }
+
   /// Until then any program could pass for a member, and read what members send each other.
   private Enrolment.Reply tooEarly() {
     return Enrolment.Reply.refused(
         node.name() + " still takes what is not encrypted: protect the cluster first");
   }
 
-  /// Asks the members that have the authority's key.
-  private Enrolment.Reply forwarded(Enrolment.Request request) throws NodeFailed {
+  /// Asks members that have the authority's key, until one answers.
+  private Enrolment.Reply forwarded(Enrolment.Request request, List<String> issuers) {
     if (protection != Protection.COMPLETE) {
       return tooEarly();
     }
     String last = "no member with the authority's key is there";
-    for (Certificate each : certificates()) {
-      if (each.issues() && !each.revoked() && !each.member().equals(node.name())) {
-        try {
-          byte[] answer =
-              node.messages()
-                  .request(
-                      each.member(),
-                      SUBJECT,
-                      Enrolment.Request.CODEC.encode(request),
-                      byte[].class,
-                      ANSWER_TIMEOUT)
-                  .join();
-          return Enrolment.Reply.CODEC.decode(answer);
-        } catch (CompletionException e) {
-          last = each.member() + ": " + Deliveries.causeOf(e).getMessage();
-        } catch (MalformedFrame e) {
-          last = each.member() + ": " + e.reason();
-        }
+    byte[] body = Enrolment.Request.CODEC.encode(request);
+    for (String issuer : issuers) {
+      try {
+        return Enrolment.Reply.CODEC.decode(
+            node.messages().request(issuer, SUBJECT, body, byte[].class, ANSWER_TIMEOUT).join());
+      } catch (CompletionException e) {
+        last = issuer + ": " + Deliveries.causeOf(e).getMessage();
+      } catch (MalformedFrame e) {
+        last = issuer + ": " + e.reason();
       }
     }
     return Enrolment.Reply.refused("no certificate can be signed now: " + last);
@@ -404,13 +600,15 @@ public final class Security {
     }
     try {
       Credentials now = load();
-      tell(now);
       if (!named && !now.hosts().containsAll(hosts)) {
         // Once: the certificate may have an address in another form.
         named = true;
         renew();
       } else {
         renewWhenDue(now.chain().getFirst());
+      }
+      if (node.phase() == Phase.UP) {
+        forgetFormerMembers();
       }
     } catch (NodeFailed | IllegalStateException e) {
       // A node that does not answer now may do so in an hour.
@@ -436,20 +634,28 @@ public final class Security {
     }
   }
 
-  /// Tells the others which certificate this node has.
-  private void tell(Credentials own) throws NodeFailed {
-    X509Certificate certificate = own.chain().getFirst();
-    String text =
-        String.join(
-            " ",
-            Tls.serial(certificate),
-            node.members().getFirst().id().toString(),
-            certificate.getNotAfter().toInstant().toString(),
-            Authority.isIn(directory) ? ISSUES : "-");
-    String name = Secrets.CERTIFICATE + node.name();
-    if (!text.equals(secrets().text(name))) {
-      change(Map.of(name, Bytes.utf8(text)));
+  /// The living member with the lowest id does it for all.
+  private void forgetFormerMembers() throws NodeFailed {
+    List<Member> members = node.members();
+    NodeId self = members.getFirst().id();
+    if (members.stream().noneMatch(each -> each.alive() && each.id().compareTo(self) < 0)) {
+      Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
+      SortedMap<String, byte[]> changes = new TreeMap<>();
+      surplus(certificates(), names).forEach(name -> changes.put(Secrets.CERTIFICATE + name, NONE));
+      if (!changes.isEmpty()) {
+        change(changes);
+      }
     }
+  }
+
+  /// The former members above [#FORMER_MEMBERS_MAX]. Revoked ones and issuers stay listed.
+  static List<String> surplus(List<Certificate> all, Set<String> members) {
+    return all.stream()
+        .filter(each -> !members.contains(each.member()) && !each.revoked() && !each.issues())
+        .sorted(Comparator.comparing(Certificate::ends).reversed())
+        .skip(FORMER_MEMBERS_MAX)
+        .map(Certificate::member)
+        .toList();
   }
 
   // ------------------------------------------------------------------------------------- for all
@@ -462,7 +668,7 @@ public final class Security {
     }
   }
 
-  private Secrets secrets() throws NodeFailed {
+  Secrets secrets() throws NodeFailed {
     return ask(new SecretSharing.Read());
   }
 
@@ -471,6 +677,31 @@ public final class Security {
     if (!refusal.isEmpty()) {
       throw new NodeFailed(refusal);
     }
+    awaitSaved();
+  }
+
+  /// Waits until all that this node knows of keys, revocations and tokens is on its disk. The
+  /// methods of this class do so before they return.
+  ///
+  /// @throws NodeFailed when it cannot be written
+  public void awaitSaved() throws NodeFailed {
+    String failure = await(loop.secretsSaved());
+    if (!failure.isEmpty()) {
+      throw new NodeFailed(
+          "the change is in effect, but "
+              + node.name()
+              + " cannot save it ("
+              + failure
+              + "): make its data directory writable, and repeat the change");
+    }
+  }
+
+  /// @return its value, or what to say when it does not come
+  private static String await(CompletableFuture<String> outcome) {
+    return outcome
+        .completeOnTimeout(
+            "the node or its disk does not answer", FILES_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .join();
   }
 
   private <A> A ask(Question<A> question) throws NodeFailed {

@@ -10,6 +10,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -247,7 +248,8 @@ public final class AgentOptions {
   }
 
   /// The first of the recorded agents that answers, whatever `--agent` says. An agent that is
-  /// leaving refuses writes, so it is chosen only when no other answers.
+  /// leaving refuses writes, and one that is shut out reaches nobody, so these are chosen only when
+  /// no other answers.
   ///
   /// @param lastChoice a name: this one only when no other answers
   public Optional<AdminClient> answering(String lastChoice) throws CommandFailed {
@@ -256,17 +258,17 @@ public final class AgentOptions {
         (a, b) -> Boolean.compare(a.name().equals(lastChoice), b.name().equals(lastChoice)));
     AdminClient leaving = null;
     for (AdminClient client : inOrder) {
-      String phase = phase(client, GREETING_TIMEOUT);
-      if ("leaving".equals(phase) || "down".equals(phase)) {
+      JsonObject status = status(client, GREETING_TIMEOUT);
+      if (status != null && isOutside(status)) {
         leaving = client;
-      } else if (phase != null) {
+      } else if (status != null) {
         return Optional.of(client);
       }
     }
     if (leaving != null) {
       return Optional.of(leaving);
     }
-    return !inOrder.isEmpty() && phase(inOrder.getFirst(), LAST_GREETING_TIMEOUT) != null
+    return !inOrder.isEmpty() && status(inOrder.getFirst(), LAST_GREETING_TIMEOUT) != null
         ? Optional.of(inOrder.getFirst())
         : Optional.empty();
   }
@@ -453,8 +455,8 @@ public final class AgentOptions {
             + ": add --token-file with the file that holds a token for it");
   }
 
-  /// Agents of other machines are trusted when an authority is known. Without one they are asked in
-  /// the clear, which only those answer that run with `--insecure`.
+  /// Agents of other machines are trusted when an authority is known. Without one, only those that
+  /// run with `--insecure` get the token: see [AdminClient].
   ///
   /// @param encrypts whether the user wants it in any case
   /// @return null for plain HTTP
@@ -532,10 +534,16 @@ public final class AgentOptions {
             + " of the agent's directory");
   }
 
+  private static boolean isOutside(JsonObject status) {
+    Object phase = status.get("phase");
+    return "leaving".equals(phase) || "down".equals(phase) || status.containsKey("rejection");
+  }
+
   /// @return null if the agent does not answer
-  private static @Nullable String phase(AdminClient client, Duration timeout) throws CommandFailed {
+  private static @Nullable JsonObject status(AdminClient client, Duration timeout)
+      throws CommandFailed {
     try {
-      return String.valueOf(client.within(timeout).get("/v1/status").get("phase"));
+      return client.within(timeout).get("/v1/status");
     } catch (AdminClient.Refused e) {
       if (e.status() == UNAUTHORIZED) {
         throw new CommandFailed("the agent " + client.name() + " refuses: " + e.getMessage(), e);

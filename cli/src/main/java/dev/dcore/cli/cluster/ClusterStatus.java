@@ -24,6 +24,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster at a glance: what is recorded in a data directory, which processes run, and what the
@@ -33,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 /// @param store how it and its replicas stand, or null when no agent has one
 /// @param viewAgreement what share of the peers that an agent heard last hold just its view, the
 ///   least over the agents that answered; null when none did
+/// @param rejections why agents are shut out, by name
 record ClusterStatus(
     String cluster,
     @Nullable String leader,
     @Nullable Double viewAgreement,
     @Nullable StoreView store,
-    List<NodeStatus> nodes) {
+    List<NodeStatus> nodes,
+    Map<String, String> rejections) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// @param pid null when the process is gone, or on another machine
@@ -67,17 +73,31 @@ record ClusterStatus(
             .toList();
   }
 
+  /// Of a cluster from which no agent is shut out.
+  ClusterStatus(
+      String cluster,
+      @Nullable String leader,
+      @Nullable Double viewAgreement,
+      @Nullable StoreView store,
+      List<NodeStatus> nodes) {
+    this(cluster, leader, viewAgreement, store, nodes, Map.of());
+  }
+
   /// Without the agreement, which is of the last seconds: a cluster that has just come together has
   /// come to it since.
   ClusterStatus justStarted() {
-    return new ClusterStatus(cluster, leader, null, store, nodes);
+    return new ClusterStatus(cluster, leader, null, store, nodes, rejections);
   }
 
   /// @param running the agents to ask; if the first is not recorded here, it is of another cluster
   static ClusterStatus look(AgentOptions agents, List<AdminClient> running) throws CommandFailed {
     boolean elsewhere = !running.isEmpty() && agents.beside(running.getFirst()).isEmpty();
     List<Double> agreements = new ArrayList<>();
-    Map<String, MemberRow> believed = beliefs(running, agreements);
+    Map<String, String> rejections = rejections(running);
+    // One that is shut out believes all others dead.
+    List<AdminClient> inside =
+        running.stream().filter(each -> !rejections.containsKey(each.name())).toList();
+    Map<String, MemberRow> believed = beliefs(inside.isEmpty() ? running : inside, agreements);
     Map<String, NodeStatus> nodes = new TreeMap<>();
     String label = "";
     Optional<ClusterFile> recorded =
@@ -106,13 +126,35 @@ record ClusterStatus(
           member.name(),
           new NodeStatus(member.name(), null, member.state(), member.address(), null));
     }
-    StoreView store = StoreView.look(running);
+    StoreView store = StoreView.look(inside.isEmpty() ? running : inside);
     return new ClusterStatus(
         label,
         store == null ? null : store.leader(),
         agreements.stream().min(Comparator.naturalOrder()).orElse(null),
         store,
-        new ArrayList<>(nodes.values()));
+        new ArrayList<>(nodes.values()),
+        rejections);
+  }
+
+  /// Asks all at once, so that frozen agents cost one timeout together.
+  private static Map<String, String> rejections(List<AdminClient> running) {
+    Map<String, String> found = new ConcurrentSkipListMap<>(NaturalOrder.BY_NAME);
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (AdminClient agent : running) {
+        threads.execute(
+            () -> {
+              try {
+                String why = agent.within(TIMEOUT).get("/v1/status").textOrNull("rejection");
+                if (why != null) {
+                  found.put(agent.name(), why);
+                }
+              } catch (IOException _) {
+                // The table shows what the others believe of it.
+              }
+            });
+      }
+    }
+    return found;
   }
 
   private static String label(AdminClient agent) throws CommandFailed {
@@ -155,6 +197,9 @@ record ClusterStatus(
         + "\n"
         + (replicated == null ? "" : replicated.text())
         + Output.table(rows)
+        + rejections.entrySet().stream()
+            .map(each -> each.getKey() + " is shut out: " + each.getValue() + "\n")
+            .collect(Collectors.joining())
         + (replicated == null ? "" : "\n" + replicated.table());
   }
 
@@ -168,6 +213,9 @@ record ClusterStatus(
     StoreView replicated = store;
     json.put("store", replicated == null ? null : replicated.json());
     json.put("nodes", nodes.stream().map(NodeStatus::json).toList());
+    if (!rejections.isEmpty()) {
+      json.put("rejections", new JsonObject(rejections));
+    }
     return json;
   }
 

@@ -214,6 +214,12 @@ final class AgentChecks {
     try {
       AdminClient client = node.client(dataDirectory).within(TIMEOUT);
       JsonObject status = client.get("/v1/status");
+      String rejection = status.textOrNull("rejection");
+      if (rejection != null) {
+        // All else that it reports follows from this, and would blame the network.
+        found.add(Finding.wrong(check, who + " is shut out: " + rejection));
+        return;
+      }
       views.put(node.name(), MemberRow.listOf(client.list("/v1/members")));
       String phase = status.text("phase");
       String why = status.textOrNull("phaseDetail");

@@ -35,12 +35,14 @@ import picocli.CommandLine.Parameters;
       CertsCommand.Show.class,
       CertsCommand.Renew.class,
       CertsCommand.Revoke.class,
+      CertsCommand.Admit.class,
+      ReplaceAuthorityCommand.class,
       CertsCommand.Init.class,
       CertsCommand.Issue.class
     })
 public final class CertsCommand extends CommandGroup {
   CertsCommand() {
-    super("choose a command: show, renew, revoke, init or issue");
+    super("choose a command: show, renew, revoke, admit, replace-authority, init or issue");
   }
 
   /// `dcore certs show`.
@@ -104,8 +106,9 @@ public final class CertsCommand extends CommandGroup {
   @Command(
       name = "revoke",
       description = {
-        "Shuts out an agent: its certificate is worth nothing any more.",
-        "It still knows the keys of datagrams: replace these with `dcore keys`."
+        "Shuts out an agent: every certificate for its name is refused.",
+        "That holds for later certificates too, until `dcore certs admit`. The agent still knows "
+            + "the keys of datagrams: replace these with `dcore keys`."
       })
   static final class Revoke extends AskingCommand {
     @Parameters(
@@ -115,14 +118,63 @@ public final class CertsCommand extends CommandGroup {
         description = "The agent, or the number of one certificate.")
     private String certificate = "";
 
+    @Option(
+        names = "--unseen",
+        description = "Revokes NAME although `dcore certs show` does not list it.")
+    private boolean unseen;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       return AgentOptions.ask(
-          agents.any(),
+          agents.any(certificate),
           agent ->
               output.line(
-                  agent.post("/v1/certificates/revoke", "certificate", certificate),
-                  answer -> "revoked " + String.join(", ", answer.texts("revoked"))),
+                  agent.post(
+                      "/v1/certificates/revoke",
+                      "certificate",
+                      certificate,
+                      "unseen",
+                      unseen ? "true" : null),
+                  answer -> text(answer.texts("revoked"))),
+          AgentOptions::refused);
+    }
+
+    private String text(List<String> serials) {
+      return "revoked " + (serials.isEmpty() ? certificate : String.join(", ", serials));
+    }
+  }
+
+  /// `dcore certs admit`.
+  @Command(
+      name = "admit",
+      description = {
+        "Lets a revoked name in again, with a certificate issued from now on.",
+        "Its earlier certificates stay revoked."
+      })
+  static final class Admit extends AskingCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "NAME",
+        converter = Word.class,
+        description = "The agent.")
+    private String name = "";
+
+    @Option(
+        names = "--serial",
+        paramLabel = "SERIAL",
+        converter = Word.class,
+        description =
+            "Also admits this certificate, which is older or which its authority backdates.")
+    private @Nullable String serial;
+
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      return AgentOptions.ask(
+          agents.any(name),
+          agent ->
+              output.line(
+                  agent.post("/v1/certificates/admit", "name", name, "serial", serial),
+                  answer -> answer.text("admitted") + " may join again with a new certificate"),
           AgentOptions::refused);
     }
   }

@@ -19,9 +19,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -29,7 +31,10 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.bc.BcX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -39,6 +44,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 public final class Authority {
   static final String CERTIFICATE = "authority.pem";
   static final String KEY = "authority-key.pem";
+  private static final String NAME_SUFFIX = " authority";
 
   /// Nodes renew theirs after two thirds of it.
   public static final Duration VALID = Duration.ofDays(365);
@@ -66,19 +72,30 @@ public final class Authority {
     if (isIn(directory)) {
       throw new IOException(directory + " has an authority already");
     }
-    KeyPair pair = newKeys();
-    X500Name name = name(cluster + " authority");
-    X509v3CertificateBuilder own =
-        unsigned(name, name, pair.getPublic(), AUTHORITY_VALID)
-            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
-            .addExtension(
-                Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-    Authority made = new Authority(sign(own, pair.getPrivate()), pair.getPrivate());
+    Authority made = generate(cluster);
     PrivateFiles.createDirectories(directory);
     // The key last: a directory has an authority when that is there.
     PrivateFiles.replace(directory.resolve(CERTIFICATE), Pem.of(List.of(made.certificate)));
     PrivateFiles.replace(directory.resolve(KEY), Pem.of(made.key));
     return made;
+  }
+
+  /// Makes an authority that is in no directory yet.
+  public static Authority generate(String cluster) throws IOException {
+    KeyPair pair = newKeys();
+    X500Name name = name(cluster + NAME_SUFFIX);
+    Instant ends = Instant.now().plus(AUTHORITY_VALID);
+    return new Authority(root(name, pair.getPublic(), pair.getPrivate(), ends), pair.getPrivate());
+  }
+
+  private static X509Certificate root(X500Name name, PublicKey of, PrivateKey key, Instant ends)
+      throws IOException {
+    return sign(
+        unsigned(name, name, of, ends)
+            .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+            .addExtension(
+                Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
+        key);
   }
 
   /// Whether a directory has the key of an authority.
@@ -92,11 +109,56 @@ public final class Authority {
     // Of several that are trusted, the one of this key.
     for (X509Certificate each : Pem.certificates(directory.resolve(CERTIFICATE))) {
       if (isPair(each.getPublicKey(), key)) {
-        return new Authority(each, key);
+        return new Authority(original(each, directory), key);
       }
     }
     throw new IOException(
         "no certificate in " + directory.resolve(CERTIFICATE) + " belongs to the key beside it");
+  }
+
+  /// Join tokens name the last certificate of a node's chain, so all chains end with the same one,
+  /// also where [#trusted] has replaced it.
+  private static X509Certificate original(X509Certificate trusted, Path directory) {
+    try {
+      X509Certificate last = Pem.certificates(directory.resolve(Credentials.CERTIFICATE)).getLast();
+      return last.getPublicKey().equals(trusted.getPublicKey()) && lacksKeyIdentifier(last)
+          ? last
+          : trusted;
+    } catch (IOException _) {
+      return trusted; // No node has this directory, or it is about to get a certificate.
+    }
+  }
+
+  /// The authorities that the nodes of this one trust. Strict verifiers refuse a root without a key
+  /// identifier, as 0.2 made them: such a root is signed again, with its name, key and expiry.
+  List<X509Certificate> trusted(Path directory) throws IOException {
+    List<X509Certificate> all = new ArrayList<>();
+    for (X509Certificate each : Pem.certificates(directory.resolve(CERTIFICATE))) {
+      boolean outdated =
+          each.getPublicKey().equals(certificate.getPublicKey()) && lacksKeyIdentifier(each);
+      all.add(
+          outdated
+              ? root(subject(each), each.getPublicKey(), key, each.getNotAfter().toInstant())
+              : each);
+    }
+    return all;
+  }
+
+  /// Whether it is a root that [#create] made without one.
+  private static boolean lacksKeyIdentifier(X509Certificate root) {
+    return root.getExtensionValue(Extension.subjectKeyIdentifier.getId()) == null
+        && root.getSubjectX500Principal().equals(root.getIssuerX500Principal())
+        && root.getSubjectX500Principal().getName().endsWith(NAME_SUFFIX);
+  }
+
+  /// Takes the key of an authority from a directory, if it has one.
+  public static void removeFrom(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(KEY));
+  }
+
+  /// The authority's certificate as PEM.
+  public String pem() {
+    return Pem.of(List.of(certificate));
   }
 
   /// The authority's own.
@@ -123,15 +185,34 @@ public final class Authority {
     for (String host : hosts) {
       names.add(name(node, host));
     }
-    X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     GeneralNames alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
     KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
     return sign(
-        unsigned(issuer, name(node.name()), of, valid)
+        unsigned(subject(certificate), name(node.name()), of, Instant.now().plus(valid))
+            .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
             .addExtension(Extension.subjectAlternativeName, false, alternatives)
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes)),
         key);
+  }
+
+  /// The one that the authority's certificate has: verifiers compare both (RFC 5280, 4.2.1.1).
+  private AuthorityKeyIdentifier keyIdentifier() {
+    byte[] extension = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+    SubjectKeyIdentifier own =
+        extension == null
+            ? keyIdentifier(certificate.getPublicKey())
+            : SubjectKeyIdentifier.getInstance(ASN1OctetString.getInstance(extension).getOctets());
+    return new AuthorityKeyIdentifier(own.getKeyIdentifier());
+  }
+
+  private static SubjectKeyIdentifier keyIdentifier(PublicKey of) {
+    return new BcX509ExtensionUtils()
+        .createSubjectKeyIdentifier(SubjectPublicKeyInfo.getInstance(of.getEncoded()));
+  }
+
+  private static X500Name subject(X509Certificate of) {
+    return X500Name.getInstance(of.getSubjectX500Principal().getEncoded());
   }
 
   /// When an authority of this kind signed a certificate.
@@ -164,15 +245,15 @@ public final class Authority {
   }
 
   private static X509v3CertificateBuilder unsigned(
-      X500Name issuer, X500Name subject, PublicKey of, Duration valid) {
-    Instant now = Instant.now();
+      X500Name issuer, X500Name subject, PublicKey of, Instant ends) throws IOException {
     return new JcaX509v3CertificateBuilder(
-        issuer,
-        new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
-        Date.from(now.minus(EARLIER)),
-        Date.from(now.plus(valid)),
-        subject,
-        of);
+            issuer,
+            new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS),
+            Date.from(Instant.now().minus(EARLIER)),
+            Date.from(ends),
+            subject,
+            of)
+        .addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier(of));
   }
 
   private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
@@ -180,7 +261,7 @@ public final class Authority {
     try {
       return new JcaX509CertificateConverter()
           .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by)));
-    } catch (OperatorCreationException | GeneralSecurityException e) {
+    } catch (OperatorCreationException | GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException("the authority cannot sign: " + e.getMessage(), e);
     }
   }
@@ -189,6 +270,7 @@ public final class Authority {
     return switch (key.getAlgorithm()) {
       case "EC", "ECDSA" -> "SHA256withECDSA";
       case "RSA" -> "SHA256withRSA";
+      case "EdDSA" -> "Ed25519";
       default -> key.getAlgorithm();
     };
   }

@@ -15,6 +15,7 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
@@ -160,9 +161,26 @@ public record Credentials(
     KeyPair keys = Authority.newKeys();
     Authority by = Authority.load(authority);
     X509Certificate certificate = by.issue(node, keys.getPublic(), hosts, Authority.VALID);
-    List<X509Certificate> trusted = Pem.certificates(authority.resolve(Authority.CERTIFICATE));
+    List<X509Certificate> trusted = by.trusted(authority);
     write(
         to, List.of(certificate, by.certificate()), keys.getPrivate(), trusted, secrets(authority));
+  }
+
+  /// Makes a node trust one more authority.
+  ///
+  /// @param authority its certificate as PEM
+  public static void trustAlso(Path directory, String authority) throws IOException {
+    List<X509Certificate> all = new ArrayList<>(load(directory).trusted());
+    Pem.certificates(authority).stream().filter(each -> !all.contains(each)).forEach(all::add);
+    PrivateFiles.replace(directory.resolve(Authority.CERTIFICATE), Pem.of(all));
+  }
+
+  /// Makes a directory trust this authority and no other.
+  ///
+  /// @param authority its certificate as PEM
+  public static void trustOnly(Path directory, String authority) throws IOException {
+    PrivateFiles.replace(
+        directory.resolve(Authority.CERTIFICATE), Pem.of(Pem.certificates(authority)));
   }
 
   /// Writes the certificate after all else: a directory has credentials when that is there. Until

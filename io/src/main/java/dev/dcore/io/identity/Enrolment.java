@@ -1,5 +1,6 @@
 package dev.dcore.io.identity;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeId;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
+import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -65,6 +67,11 @@ public final class Enrolment {
     /// The same certificates with other secrets.
     public Reply with(Secrets others) {
       return refusal.isEmpty() ? new Reply("", chain, trusted, others.encode()) : this;
+    }
+
+    /// The number of the node's certificate.
+    public String serial() throws IOException {
+      return Tls.serial(Pem.certificates(chain).getFirst());
     }
 
     public static Reply refused(String reason) {
@@ -185,17 +192,32 @@ public final class Enrolment {
   /// datagrams. A client of an agent's admin API does not, and can send messages in the agent's
   /// name.
   public static Request proved(Request request, Secrets secrets) {
-    Keyring keyring = secrets.keyring(Protection.COMPLETE);
-    byte[] shared = keyring.keys().get(keyring.used());
-    String proof = shared == null ? "" : proof(shared, request.key());
     return new Request(
-        proof, request.cluster(), request.name(), request.id(), request.key(), request.hosts());
+        proof(secrets, request.key()),
+        request.cluster(),
+        request.name(),
+        request.id(),
+        request.key(),
+        request.hosts());
   }
 
   /// Whether a request has such a proof.
   public static boolean isOfMember(Request request, Secrets secrets) {
+    return isProof(request.token(), secrets, request.key());
+  }
+
+  /// Proves that a member sends these bytes; empty while the cluster has no key.
+  public static String proof(Secrets secrets, byte[] sent) {
+    Keyring keyring = secrets.keyring(Protection.COMPLETE);
+    byte[] shared = keyring.keys().get(keyring.used());
+    return shared == null ? "" : proof(shared, sent);
+  }
+
+  /// Whether a member made this proof for these bytes.
+  public static boolean isProof(String proof, Secrets secrets, byte[] sent) {
     return secrets.keyring(Protection.COMPLETE).keys().values().stream()
-        .anyMatch(shared -> proof(shared, request.key()).equals(request.token()));
+        .anyMatch(
+            shared -> MessageDigest.isEqual(Bytes.utf8(proof(shared, sent)), Bytes.utf8(proof)));
   }
 
   private static String proof(byte[] shared, byte[] key) {
@@ -229,7 +251,7 @@ public final class Enrolment {
     return new Reply(
         "",
         Pem.of(List.of(certificate, by.certificate())),
-        Pem.of(Pem.certificates(authority.resolve(Authority.CERTIFICATE))),
+        Pem.of(by.trusted(authority)),
         secrets.encode());
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.io.identity;
 
+import dev.dcore.kernel.secrets.Revocations;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
 import java.net.Socket;
@@ -38,6 +39,7 @@ public final class Tls {
   private static final List<String> PURPOSES = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
   private static final String ANY_PURPOSE = "2.5.29.37.0";
+  private static final String REVOKED = "the certificate is revoked";
 
   private final SSLContext context;
   private final String cluster;
@@ -47,7 +49,7 @@ public final class Tls {
   public Tls(Credentials credentials, Secrets secrets, String cluster) {
     this.cluster = cluster;
     try {
-      this.members = new Members(authorities(credentials.trusted()), secrets);
+      this.members = new Members(authorities(credentials.trusted()), new Revocations(secrets));
       this.context = SSLContext.getInstance("TLSv1.3");
       context.init(new KeyManager[] {new Own(credentials)}, new TrustManager[] {members}, null);
       // A peer shows its certificate each time: a session that was taken up again would last longer
@@ -150,6 +152,17 @@ public final class Tls {
     }
   }
 
+  /// As [#distrust(X509Certificate...)], without revoked names: a node that is shut out does not
+  /// hear when its name is admitted again, so it cannot judge its own certificate by that.
+  public String defect(X509Certificate... chain) {
+    try {
+      members.checkCertificate(chain);
+      return "";
+    } catch (CertificateException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
   /// Why the members of a cluster refuse a node with these credentials, or empty.
   public static String distrust(Credentials of, String cluster) {
     return new Tls(of, of.secrets(), cluster).distrust(of.chain().toArray(new X509Certificate[0]));
@@ -217,15 +230,25 @@ public final class Tls {
   /// reasons begin with what is wrong, and then name the node.
   private final class Members extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager authorities;
-    private final Secrets secrets;
+    private final Revocations revocations;
 
-    Members(X509ExtendedTrustManager authorities, Secrets secrets) {
+    Members(X509ExtendedTrustManager authorities, Revocations revocations) {
       this.authorities = authorities;
-      this.secrets = secrets;
+      this.revocations = revocations;
     }
 
     /// A node is called, and calls, with the same certificate: so both ends check the same.
     void check(X509Certificate[] chain) throws CertificateException {
+      checkCertificate(chain);
+      X509Certificate own = chain[0];
+      Peer peer = Peer.of(own);
+      String why = revocations.refusal(peer.name(), serial(own), issuedAt(own, peer));
+      if (!why.isEmpty()) {
+        throw refused(REVOKED, peer, "with the number " + serial(own) + ", " + why);
+      }
+    }
+
+    void checkCertificate(X509Certificate[] chain) throws CertificateException {
       X509Certificate own = chain[0];
       Peer peer = Peer.of(own);
       Instant now = Instant.now();
@@ -238,8 +261,8 @@ public final class Tls {
         throw refused(
             "the certificate is not valid yet, or a clock is wrong", peer, "begins at " + begins);
       }
-      if (isRevoked(own, peer)) {
-        throw refused("the certificate is revoked", peer, "with the number " + serial(own));
+      if (revocations.isFinal(serial(own), peer.id(), issuedAt(own, peer))) {
+        throw refused(REVOKED, peer, "with the number " + serial(own));
       }
       if (!peer.cluster().isEmpty() && !peer.cluster().equals(cluster)) {
         throw refused("the certificate is for another cluster", peer, "for " + peer.cluster());
@@ -258,11 +281,10 @@ public final class Tls {
       }
     }
 
-    /// Its times have whole seconds, and are compared as texts.
-    private boolean isRevoked(X509Certificate own, Peer peer) {
-      String node = secrets.text(Secrets.REVOKED + peer.id());
-      return secrets.get(Secrets.REVOKED + serial(own)) != null
-          || (node != null && Authority.issuedAt(own).toString().compareTo(node) < 0);
+    /// By how much another authority backdates its certificates is not known.
+    private static String issuedAt(X509Certificate own, Peer peer) {
+      boolean ours = !peer.cluster().isEmpty();
+      return (ours ? Authority.issuedAt(own) : own.getNotBefore().toInstant()).toString();
     }
 
     private static CertificateException refused(String reason, Peer peer, String details) {

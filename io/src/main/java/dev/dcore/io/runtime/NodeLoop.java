@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -116,6 +117,7 @@ public final class NodeLoop implements AutoCloseable {
   private final LoopAlarm alarm;
   private final @Nullable NodeSecurity security;
   private final Refused refused;
+  private final Rejection rejection;
   private final DirectoryLock lock;
   private final NodeRuntime runtime;
   private final AtomicInteger commands = new AtomicInteger();
@@ -162,6 +164,7 @@ public final class NodeLoop implements AutoCloseable {
               thread.loop(),
               event -> step(new RuntimeInput.Storage(event)));
     }
+    this.rejection = new Rejection(options.outlet()::deliver);
     this.counted = new CountedTransport(transport);
     this.timed = new TimedDisk(faultyDisk == null ? disk : faultyDisk, refused);
     Path credentials = options.credentials();
@@ -350,6 +353,23 @@ public final class NodeLoop implements AutoCloseable {
     return own;
   }
 
+  /// Uses the files of the node's credentials as they are now.
+  ///
+  /// @return why they cannot be used, or empty; never completed for a node that has stopped
+  public CompletableFuture<String> reloadCredentials() {
+    return security().reload();
+  }
+
+  /// @return why the secrets that the node has now are not on its disk, or empty once they are
+  public CompletableFuture<String> secretsSaved() {
+    return security().saved();
+  }
+
+  /// The last peer that refused this node's certificate, unless a member has sent a frame since.
+  public Optional<Address> rejectedBy() {
+    return rejection.by();
+  }
+
   /// Answers machines that want to join and have no certificate (see `Enrolment`).
   public void enrol(Function<byte[], CompletableFuture<byte[]>> answers) {
     security().enrol(answers);
@@ -371,6 +391,7 @@ public final class NodeLoop implements AutoCloseable {
   private void step(RuntimeInput input) {
     if (input instanceof RuntimeInput.Network(TransportEvent event)) {
       counted.received(event);
+      rejection.onNetwork(event);
     } else if (input instanceof RuntimeInput.Storage(DiskEvent event)) {
       timed.completed(event);
     }
@@ -423,6 +444,9 @@ public final class NodeLoop implements AutoCloseable {
 
   private void deliver(Delivery delivery) {
     failed |= delivery instanceof Delivery.Failed;
+    if (delivery instanceof Delivery.PhaseChanged changed) {
+      rejection.onPhase(changed.phase());
+    }
     if (faults != null && delivery instanceof Delivery.MemberChanged(MemberEvent event)) {
       faults.learn(event);
     }

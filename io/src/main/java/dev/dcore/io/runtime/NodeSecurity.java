@@ -10,6 +10,7 @@ import dev.dcore.io.transport.LoopThread;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.secrets.Revocations;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.service.Question;
@@ -44,10 +45,18 @@ final class NodeSecurity {
   private final LoopThread thread;
   private final Duration lookPeriod;
   private final Seals seals;
+  private final SecretsFile file;
+  private final String name;
+
+  /// Held while the files are read and the result is queued, so that results keep their order.
+  private final Object reading = new Object();
+
   private Credentials credentials;
   private Protection protection;
   private volatile Tls tls;
   private Secrets secrets;
+  private Revocations revocations;
+  private boolean issues;
   private int port;
 
   private volatile Function<byte[], CompletableFuture<byte[]>> enrolments =
@@ -77,13 +86,17 @@ final class NodeSecurity {
     this.seals = new Seals(new AesGcm(), random);
     this.credentials = Credentials.load(directory);
     this.protection = options.protection();
-    this.secrets = credentials.secrets();
+    this.name = options.name();
+    this.file = new SecretsFile(directory, options.dataDirectory());
+    this.secrets = credentials.secrets().merge(file.fallback());
+    this.revocations = new Revocations(secrets);
+    this.issues = Authority.isIn(directory);
     this.tls = tls();
-    requireFor(options.name(), IdentityDirectory.find(options.dataDirectory()));
+    requireFor(IdentityDirectory.find(options.dataDirectory()));
   }
 
   /// @param id of the node, if it has one already
-  private void requireFor(String name, Optional<NodeId> id) throws IOException {
+  private void requireFor(Optional<NodeId> id) throws IOException {
     Peer told = credentials.node();
     boolean own = told.name().equals(name) && told.isFor(id.orElse(null));
     if (!told.id().equals(NodeId.NONE) && !own) {
@@ -94,6 +107,10 @@ final class NodeSecurity {
               + told.name()
               + " with the id "
               + told.id()
+              + (id.isEmpty() && told.name().equals(name)
+                  ? ", and the data directory has no id: copy the whole directory that `dcore certs"
+                      + " issue` made, with identity.0 and identity.1. If that node has run before"
+                  : "")
               + ": this is another, and needs its own");
     }
     String why = distrust(credentials, tls);
@@ -107,7 +124,7 @@ final class NodeSecurity {
   }
 
   private static String distrust(Credentials own, Tls by) {
-    return by.distrust(own.chain().toArray(new X509Certificate[0]));
+    return by.defect(own.chain().toArray(new X509Certificate[0]));
   }
 
   /// Answers requests of machines that want to join. On any thread.
@@ -136,8 +153,30 @@ final class NodeSecurity {
     ask = asks;
     use();
     beFound();
+    announce();
+    warnOfSubject();
     thread.after(KEY_WAIT, this::makeFirstKey);
     thread.after(lookPeriod, this::look);
+  }
+
+  private void announce() {
+    X509Certificate own = credentials.chain().getFirst();
+    String expiry = own.getNotAfter().toInstant().toString();
+    ask.accept(
+        new SecretSharing.Announce(Tls.serial(own), expiry, issues, credentials.node().name()));
+  }
+
+  /// No refusal: clusters run on certificates for host names, and on one for all their agents.
+  private void warnOfSubject() {
+    String subject = credentials.node().name();
+    if (!subject.equals(name)) {
+      LOG.warn(
+          "The certificate of {} is for the name {}. Revoking either name shuts this node out, and"
+              + " agents that share a name cannot be revoked one by one: give each agent a"
+              + " certificate with its own name",
+          name,
+          subject);
+    }
   }
 
   private void beFound() {
@@ -159,15 +198,19 @@ final class NodeSecurity {
   }
 
   private void onSecrets(Secrets newer) {
-    boolean changed = newer != secrets;
-    boolean revoked =
-        !newer.all(Secrets.REVOKED).keySet().equals(secrets.all(Secrets.REVOKED).keySet());
-    secrets = newer;
-    tls = revoked ? tls() : tls;
-    use();
-    if (changed) {
-      Thread.startVirtualThread(() -> keep(newer));
+    if (newer != secrets) {
+      file.save(newer);
     }
+    secrets = newer;
+    Revocations before = revocations;
+    revocations = new Revocations(newer);
+    tls = revocations.isSameAs(before) ? tls : tls();
+    use();
+  }
+
+  /// On any thread: as [SecretsFile#saved].
+  CompletableFuture<String> saved() {
+    return file.saved();
   }
 
   private void use() {
@@ -179,40 +222,51 @@ final class NodeSecurity {
     return new Tls(credentials, secrets, cluster);
   }
 
-  private synchronized void keep(Secrets newer) {
-    try {
-      // What was changed meanwhile is kept by another thread, before this one or after it.
-      Credentials.keep(directory, newer.merge(Credentials.secrets(directory)));
-    } catch (IOException e) {
-      LOG.warn("What the cluster shares could not be saved for the next start: {}", e.toString());
-    }
+  private void look() {
+    var _ = reload().thenAccept(this::lookAgain);
   }
 
-  private void look() {
+  /// Uses the files as they are now. On any thread.
+  ///
+  /// @return why they cannot be used, or empty; completed on the loop, unless that has ended
+  CompletableFuture<String> reload() {
+    CompletableFuture<String> outcome = new CompletableFuture<>();
     Thread.startVirtualThread(
         () -> {
-          try {
-            Credentials found = Credentials.load(directory);
-            thread.later(() -> onFound(found));
-          } catch (IOException | RuntimeException e) {
-            thread.later(() -> lookAgain(String.valueOf(e.getMessage())));
+          synchronized (reading) {
+            try {
+              Credentials found = Credentials.load(directory);
+              boolean signs = Authority.isIn(directory);
+              thread.later(() -> outcome.complete(onFound(found, signs)));
+            } catch (IOException | RuntimeException e) {
+              thread.later(() -> outcome.complete(String.valueOf(e.getMessage())));
+            }
           }
         });
+    return outcome;
   }
 
-  private void onFound(Credentials found) {
-    String why = "";
-    if (!found.chain().equals(credentials.chain())
-        || !found.trusted().equals(credentials.trusted())) {
-      Tls newer = new Tls(found, secrets, cluster);
-      why = distrust(found, newer);
-      if (why.isEmpty() && !closed) {
-        credentials = found;
-        tls = newer;
-        use();
+  private String onFound(Credentials found, boolean signs) {
+    boolean renewed = !found.chain().equals(credentials.chain());
+    if (closed || (!renewed && found.trusted().equals(credentials.trusted()) && signs == issues)) {
+      return "";
+    }
+    Tls newer = new Tls(found, secrets, cluster);
+    String why = distrust(found, newer);
+    if (why.isEmpty()) {
+      credentials = found;
+      tls = newer;
+      use();
+      if (signs && !issues) {
+        beFound();
+      }
+      issues = signs;
+      announce();
+      if (renewed) {
+        warnOfSubject();
       }
     }
-    lookAgain(why);
+    return why;
   }
 
   /// @param found why the files cannot be used, or empty. It is told once, at the second look:

@@ -40,6 +40,13 @@ public record SeedSources(List<Address> hosts, List<Path> files, List<Address> n
     return found;
   }
 
+  /// The seeds that all sources name now. Blocks while files are read and names are looked up.
+  public List<Address> current() {
+    List<Address> all = new ArrayList<>(literals());
+    all.addAll(SeedWatch.look(this, InetAddress::getAllByName).seeds());
+    return all.stream().distinct().toList();
+  }
+
   /// Those that need no looking up.
   List<Address> literals() {
     return hosts.stream().filter(SeedSources::isLiteral).toList();

@@ -27,6 +27,26 @@ public record Encryption(
   /// Reason for a stream without.
   static final String NONE = "the stream is not encrypted";
 
+  /// Reason when the peer has refused this node's certificate.
+  private static final String DISTRUSTED =
+      "the peer does not trust the certificate of this node; its own log or status says why";
+
+  private static final String PLAIN_PEER =
+      "the connection ended during the handshake, as that of a node without encryption does";
+
+  /// Whether a stream was closed because the peer refuses this node's certificate.
+  public static boolean isDistrust(String reason) {
+    return reason.endsWith(DISTRUSTED);
+  }
+
+  /// Whether a stream was closed because of what its ends are, so that a retry does not help.
+  public static boolean isMismatch(String reason) {
+    return reason.contains("the certificate ")
+        || reason.endsWith(PLAIN_PEER)
+        || reason.endsWith(FirstByte.ONLY_ENCRYPTED)
+        || reason.endsWith(WebSockets.ONLY_THERE);
+  }
+
   /// Whether this node encrypts the streams that it opens.
   boolean sends() {
     return protection != Protection.PREPARED;
@@ -43,7 +63,7 @@ public record Encryption(
   }
 
   /// Computes on the loop: while another thread did, what a peer sends would gather without a
-  /// limit.
+  /// limit. [HandshakePace] keeps the loop responsive.
   private static SslHandler handler(SSLEngine engine) {
     SslHandler handler = new SslHandler(engine);
     handler.setHandshakeTimeout(NettyTransport.CONNECT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
@@ -81,11 +101,9 @@ public record Encryption(
             ? failure.getCause()
             : failure;
     return switch (cause) {
-      case ClosedChannelException _, NotSslRecordException _ ->
-          "the connection ended during the handshake, as that of a node without encryption does";
+      case ClosedChannelException _, NotSslRecordException _ -> PLAIN_PEER;
       case SslHandshakeTimeoutException _ -> "the handshake took too long";
-      case SSLException refused when isOfCertificate(refused) ->
-          "the peer does not trust the certificate of this node; its own log or status says why";
+      case SSLException refused when isOfCertificate(refused) -> DISTRUSTED;
       case SSLException refused -> "the ends do not agree on encryption: " + refused.getMessage();
       default -> NettyTransport.reason(cause);
     };

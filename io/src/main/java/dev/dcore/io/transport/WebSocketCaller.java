@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler.ClientHandshakeStateEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
+import javax.net.ssl.SSLException;
 
 /// The opener's end of a WebSocket: makes messages of what its stream writes.
 final class WebSocketCaller extends ChannelDuplexHandler {
@@ -55,7 +56,9 @@ final class WebSocketCaller extends ChannelDuplexHandler {
       String answer = "an HTTP server there answers " + refused.response().status();
       return new IOException(http ? answer : FirstByte.ONLY_ENCRYPTED, cause);
     }
-    return cause;
+    return cause.getCause() instanceof SSLException
+        ? new IOException(Encryption.reason(cause), cause)
+        : cause;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.dcore.io.identity;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,17 +8,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +172,74 @@ final class CredentialsTest {
     assertEquals(
         "the certificate of n1 cannot name the address 1.2.3",
         String.valueOf(refused.getMessage()));
+  }
+
+  @Test
+  void certificateNamesTheKeyOfItsAuthority() throws Exception {
+    Credentials.makeAuthority(directory, TestAuthority.CLUSTER);
+
+    assertKeyIdentifiersMatch(issued(directory, directory.resolve("own")));
+  }
+
+  /// The roots of 0.2 have no key identifier. Join tokens name the end of the chain.
+  @Test
+  void rootWithoutAKeyIdentifierIsSignedAgainAndStillEndsAllChains() throws Exception {
+    X509Certificate root = bareAuthority(Authority.newKeys(), "SHA256withECDSA");
+    Path own = directory.resolve("own");
+    Authority.load(directory).copyTo(own);
+    Credentials first = issued(directory, own);
+
+    Credentials renewed = issued(own, own);
+
+    assertKeyIdentifiersMatch(renewed);
+    assertEquals(root, renewed.chain().getLast());
+    assertEquals("", distrust(first, renewed));
+    Credentials older =
+        new Credentials(first.chain(), first.key(), List.of(root), Secrets.NONE, first.node());
+    assertEquals("", distrust(older, renewed));
+  }
+
+  @Test
+  void authorityWithAnEd25519KeyIssues() throws Exception {
+    bareAuthority(KeyPairGenerator.getInstance("Ed25519").generateKeyPair(), "Ed25519");
+
+    Credentials issued = issued(directory, directory.resolve("own"));
+
+    assertEquals("", distrust(issued, issued));
+  }
+
+  private X509Certificate bareAuthority(KeyPair keys, String algorithm) throws Exception {
+    X500Name name = new X500Name("CN=test authority");
+    Date begins = Date.from(Instant.now().minusSeconds(60));
+    Date ends = Date.from(Instant.now().plus(Authority.VALID));
+    X509Certificate root =
+        new JcaX509CertificateConverter()
+            .getCertificate(
+                new JcaX509v3CertificateBuilder(
+                        name, BigInteger.ONE, begins, ends, name, keys.getPublic())
+                    .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                    .build(new JcaContentSignerBuilder(algorithm).build(keys.getPrivate())));
+    Files.writeString(directory.resolve(Authority.CERTIFICATE), Pem.of(List.of(root)));
+    Files.writeString(directory.resolve(Authority.KEY), Pem.of(keys.getPrivate()));
+    return root;
+  }
+
+  private static Credentials issued(Path authority, Path to) throws IOException {
+    Credentials.issue(
+        authority, new Peer(TestAuthority.CLUSTER, "n1", new NodeId(1, 2)), List.of(), to);
+    return Credentials.load(to);
+  }
+
+  private static void assertKeyIdentifiersMatch(Credentials of) throws Exception {
+    assertEquals(1, of.trusted().size());
+    assertArrayEquals(
+        SubjectKeyIdentifier.fromExtensions(extensions(of.trusted().getFirst())).getKeyIdentifier(),
+        AuthorityKeyIdentifier.fromExtensions(extensions(of.chain().getFirst()))
+            .getKeyIdentifierOctets());
+  }
+
+  private static Extensions extensions(X509Certificate of) throws Exception {
+    return new X509CertificateHolder(of.getEncoded()).getExtensions();
   }
 
   private static String distrust(Credentials by, Credentials of) {

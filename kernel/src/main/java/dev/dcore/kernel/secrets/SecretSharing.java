@@ -14,9 +14,12 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,16 @@ public final class SecretSharing implements Service {
   /// enough; all would be a burden on a large cluster.
   private static final int COMPARING = 8;
 
+  /// Tombstones above which a change starts a compaction, which asks every member.
+  private static final int TOMBSTONES_MAX = 512;
+
+  /// Time after a compaction that failed, as it does while a member is silent or runs 0.2.
+  private static final long COMPACTION_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// Time between two announcements: two nodes with one name must not outbid each other at the
+  /// network's speed.
+  private static final long ANNOUNCEMENT_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
+
   /// Answered by what this node has.
   public record Read() implements Question<Secrets> {}
 
@@ -47,6 +60,11 @@ public final class SecretSharing implements Service {
   ///
   /// @param changes by name; an empty value removes an entry
   public record Change(SortedMap<String, byte[]> changes) implements Question<String> {}
+
+  /// Announces this node's certificate, now and whenever a merge replaces or drops the entry, as
+  /// that of an earlier node with the same name does. The parameters are those of [Announced].
+  public record Announce(String serial, String expiry, boolean issues, String subject)
+      implements Question<Announced> {}
 
   /// Asks each living member whether it has the same as this node.
   public record Compare() implements Question<List<Holder>> {}
@@ -59,14 +77,20 @@ public final class SecretSharing implements Service {
   /// @param digest of all that its sender has
   /// @param secrets encoded. News have those that the receiver lacks; a question has none, nor has
   ///   the answer when both have the same.
-  private record Talk(long digest, byte[] secrets) {
+  /// @param compacts whether its sender knows horizons; one of 0.2 does not, and writes below them
+  private record Talk(long digest, byte[] secrets, boolean compacts) {
     private static final byte[] NONE = {};
+
+    Talk(long digest, byte[] secrets) {
+      this(digest, secrets, true);
+    }
 
     private static final RecordCodec<Talk> CODEC =
         RecordCodec.<Talk>of("talk about secrets")
             .fixed(1, Talk::digest)
             .bytes(2, Talk::secrets)
-            .build(in -> new Talk(in.number(1), in.bytes(2)));
+            .flag(3, Talk::compacts)
+            .build(in -> new Talk(in.number(1), in.bytes(2), in.flag(3)));
   }
 
   /// Begins to share: from now on, all that arrives is encrypted.
@@ -75,6 +99,7 @@ public final class SecretSharing implements Service {
   private final Host host;
   private final Consumer<Secrets> changed;
   private final Timers<Boolean> timer;
+  private final Timers<Boolean> announcing;
   private final Choice partner;
   private final Choice newcomers;
   private Secrets secrets;
@@ -85,6 +110,17 @@ public final class SecretSharing implements Service {
   /// Members that have not confirmed a change of this node.
   private final SortedSet<NodeId> missed = new TreeSet<>();
 
+  private @Nullable Announced certificate;
+  private long announceFromNanos = Long.MIN_VALUE;
+
+  /// What waits for the compaction in progress; empty while there is none.
+  private final List<Runnable> afterCompaction = new ArrayList<>();
+
+  private long compactFromNanos = Long.MIN_VALUE;
+
+  /// Whether a member that knows no horizons has answered since the last compaction began.
+  private boolean heardOlder;
+
   /// @param initial what the node's directory has
   /// @param shares whether all that arrives is encrypted already
   /// @param changed gets what counts from now on, on the loop: first the initial ones
@@ -94,11 +130,13 @@ public final class SecretSharing implements Service {
     this.shares = shares;
     this.changed = changed;
     this.timer = host.timers(_ -> compareAgain());
+    this.announcing = host.timers(_ -> announce());
     this.partner = host.choices().choice("partner");
     this.newcomers = host.choices().choice("newcomers");
     host.serve(SUBJECT, this::onTalk);
     host.answer(Read.class, (_, answer) -> answer.accept(secrets));
     host.answer(Change.class, this::change);
+    host.answer(Announce.class, this::onAnnounce);
     host.answer(Compare.class, (_, answer) -> compareWithAll(answer));
     host.answer(
         Begin.class,
@@ -129,23 +167,106 @@ public final class SecretSharing implements Service {
   }
 
   private void change(Change change, Consumer<String> answer) {
-    Secrets before = secrets;
-    try {
-      use(before.with(change.changes(), self));
-    } catch (IllegalArgumentException e) {
-      answer.accept(String.valueOf(e.getMessage()));
+    String refusal = write(change.changes());
+    boolean due = secrets.tombstones() > TOMBSTONES_MAX && host.nowNanos() >= compactFromNanos;
+    if (due && !refusal.isEmpty()) {
+      compact(() -> answer.accept(write(change.changes())));
       return;
     }
-    Secrets news = secrets.since(before);
+    if (due && afterCompaction.isEmpty()) {
+      compact(() -> {});
+    }
+    answer.accept(refusal);
+  }
+
+  /// @return why it is refused, or empty
+  private String write(SortedMap<String, byte[]> changes) {
+    Secrets newer;
+    try {
+      newer = secrets.with(changes, self);
+    } catch (IllegalArgumentException e) {
+      return String.valueOf(e.getMessage());
+    }
+    spread(newer);
+    return "";
+  }
+
+  private void spread(Secrets newer) {
+    Secrets news = newer.since(secrets);
+    use(newer);
     others().forEach(member -> tell(member.id(), news));
-    answer.accept("");
   }
 
   private void use(Secrets newer) {
-    if (newer != secrets) {
-      secrets = newer;
-      changed.accept(newer);
+    if (newer == secrets) {
+      return;
     }
+    if (newer.all(Secrets.REVOKED).size() > secrets.all(Secrets.REVOKED).size()) {
+      // Its writer may stop before it has told all members.
+      compareSoon();
+    }
+    secrets = newer;
+    changed.accept(newer);
+    if (unannounced() != null) {
+      long now = host.nowNanos();
+      announcing.set(true, Math.max(now, announceFromNanos) - now);
+    }
+  }
+
+  private void compareSoon() {
+    restNanos = COMPARE_NANOS_MIN;
+    timer.set(true, restNanos);
+  }
+
+  private void onAnnounce(Announce own, Consumer<Announced> answer) {
+    String name = host.members().getFirst().name();
+    Announced announced =
+        new Announced(
+            name, own.serial(), self.toString(), own.expiry(), own.issues(), own.subject());
+    certificate = announced;
+    announce();
+    answer.accept(announced);
+  }
+
+  /// This node's certificate, unless the secrets have it.
+  private @Nullable Announced unannounced() {
+    Announced own = certificate;
+    return own == null || Arrays.equals(own.value(), secrets.get(own.entry())) ? null : own;
+  }
+
+  /// When the secrets are full, their next change tries again.
+  private void announce() {
+    Announced own = unannounced();
+    if (own != null) {
+      announceFromNanos = host.nowNanos() + ANNOUNCEMENT_BACKOFF_NANOS;
+      change(new Change(new TreeMap<>(Map.of(own.entry(), own.value()))), _ -> {});
+    }
+  }
+
+  /// Drops tombstones, up to the version that every living member is known to have reached.
+  private void compact(Runnable then) {
+    afterCompaction.add(then);
+    if (afterCompaction.size() > 1) {
+      return;
+    }
+    heardOlder = false;
+    compareWithAll(
+        holders -> {
+          long reached = heardOlder ? 0 : Long.MAX_VALUE;
+          for (Holder holder : holders) {
+            Secrets theirs = holder.secrets();
+            reached = Math.min(reached, theirs == null ? 0 : theirs.clock());
+          }
+          Secrets compacted = secrets.compacted(reached);
+          if (compacted.tombstones() < secrets.tombstones()) {
+            spread(compacted);
+          } else {
+            compactFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
+          }
+          List<Runnable> waiting = List.copyOf(afterCompaction);
+          afterCompaction.clear();
+          waiting.forEach(Runnable::run);
+        });
   }
 
   private List<Member> others() {
@@ -219,12 +340,13 @@ public final class SecretSharing implements Service {
         });
   }
 
-  private static @Nullable Secrets read(Outcome outcome, Secrets asked) {
+  private @Nullable Secrets read(Outcome outcome, Secrets asked) {
     if (!(outcome instanceof Outcome.Ok(byte[] body))) {
       return null;
     }
     try {
       Talk talk = Talk.CODEC.decode(body);
+      heardOlder |= !talk.compacts();
       return talk.digest() == asked.digest() ? asked : Secrets.decode(talk.secrets());
     } catch (MalformedFrame _) {
       return null;
@@ -241,8 +363,7 @@ public final class SecretSharing implements Service {
           outcome -> {
             if (!(outcome instanceof Outcome.Ok)) {
               missed.add(to);
-              restNanos = COMPARE_NANOS_MIN;
-              timer.set(true, restNanos);
+              compareSoon();
             }
           });
     }

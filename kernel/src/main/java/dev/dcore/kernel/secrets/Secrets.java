@@ -11,9 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// name              value
 /// key/NUMBER        a key of datagrams
 /// key               the number of the one that seals, as text
-/// certificate/NAME  the certificate that a member has: its number in hexadecimal digits, the
-///                   member's id, and more
-/// revoked/SERIAL    revoked certificate: the id of its node
-/// revoked/ID        the time, as text, until which all certificates of a node are revoked
+/// certificate/NAME  the certificate that a member uses: see Announced
+/// revoked/…         see Revocations
+/// join/ID           a join token
+/// access/NAME       a token for the admin API
 /// ```
 ///
 /// Others are their users': a name begins with what it is about.
+///
+/// A removed entry stays as a tombstone, so that a member that was away cannot bring it back.
+/// Certificates and tokens come and go, so their tombstones are compacted: their versions are one
+/// Lamport clock, and the *horizon* says that such an entry with a version up to it is either here
+/// or was removed. A merge drops what the other side lacks below its horizon. That can lose a token
+/// made in a part of a divided cluster while the other part compacted, but never revives one. Keys
+/// and revocations are never compacted.
 public final class Secrets {
   public static final String KEY = "key";
   public static final String CERTIFICATE = "certificate/";
@@ -49,10 +54,13 @@ public final class Secrets {
   /// request.
   private static final int MERGED_BYTES_MAX = 2 * BYTES_MAX;
 
-  public static final Secrets NONE = new Secrets(new TreeMap<>());
+  public static final Secrets NONE = new Secrets(new TreeMap<>(), 0);
+
+  /// How the names of entries begin whose tombstones are compacted.
+  private static final List<String> TRANSIENT = List.of(CERTIFICATE, "join/", "access/");
 
   /// @param value empty when the entry was removed
-  /// @param version one more than that of the entry before
+  /// @param version higher than that of the entry before
   /// @param writer decides between two with the same version
   private record Entry(String name, byte[] value, long version, NodeId writer) {
     private static final RecordCodec<Entry> CODEC =
@@ -80,6 +88,14 @@ public final class Secrets {
       return name.getBytes(StandardCharsets.UTF_8).length + value.length + OVERHEAD_BYTES;
     }
 
+    boolean isTransient() {
+      return Secrets.isTransient(name);
+    }
+
+    boolean isCompactable() {
+      return value.length == 0 && isTransient();
+    }
+
     boolean isLaterThan(@Nullable Entry other) {
       if (other == null) {
         return true;
@@ -95,32 +111,41 @@ public final class Secrets {
     }
   }
 
-  private static final RecordCodec<List<Entry>> ENTRIES =
-      RecordCodec.<List<Entry>>of("secrets")
-          .list(1, Entry.CODEC, all -> all)
-          .build(in -> in.list(1, Entry.CODEC));
+  private record Encoded(List<Entry> entries, long horizon) {
+    private static final RecordCodec<Encoded> CODEC =
+        RecordCodec.<Encoded>of("secrets")
+            .list(1, Entry.CODEC, Encoded::entries)
+            .number(2, Encoded::horizon)
+            .build(in -> new Encoded(in.list(1, Entry.CODEC), in.number(2)));
+  }
 
   private final SortedMap<String, Entry> entries;
+
+  /// 0 before the first compaction, and for a part of the entries.
+  private final long horizon;
+
   private final int bytes;
 
-  private Secrets(SortedMap<String, Entry> entries) {
+  private Secrets(SortedMap<String, Entry> entries, long horizon) {
     this.entries = Collections.unmodifiableSortedMap(entries);
+    this.horizon = horizon;
     this.bytes = entries.values().stream().mapToInt(Entry::bytes).sum();
   }
 
   /// @throws MalformedFrame for any bytes that [#encode] did not make
   public static Secrets decode(byte[] bytes) throws MalformedFrame {
     SortedMap<String, Entry> entries = new TreeMap<>();
-    ENTRIES.decode(bytes).forEach(entry -> entries.put(entry.name(), entry));
-    Secrets decoded = new Secrets(entries);
+    Encoded encoded = Encoded.CODEC.decode(bytes);
+    encoded.entries().forEach(entry -> entries.put(entry.name(), entry));
+    Secrets decoded = new Secrets(entries, encoded.horizon());
     if (decoded.bytes > MERGED_BYTES_MAX) {
       throw new MalformedFrame("secrets of " + decoded.bytes + " bytes");
     }
-    return decoded;
+    return entries.isEmpty() && decoded.horizon == 0 ? NONE : decoded;
   }
 
   public byte[] encode() {
-    return ENTRIES.encode(List.copyOf(entries.values()));
+    return Encoded.CODEC.encode(new Encoded(List.copyOf(entries.values()), horizon));
   }
 
   /// The value of an entry, or null when there is none.
@@ -157,18 +182,20 @@ public final class Secrets {
   /// @throws IllegalArgumentException in one sentence, when there are too many
   public Secrets with(SortedMap<String, byte[]> changes, NodeId writer) {
     SortedMap<String, Entry> changed = new TreeMap<>(entries);
+    long clock = clock();
     changes.forEach(
         (name, value) -> {
           Entry before = entries.get(name);
-          long last = before == null ? 0 : before.version();
+          long last = isTransient(name) ? clock : before == null ? 0 : before.version();
           // The largest number has none above it, and must not make the node stop.
           changed.put(name, new Entry(name, value, Math.max(last, last + 1), writer));
         });
-    Secrets next = new Secrets(changed);
+    Secrets next = new Secrets(changed, horizon);
     // A cluster that is full can still shut out a member.
     boolean guards =
-        changes.keySet().stream()
-            .allMatch(name -> name.startsWith(KEY) || name.startsWith(REVOKED));
+        changes.entrySet().stream()
+            .filter(change -> change.getValue().length > 0 || !entries.containsKey(change.getKey()))
+            .allMatch(each -> each.getKey().startsWith(KEY) || each.getKey().startsWith(REVOKED));
     if (next.bytes > bytes && next.bytes > (guards ? MERGED_BYTES_MAX : BYTES_MAX)) {
       throw new IllegalArgumentException(
           "what a cluster shares has at most "
@@ -183,38 +210,75 @@ public final class Secrets {
   /// @return this when nothing is new
   public Secrets merge(Secrets others) {
     SortedMap<String, Entry> merged = new TreeMap<>(entries);
-    int size = bytes;
-    boolean changed = false;
+    merged.values().removeIf(others::hasCompacted);
+    int size = merged.values().stream().mapToInt(Entry::bytes).sum();
+    boolean changed = merged.size() < entries.size() || others.horizon > horizon;
     for (Entry other : others.entries.values()) {
       Entry own = merged.get(other.name());
       int grown = size + other.bytes() - (own == null ? 0 : own.bytes());
-      if (other.isLaterThan(own) && grown <= MERGED_BYTES_MAX) {
+      if (other.isLaterThan(own) && !hasCompacted(other) && grown <= MERGED_BYTES_MAX) {
         merged.put(other.name(), other);
         size = grown;
         changed = true;
       }
     }
-    return changed ? new Secrets(merged) : this;
+    return changed ? new Secrets(merged, Math.max(horizon, others.horizon)) : this;
   }
 
-  /// The entries of these that others lack, or have an earlier version of.
+  /// The entries of these that others lack, or have an earlier version of. All of them when the
+  /// others have yet to learn of a compaction.
   public Secrets since(Secrets others) {
+    if (horizon > others.horizon || others.entries.values().stream().anyMatch(this::hasCompacted)) {
+      return this;
+    }
     SortedMap<String, Entry> later = new TreeMap<>();
     for (Entry entry : entries.values()) {
       if (entry.isLaterThan(others.entries.get(entry.name()))) {
         later.put(entry.name(), entry);
       }
     }
-    return later.isEmpty() ? NONE : new Secrets(later);
+    return later.isEmpty() ? NONE : new Secrets(later, 0);
   }
 
   /// The same for two members that share the same.
   public long digest() {
-    long digest = 0;
+    long digest = horizon;
     for (Entry entry : entries.values()) {
       digest += entry.hash();
     }
     return digest;
+  }
+
+  // ------------------------------------------------------------------------------------ compaction
+
+  private static boolean isTransient(String name) {
+    return TRANSIENT.stream().anyMatch(name::startsWith);
+  }
+
+  /// The highest version that a transient entry has had.
+  long clock() {
+    return entries.values().stream()
+        .filter(Entry::isTransient)
+        .mapToLong(Entry::version)
+        .reduce(horizon, Math::max);
+  }
+
+  /// The number of tombstones that a compaction would drop.
+  long tombstones() {
+    return entries.values().stream().filter(Entry::isCompactable).count();
+  }
+
+  /// These without the tombstones up to a version.
+  ///
+  /// @param upTo a [#clock] that all members have reached, so that none writes below it
+  Secrets compacted(long upTo) {
+    SortedMap<String, Entry> kept = new TreeMap<>(entries);
+    kept.values().removeIf(entry -> entry.isCompactable() && entry.version() <= upTo);
+    return new Secrets(kept, Math.max(horizon, upTo));
+  }
+
+  private boolean hasCompacted(Entry entry) {
+    return entry.version() <= horizon && entry.isTransient() && !entries.containsKey(entry.name());
   }
 
   // --------------------------------------------------------------------------------- what they say
@@ -249,29 +313,8 @@ public final class Secrets {
       // One member chose it while another removed it: all go on with the same one.
       used = keys.isEmpty() ? 0 : keys.firstKey();
     }
-    return new Keyring(keys, seals ? used : 0, protection != Protection.COMPLETE, revoked());
-  }
-
-  /// The nodes with revoked certificates that have got no other.
-  private SortedSet<NodeId> revoked() {
-    SortedSet<NodeId> revoked = new TreeSet<>();
-    all(REVOKED).values().forEach(value -> add(utf8(value), revoked));
-    SortedSet<NodeId> good = new TreeSet<>();
-    for (byte[] value : all(CERTIFICATE).values()) {
-      String[] parts = utf8(value).split(" ", 3);
-      if (parts.length > 1 && get(REVOKED + parts[0]) == null) {
-        add(parts[1], good);
-      }
-    }
-    revoked.removeAll(good);
-    return revoked;
-  }
-
-  private static void add(String id, SortedSet<NodeId> to) {
-    NodeId node = NodeId.parse(id);
-    if (node != null) {
-      to.add(node);
-    }
+    return new Keyring(
+        keys, seals ? used : 0, protection != Protection.COMPLETE, new Revocations(this).nodes());
   }
 
   private static String utf8(byte[] value) {

@@ -225,6 +225,51 @@ class SecretsTest {
     assertEquals(Set.of(), another.keyring(Protection.COMPLETE).revoked());
   }
 
+  @Test
+  void compactionDropsTombstonesOfTokensAndCertificatesOnly() throws Exception {
+    Secrets secrets = with(keys(1), "access/kept", "1", N1);
+    for (String name : List.of("join/1", "access/a", "certificate/n", "key/2", "revoked/1", "x")) {
+      secrets = with(with(secrets, name, "1", N1), name, "", N1);
+    }
+
+    Secrets compacted = secrets.compacted(secrets.clock());
+
+    assertEquals(3, secrets.tombstones());
+    assertEquals(0, compacted.tombstones());
+    assertEquals("1", compacted.text("access/kept"));
+    for (String name : List.of("key/2", "revoked/1", "x")) {
+      assertNull(compacted.merge(with(Secrets.NONE, name, "1", N1)).get(name), name);
+    }
+    assertEquals(compacted.digest(), Secrets.decode(compacted.encode()).digest());
+  }
+
+  @Test
+  void memberThatMissedACompactionRevivesNothing() {
+    Secrets away = with(with(Secrets.NONE, "access/gone", "1", N1), "access/back", "old", N2);
+    Secrets removed = with(with(away, "access/gone", "", N1), "access/back", "", N1);
+    Secrets now = with(removed.compacted(removed.clock()), "access/back", "new", N1);
+
+    for (Secrets merged : List.of(now.merge(away), away.merge(now), away.merge(now.since(away)))) {
+      assertEquals(now.digest(), merged.digest());
+      assertNull(merged.get("access/gone"));
+      assertEquals("new", merged.text("access/back"));
+    }
+  }
+
+  @Test
+  void changesBesideACompactionSurviveIt() {
+    Secrets all =
+        with(with(with(keys(1), "access/a", "1", N1), "join/1", "1", N1), "join/1", "", N1);
+    Secrets compacted = all.compacted(all.clock());
+    Secrets beside = with(with(all, "access/a", "", N2), "access/b", "1", N2);
+
+    for (Secrets merged :
+        List.of(
+            compacted.merge(beside), beside.merge(compacted), compacted.merge(beside.since(all)))) {
+      assertEquals(Set.of("b"), merged.all("access/").keySet());
+    }
+  }
+
   private static Secrets keys(int... numbers) {
     TreeMap<String, byte[]> changes = new TreeMap<>();
     for (int number : numbers) {

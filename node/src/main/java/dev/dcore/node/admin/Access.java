@@ -6,6 +6,7 @@ import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
@@ -184,6 +185,11 @@ final class Access {
     String refusal = Routes.await(node.ask(new SecretSharing.Change(changes)));
     if (!refusal.isEmpty()) {
       throw new RequestRefused(409, refusal);
+    }
+    try {
+      node.security().awaitSaved();
+    } catch (NodeFailed e) {
+      throw new RequestRefused(500, String.valueOf(e.getMessage()));
     }
   }
 

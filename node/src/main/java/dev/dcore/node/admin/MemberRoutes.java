@@ -53,6 +53,10 @@ final class MemberRoutes {
             .with("incarnation", self.incarnation())
             .with("alive", members.stream().filter(Member::alive).count())
             .with("protocol", node.protocol());
+    String rejection = node.credentials().flatMap(_ -> node.security().rejection()).orElse(null);
+    if (rejection != null) {
+      json = json.with("rejection", rejection);
+    }
     if (!node.refused().isEmpty()) {
       json = json.with("refused", node.refused());
     }

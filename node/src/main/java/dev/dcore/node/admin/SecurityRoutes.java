@@ -43,7 +43,16 @@ final class SecurityRoutes {
     routes.get("/v1/certificates", List.of(), _ -> json(certificates()));
     routes.post("/v1/certificates/renew", List.of(), _ -> ask(this::renew)).needs(Role.ADMINISTER);
     routes
-        .post("/v1/certificates/revoke", List.of("certificate"), request -> json(revoke(request)))
+        .post(
+            "/v1/certificates/revoke",
+            List.of("certificate", "unseen"),
+            request -> json(revoke(request)))
+        .needs(Role.ADMINISTER);
+    routes
+        .post("/v1/certificates/admit", List.of("name", "serial"), this::admit)
+        .needs(Role.ADMINISTER);
+    routes
+        .post("/v1/certificates/authority", List.of(), _ -> ask(this::replaceAuthority))
         .needs(Role.ADMINISTER);
     routes.post("/v1/tokens", List.of("expires"), this::token).needs(Role.ADMINISTER);
     routes.post("/v1/protection", List.of("level"), this::protect).needs(Role.ADMINISTER);
@@ -106,7 +115,34 @@ final class SecurityRoutes {
 
   private JsonObject revoke(Request request) throws RequestRefused {
     String meant = request.text("certificate");
-    return new JsonObject().with("revoked", ask(security -> security.revoke(meant)));
+    String unseen = request.textOr("unseen", "false");
+    if (!unseen.equals("true") && !unseen.equals("false")) {
+      throw new RequestRefused(400, "unseen must be true or false");
+    }
+    List<String> serials =
+        ask(
+            security ->
+                unseen.equals("true") ? security.revokeName(meant) : security.revoke(meant));
+    return new JsonObject().with("revoked", serials);
+  }
+
+  private Answer admit(Request request) throws RequestRefused {
+    String name = request.text("name");
+    String serial = request.textOrNull("serial");
+    return ask(
+        security -> {
+          if (serial == null) {
+            security.admit(name);
+          } else {
+            security.admit(name, serial);
+          }
+          return json(new JsonObject().with("admitted", name));
+        });
+  }
+
+  private Answer replaceAuthority(Security security) throws NodeFailed {
+    List<String> renewed = security.replaceAuthority();
+    return json(new JsonObject().with("issuer", node.name()).with("renewed", renewed));
   }
 
   /// `expires` is in milliseconds.

@@ -1,0 +1,53 @@
+package dev.dcore.kernel.secrets;
+
+import dev.dcore.kernel.base.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The certificate that a member says it uses, as an entry of [Secrets].
+///
+/// ```text
+/// certificate/MEMBER   SERIAL ID EXPIRY issues|- [SUBJECT]
+/// ```
+///
+/// @param serial in hexadecimal digits
+/// @param id of the member
+/// @param issues whether the member has the authority's key
+/// @param subject the name in the certificate; stored only where it is not the member's
+public record Announced(
+    String member, String serial, String id, String expiry, boolean issues, String subject) {
+  private static final String ISSUES = "issues";
+  private static final int FIELDS = 5;
+
+  /// All entries that name at least a serial and an id, by member.
+  public static List<Announced> in(Secrets secrets) {
+    List<Announced> all = new ArrayList<>();
+    secrets
+        .all(Secrets.CERTIFICATE)
+        .forEach(
+            (member, value) -> {
+              String[] parts = new String(value, StandardCharsets.UTF_8).split(" ", FIELDS);
+              if (parts.length > 1) {
+                all.add(
+                    new Announced(
+                        member,
+                        parts[0],
+                        parts[1],
+                        parts.length > 2 ? parts[2] : "",
+                        parts.length > 3 && parts[3].equals(ISSUES),
+                        parts.length > 4 ? parts[4] : member));
+              }
+            });
+    return all;
+  }
+
+  String entry() {
+    return Secrets.CERTIFICATE + member;
+  }
+
+  byte[] value() {
+    String text = String.join(" ", serial, id, expiry, issues ? ISSUES : "-");
+    return Bytes.utf8(subject.equals(member) ? text : text + " " + subject);
+  }
+}

@@ -1,0 +1,165 @@
+package dev.dcore.kernel.secrets;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.identity.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Which certificates and names a cluster refuses, according to its [Secrets]. Immutable.
+///
+/// ```text
+/// name                      value
+/// revoked/SERIAL            the id of the certificate's node
+/// revoked/ID                TIME: the node's certificates from before it are revoked
+/// revoked/member/ID         the same id: its datagrams are refused until it has a good certificate
+/// revoked/name/NAME/STAMP   `revoked`: every certificate for the name is refused, or
+///                           `admitted TIME [SERIAL]`: only those from before TIME, except SERIAL
+/// ```
+///
+/// Each revocation of a name has its own entry. An admission therefore lifts only the revocations
+/// that its writer knew, and never a concurrent one. Times are ISO 8601 in whole seconds, and are
+/// compared as text. Agents of 0.2 pass the entries for names on, but do not enforce them.
+public final class Revocations {
+  private static final String NAME = "name/";
+  private static final String MEMBER = "member/";
+  private static final String REVOKED = "revoked";
+  private static final String ADMITTED = "admitted";
+
+  /// By the rest of their names.
+  private final SortedMap<String, String> entries = new TreeMap<>();
+
+  private final List<Announced> announced;
+
+  /// Revoked names, and the subjects of certificates that only members with such names use.
+  private final SortedSet<String> names = new TreeSet<>();
+
+  public Revocations(Secrets secrets) {
+    secrets
+        .all(Secrets.REVOKED)
+        .forEach((name, value) -> entries.put(name, new String(value, StandardCharsets.UTF_8)));
+    announced = Announced.in(secrets);
+    entries.forEach(
+        (entry, value) -> {
+          if (!nameOf(entry).isEmpty() && !value.startsWith(ADMITTED)) {
+            names.add(nameOf(entry));
+          }
+        });
+    SortedSet<String> subjects = new TreeSet<>();
+    announced.stream().filter(this::isOfRevokedName).forEach(each -> subjects.add(each.subject()));
+    announced.stream()
+        .filter(each -> !isOfRevokedName(each))
+        .forEach(each -> subjects.remove(each.subject()));
+    names.addAll(subjects);
+  }
+
+  /// The name that an entry is about, or empty.
+  private static String nameOf(String entry) {
+    int stamp = entry.lastIndexOf('/');
+    return entry.startsWith(NAME) && stamp > NAME.length()
+        ? entry.substring(NAME.length(), stamp)
+        : "";
+  }
+
+  private SortedMap<String, String> about(String name) {
+    // '0' follows '/'.
+    SortedMap<String, String> found =
+        new TreeMap<>(entries.subMap(NAME + name + "/", NAME + name + "0"));
+    found.keySet().removeIf(entry -> !nameOf(entry).equals(name));
+    return found;
+  }
+
+  private boolean isOfRevokedName(Announced certificate) {
+    return names.contains(certificate.member()) || names.contains(certificate.subject());
+  }
+
+  /// Whether a member's certificate is revoked, by itself or with its name.
+  public boolean covers(Announced certificate) {
+    return entries.containsKey(certificate.serial()) || isOfRevokedName(certificate);
+  }
+
+  /// Whether a certificate is revoked for good, whatever is admitted later.
+  public boolean isFinal(String serial, NodeId id, String issuedAt) {
+    String until = entries.get(id.toString());
+    return entries.containsKey(serial) || (until != null && issuedAt.compareTo(until) < 0);
+  }
+
+  /// Why a certificate is refused for its subject, as the end of a sentence, or empty.
+  public String refusal(String subject, String serial, String issuedAt) {
+    if (names.contains(subject)) {
+      return "as is every certificate for this name until `dcore certs admit`";
+    }
+    for (String admission : about(subject).values()) {
+      String[] parts = admission.split(" ", -1);
+      boolean excepted = parts.length > 2 && parts[2].equals(serial);
+      if (parts.length > 1 && issuedAt.compareTo(parts[1]) < 0 && !excepted) {
+        return "since it dates from before the name was admitted again at " + parts[1];
+      }
+    }
+    return "";
+  }
+
+  /// The nodes whose datagrams are refused.
+  SortedSet<NodeId> nodes() {
+    SortedSet<NodeId> nodes = new TreeSet<>();
+    SortedSet<NodeId> good = new TreeSet<>();
+    entries.values().forEach(value -> add(value, nodes));
+    announced.forEach(each -> add(each.id(), covers(each) ? nodes : good));
+    nodes.removeAll(good);
+    return nodes;
+  }
+
+  private static void add(String id, SortedSet<NodeId> to) {
+    NodeId node = NodeId.parse(id);
+    if (node != null) {
+      to.add(node);
+    }
+  }
+
+  /// Whether both refuse the same certificates.
+  public boolean isSameAs(Revocations other) {
+    return entries.equals(other.entries) && names.equals(other.names);
+  }
+
+  // -------------------------------------------------------------------------- changes of [Secrets]
+
+  /// Revokes every certificate for a name, also future ones.
+  ///
+  /// @param stamp random digits
+  public static SortedMap<String, byte[]> ofName(String name, String stamp) {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    changes.put(Secrets.REVOKED + NAME + name + "/" + stamp, Bytes.utf8(REVOKED));
+    return changes;
+  }
+
+  /// Revokes the certificates that are bound to a node's id and were issued before now.
+  public static SortedMap<String, byte[]> ofNode(String id, String now) {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    changes.put(Secrets.REVOKED + id, Bytes.utf8(now));
+    changes.put(Secrets.REVOKED + MEMBER + id, Bytes.utf8(id));
+    return changes;
+  }
+
+  /// Admits a name with the certificates that are issued from now on. An earlier admission keeps
+  /// its time.
+  ///
+  /// @param serial of one more certificate that counts, whatever its date, or empty
+  /// @return empty when the name was never revoked
+  public SortedMap<String, byte[]> admission(String name, String now, String serial) {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    about(name)
+        .forEach(
+            (entry, value) -> {
+              String[] parts = value.split(" ", -1);
+              String since = parts.length > 1 ? parts[1] : now;
+              String text = String.join(" ", ADMITTED, since, serial).strip();
+              boolean keepsException =
+                  parts.length > 2 && serial.isEmpty() && !names.contains(name);
+              changes.put(Secrets.REVOKED + entry, Bytes.utf8(keepsException ? value : text));
+            });
+    return changes;
+  }
+}
