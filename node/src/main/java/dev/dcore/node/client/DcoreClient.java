@@ -12,6 +12,7 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
 import dev.dcore.node.admin.AdminClient.Unanswered;
+import dev.dcore.node.admin.AdminConnections;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
@@ -63,6 +64,9 @@ public final class DcoreClient {
 
   /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
   private static final Duration HURRIED = Duration.ofSeconds(3);
+
+  /// Of all clients of this program.
+  private static final AdminConnections CONNECTIONS = new AdminConnections();
 
   private static final long PAUSE_MILLIS = 500;
   private static final int UNAVAILABLE = 503;
@@ -465,7 +469,7 @@ public final class DcoreClient {
       int index = (first + i) % among.size();
       AdminClient agent = among.get(index).within(timeout);
       try {
-        T answer = call.ask(agent);
+        T answer = CONNECTIONS.use(() -> call.ask(agent));
         if (i > 0) { // Otherwise it would undo the move of another thread.
           last = index;
         }

@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -44,6 +46,7 @@ class ClientStoreBurstTest {
   private final Semaphore came = new Semaphore(0);
   private final CountDownLatch released = new CountDownLatch(1);
   private final List<CompletableFuture<KvAnswer>> puts = new ArrayList<>();
+  private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
   private volatile Guarantees.Leases leases = Guarantees.Leases.SHARED;
   private HttpServer agent;
   private DcoreClient.Agent known;
@@ -105,7 +108,17 @@ class ClientStoreBurstTest {
     }
   }
 
+  @Test
+  void callsInARowShareConnections() throws Exception {
+    clients.clear();
+    for (int i = 0; i < 10; i++) {
+      assertEquals(STORED, store.keepAlive(1).get());
+    }
+    assertTrue(clients.size() < 10, clients::toString);
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
+    clients.add(exchange.getRemoteAddress());
     try (exchange) {
       if (exchange.getRequestURI().getPath().endsWith("/execute")) {
         came.release();
