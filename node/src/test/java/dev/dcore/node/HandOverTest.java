@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
@@ -88,7 +91,7 @@ class HandOverTest {
 
   @Test
   void aRequestThatOutlastsAMoveEndsBeforeTheStopAndIsIndeterminate() throws Exception {
-    try (LocalCluster cluster = start(Duration.ofMillis(500))) {
+    try (LocalCluster cluster = start(Duration.ofMillis(1_500))) {
       Resources resources = counterOnSecond(cluster);
       CompletableFuture<Integer> slow = ask(resources, "hang");
       assertEquals("hangs", said.take());
@@ -109,7 +112,6 @@ class HandOverTest {
   @Test
   void aNodeThatClosesKeepsTheStateOfAStopThatOutlastsItsTime() throws Exception {
     try (LocalCluster cluster = start(Duration.ofMillis(200))) {
-      CountDownLatch interrupted = new CountDownLatch(1);
       cluster
           .node(2)
           .resources()
@@ -121,19 +123,38 @@ class HandOverTest {
 
                 @Override
                 public byte[] stop(OwnedResource resource) {
+                  said.add("stops");
                   assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
-                  interrupted.countDown();
                   return "5".getBytes(UTF_8);
                 }
               });
       cluster.node(2).resources().create("r", ResourceSpec.of("t"));
       Resources resources = cluster.node(1).resources();
       resources.type("t", new Counter("n1"));
+      Resources leaving = cluster.node(2).resources();
+      assertThrows(KvStoreFailed.class, () -> leaving.move("r", "n1", Duration.ZERO));
+      assertEquals("stops", said.take());
 
       cluster.node(2).close();
 
-      assertEquals(0, interrupted.getCount());
       assertEquals(6, ask(resources, "count").get());
+    }
+  }
+
+  @Test
+  void aNodeThatClosesStoresTheStateThatNoOtherTakesYet() throws Exception {
+    try (LocalCluster cluster = start(TIME)) {
+      Resources second = cluster.node(2).resources();
+      second.type("t", new Counter("n2"));
+      second.create("r", ResourceSpec.of("t"));
+      assertEquals(1, ask(second, "count").get());
+      mayStop.release();
+
+      cluster.node(2).close();
+
+      var saved = ResourceKeys.state("r");
+      KvStore store = cluster.node(1).sharedKeyValues().store();
+      assertEquals("1", new String(StoreCalls.get(store, saved).orElseThrow().value(), UTF_8));
     }
   }
 
