@@ -58,6 +58,34 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  void aWaiterEndsQuietlyOnASignalAndACommandEndsWithItsKilledHolder() throws Exception {
+    String at = "--data-dir=" + home;
+    Process holder =
+        ChildCommand.start("lock", at, "k", "--", "sh", "-c", "echo held; sleep 60; true");
+    try {
+      assertEquals("held", holder.inputReader().readLine());
+      Process waiter = ChildCommand.start("lock", at, "k", "--", "true");
+      try {
+        Dcore.await(
+            "it waits",
+            Duration.ofMinutes(1),
+            () -> run("lock", "k", "--show").out().lines().count() == 3);
+      } finally {
+        waiter.toHandle().destroy();
+      }
+      assertEquals("", waiter.errorReader().readAllAsString());
+      assertEquals(130, waiter.waitFor());
+    } finally {
+      ChildCommand.killAndAwaitDescendants(holder);
+      // Other tests count the keys that have a lease.
+      for (String key : agent.node().keyValues().list("dcore/lock/k").keySet()) {
+        agent.node().keyValues().delete(key);
+      }
+    }
+    assertEquals("it is free\n", run("lock", "k", "--show").out());
+  }
+
+  @Test
   void whatAProgramHoldsNoCommandGets() throws Exception {
     try (LinearizableStore store = DcoreClient.connect(home).coordination("holder");
         Grant grant = store.lock("b").acquire(Duration.ofSeconds(10))) {

@@ -9,13 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
-import java.io.File;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
@@ -34,11 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands about queues, at one agent with a store of its own.
 class QueueCommandsTest {
   @TempDir private static Path directory;
-  private static final String CLASS_PATH =
-      System.getProperty("jdk.module.path", "")
-          + File.pathSeparator
-          + System.getProperty("java.class.path");
-
   private static Agent agent;
 
   @BeforeAll
@@ -172,7 +164,7 @@ class QueueCommandsTest {
     Path said = directory.resolve("stopped");
     Process worker = startWorker("stopped", said);
 
-    worker.destroy();
+    worker.toHandle().destroy();
 
     assertEquals(0, worker.waitFor());
     assertEquals("cleaned", Files.readAllLines(said).getLast());
@@ -181,16 +173,7 @@ class QueueCommandsTest {
 
   @Test
   void aCommandEndsWithItsKilledWorker() throws Exception {
-    Path said = directory.resolve("killed");
-    Process worker = startWorker("killed", said);
-    List<ProcessHandle> all = worker.descendants().toList();
-
-    worker.destroyForcibly();
-
-    Dcore.await(
-        "its processes end",
-        Duration.ofSeconds(30),
-        () -> all.stream().allMatch(each -> !each.isAlive() || AgentProcess.isZombie(each.pid())));
+    ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }
 
   /// Returns when a grandchild of the worker runs a job, and has written its fencing token.
@@ -199,20 +182,20 @@ class QueueCommandsTest {
     String child =
         "trap 'sleep 0.2; echo cleaned >>$0; exit' TERM; echo $DCORE_FENCING_TOKEN $LC_ALL >$0;"
             + " for i in $(seq 600); do sleep 0.1; done";
-    List<String> command =
-        new ArrayList<>(
-            List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-    command.addAll(
-        List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-Ddcore.given.LC_ALL=POSIX",
-            "-cp",
-            CLASS_PATH,
-            Main.class.getName()));
-    command.addAll(List.of("queue", "work", queue, "--data-dir", directory.toString(), "--"));
-    command.addAll(
-        List.of("sh", "-c", "sh -c \"$1\" $0; true", Files.createFile(said).toString(), child));
-    Process worker = new ProcessBuilder(command).redirectError(Redirect.DISCARD).start();
+    String script = "sh -c \"$1\" $0; true";
+    Files.createFile(said);
+    Process worker =
+        ChildCommand.start(
+            "queue",
+            "work",
+            queue,
+            "--data-dir=" + directory,
+            "--",
+            "sh",
+            "-c",
+            script,
+            said.toString(),
+            child);
     try {
       Dcore.await(
           "the job runs",

@@ -149,6 +149,45 @@ class NodeStopTest {
     node.whenDown().get();
   }
 
+  /// A program that asks for an orderly stop on a signal.
+  static final class Signalled {
+    private Signalled() {}
+
+    public static void main(String[] directory) throws Exception {
+      NodeBuilder builder = Node.builder().name("n1").dataDirectory(Path.of(directory[0]));
+      Node node = builder.closeOnShutdown().start();
+      var _ = node.onStop(() -> System.out.println("stops in order"));
+      System.out.println("runs");
+      System.in.transferTo(System.out);
+    }
+  }
+
+  @Test
+  void sigtermClosesANodeThatAsksForIt() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classes = System.getProperty("java.class.path");
+    Process program =
+        new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes,
+                Signalled.class.getName(),
+                directory.toString())
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      assertEquals("runs", program.inputReader().readLine());
+
+      program.toHandle().destroy();
+
+      assertEquals("stops in order", program.inputReader().readLine());
+      assertEquals(128 + 15, program.waitFor());
+    } finally {
+      program.destroyForcibly();
+    }
+  }
+
   @Test
   void aClosedNodeRefusesSubscriptions() throws Exception {
     Node node = start(PATIENCE);

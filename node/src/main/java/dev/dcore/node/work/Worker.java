@@ -160,23 +160,25 @@ public final class Worker<J, X extends Exception> {
   }
 
   private Outcome attempt(J job) throws X, InterruptedException {
-    Thread keeper = Thread.ofVirtual().name("dcore-job-keeper").start(() -> keep(job));
+    CountDownLatch over = new CountDownLatch(1);
+    Thread.ofVirtual().name("dcore-job-keeper").start(() -> keep(job, over));
     running = job;
     try {
       return jobs.run(job);
     } finally {
       running = null;
-      keeper.interrupt();
+      over.countDown();
     }
   }
 
-  private void keep(J job) {
+  private void keep(J job, CountDownLatch over) {
+    long pause = Math.max(1, time.toMillis() / EXTENSIONS);
     try {
-      do {
-        Thread.sleep(time.dividedBy(EXTENSIONS));
-      } while (jobs.extend(job));
+      for (boolean held = true; held; ) {
+        held = !over.await(pause, TimeUnit.MILLISECONDS) && jobs.extend(job);
+      }
     } catch (Exception _) {
-      // The attempt is over, or the queue refuses this worker, which its next call reports.
+      // The queue refuses this worker, which its next call reports.
     }
   }
 }
