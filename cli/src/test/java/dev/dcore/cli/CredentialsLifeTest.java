@@ -23,6 +23,7 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Security;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.monitoring.Health;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,7 @@ class CredentialsLifeTest {
     assertTrue(findings.contains("refuses the certificate of b, which is revoked"), findings);
     assertFalse(findings.contains("network"), findings);
     assertTrue(a.security().rejection().isEmpty());
+    assertFalse(Health.ready(b).ok());
     assertNotEquals(renewed, listed("b"));
 
     run("a", "certs", "admit", "b").succeeded();

@@ -77,6 +77,8 @@ final class ClusterScenario {
     dcore.run("chaos kill n3");
     dcore.run("certs revoke n3 --agent=n1");
     n1.ask("POST /v1/certificates/revoke?certificate=n3");
+    dcore.run("certs admit n3 --agent=n1");
+    n1.ask("POST /v1/certificates/admit?name=n3");
     dcore.run("down");
     files();
   }
@@ -356,6 +358,8 @@ final class ClusterScenario {
     n1.ask("POST /v1/protection?level=complete");
     dcore.run("certs renew --agent=n2");
     n2.ask("POST /v1/certificates/renew");
+    n2.ask("POST /v1/certificates/authority");
+    dcore.run("certs replace-authority");
     dcore.run("certs show");
     n1.ask("GET /v1/certificates");
   }

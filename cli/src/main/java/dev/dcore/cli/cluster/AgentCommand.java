@@ -247,8 +247,8 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--join-token-file",
       paramLabel = "FILE",
       description =
-          "File with a token of `dcore token create`: the agent gets its certificate from the"
-              + " members that --join names.")
+          "File with a token of `dcore token create`: the agent gets its certificate from a"
+              + " member that it joins through.")
   private @Nullable Path joinToken;
 
   @Option(

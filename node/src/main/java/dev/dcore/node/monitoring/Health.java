@@ -80,6 +80,10 @@ public record Health(List<String> reasons) {
     if (!live.ok()) {
       return live;
     }
+    String rejection = node.credentials().flatMap(_ -> node.security().rejection()).orElse(null);
+    if (rejection != null) {
+      return no(rejection);
+    }
     if (node.phase() != Phase.UP) {
       Health started = started(node);
       return started.ok()

@@ -1,0 +1,24 @@
+package dev.dcore.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class SecurityTest {
+  @Test
+  void formerMembersAboveTheLimitAreDroppedByExpiry() {
+    List<Security.Certificate> all = new ArrayList<>();
+    all.add(new Security.Certificate("member", "", "", Instant.EPOCH, false, false));
+    all.add(new Security.Certificate("issuer", "", "", Instant.EPOCH, true, false));
+    all.add(new Security.Certificate("revoked", "", "", Instant.EPOCH, false, true));
+    for (int i = 1; i <= 1_002; i++) {
+      all.add(new Security.Certificate("p" + i, "", "", Instant.ofEpochSecond(i), false, false));
+    }
+
+    assertEquals(List.of("p2", "p1"), Security.surplus(all, Set.of("member")));
+  }
+}
