@@ -125,9 +125,9 @@ public final class Node implements AutoCloseable {
     String refusal = grouped ? "this node's store is the one of its group" : "";
     this.store = new NodeStore(loop, deliveries, refusal, options.dataDirectory());
     this.group = grouped ? new Group(loop, deliveries, "", _ -> {}) : null;
-    this.queues = JobQueue.calls(home());
+    this.queues = JobQueue.calls(home()).refusing(QueueCommand.Put.class, this::whyNotShared);
     this.waiters = new JobWaiters(queues);
-    this.topics = KeptTopic.calls(home());
+    this.topics = KeptTopic.calls(home()).refusing(TopicCommand.Publish.class, this::whyNotShared);
     this.chaos = new Chaos(this, messages, faults);
     this.writeTraces = new WriteTraces(this, times, loop::nowNanos);
     home().trace(writeTraces);
@@ -190,7 +190,8 @@ public final class Node implements AutoCloseable {
   }
 
   /// A queue of jobs in the replicated store, or in this node's own when it has no group. It begins
-  /// with its first job.
+  /// with its first job. Without a group, a node that shares keys with other members at a
+  /// coordinator refuses new jobs, since these would not reach the others.
   ///
   /// @param name 1 to 200 characters
   /// @param type of the jobs; `byte[]` takes and gives bytes as they are
@@ -342,6 +343,20 @@ public final class Node implements AutoCloseable {
   /// @throws KvStoreFailed in one sentence, when the catalogue cannot be read
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
     return coordination.catalogue(this).awaitRead();
+  }
+
+  /// Members that share keys at a coordinator expect to share jobs and messages too. Without a
+  /// group they do not, so a node takes no new ones; those that it has can still be taken.
+  private String whyNotShared() {
+    if (group != null
+        || elsewhere == null
+        || members().stream().filter(each -> each.state() != MemberState.LEFT).count() <= 1) {
+      return "";
+    }
+    return ("%s keeps no queues and topics, so other members would never get this from %s: let"
+            + " workers and subscribers finish, then start all agents with empty directories and"
+            + " --expect beside --coordinator (NodeBuilder.expect), or use the coordinator raft")
+        .formatted(coordinatorName, name);
   }
 
   /// Where queues and topics are.

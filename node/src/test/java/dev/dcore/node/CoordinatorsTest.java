@@ -12,13 +12,17 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.kernel.base.Bytes;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes of one cluster coordinate by each coordinator that needs no other servers.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -29,7 +33,7 @@ class CoordinatorsTest {
 
   @BeforeAll
   void start() throws Exception {
-    cluster = LocalCluster.start(2);
+    cluster = LocalCluster.start(2, builder -> builder.coordinator(Coordinators.memory()));
   }
 
   @AfterAll
@@ -85,6 +89,44 @@ class CoordinatorsTest {
 
     assertEquals(-2, cluster.node(2).coordination(Coordinators.raft()).counter("c").get());
     assertThrows(ArithmeticException.class, () -> one.counter("c").add(Long.MIN_VALUE));
+  }
+
+  @Test
+  void membersThatShareOnlyKeysRefuseNewJobsAndHandOutOldOnes(@TempDir Path directory)
+      throws Exception {
+    try (Node first = member("first", directory).start()) {
+      JobQueue<String> jobs = first.queue("jobs", String.class);
+      var _ = jobs.put("while alone").get();
+
+      try (Node second = member("second", directory).seeds(first.address().toString()).start()) {
+        second.awaitUp(LONG);
+        var _ = Awaited.value(first::members, members -> members.size() == 2);
+        for (Future<?> added :
+            List.of(jobs.put("lost"), first.topic("news", String.class).publish("lost"))) {
+          Throwable refused = assertThrows(ExecutionException.class, added::get).getCause();
+          assertTrue(refused.getMessage().contains("--expect"), refused::getMessage);
+        }
+        List<Job<String>> held = jobs.take(2, LONG, Duration.ZERO).get();
+        assertEquals(1, held.size());
+        assertTrue(jobs.ack(held.getFirst().receipt()).get());
+      }
+    }
+  }
+
+  private static NodeBuilder member(String name, Path directory) {
+    return Node.builder()
+        .name(name)
+        .cluster("keys-only")
+        .bind("127.0.0.1:0")
+        .dataDirectory(directory.resolve(name))
+        .coordinator(Coordinators.memory());
+  }
+
+  @Test
+  void membersWithAGroupShareJobsWhereverTheirKeysAre() throws Exception {
+    var _ = cluster.node(1).queue("jobs", String.class).put("shared").get();
+
+    assertEquals(1, cluster.node(2).queue("jobs", String.class).take(1, LONG, LONG).get().size());
   }
 
   @Test
