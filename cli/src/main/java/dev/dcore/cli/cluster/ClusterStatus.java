@@ -38,13 +38,15 @@ import org.jspecify.annotations.Nullable;
 /// @param viewAgreement what share of the peers that an agent heard last hold just its view, the
 ///   least over the agents that answered; null when none did
 /// @param rejections why agents are shut out, by name
+/// @param coordinator etcd or ZooKeeper, or null
 record ClusterStatus(
     String cluster,
     @Nullable String leader,
     @Nullable Double viewAgreement,
     @Nullable StoreView store,
     List<NodeStatus> nodes,
-    Map<String, String> rejections) {
+    Map<String, String> rejections,
+    @Nullable CoordinatorStatus coordinator) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// @param pid null when the process is gone, or on another machine
@@ -73,20 +75,20 @@ record ClusterStatus(
             .toList();
   }
 
-  /// Of a cluster from which no agent is shut out.
+  /// Of a cluster without etcd or ZooKeeper, from which no agent is shut out.
   ClusterStatus(
       String cluster,
       @Nullable String leader,
       @Nullable Double viewAgreement,
       @Nullable StoreView store,
       List<NodeStatus> nodes) {
-    this(cluster, leader, viewAgreement, store, nodes, Map.of());
+    this(cluster, leader, viewAgreement, store, nodes, Map.of(), null);
   }
 
   /// Without the agreement, which is of the last seconds: a cluster that has just come together has
   /// come to it since.
   ClusterStatus justStarted() {
-    return new ClusterStatus(cluster, leader, null, store, nodes, rejections);
+    return new ClusterStatus(cluster, leader, null, store, nodes, rejections, coordinator);
   }
 
   /// @param running the agents to ask; if the first is not recorded here, it is of another cluster
@@ -133,7 +135,8 @@ record ClusterStatus(
         agreements.stream().min(Comparator.naturalOrder()).orElse(null),
         store,
         new ArrayList<>(nodes.values()),
-        rejections);
+        rejections,
+        recorded.map(ClusterFile::coordinatedElsewhere).orElse(true) ? coordinator(running) : null);
   }
 
   /// Asks all at once, so that frozen agents cost one timeout together.
@@ -155,6 +158,18 @@ record ClusterStatus(
       }
     }
     return found;
+  }
+
+  /// As the first agent that answers sees it.
+  private static @Nullable CoordinatorStatus coordinator(List<AdminClient> running) {
+    for (AdminClient agent : running) {
+      try {
+        return CoordinatorStatus.look(agent, TIMEOUT).orElse(null);
+      } catch (IOException _) {
+        // Another one may answer.
+      }
+    }
+    return null;
   }
 
   private static String label(AdminClient agent) throws CommandFailed {
@@ -195,6 +210,7 @@ record ClusterStatus(
         + cluster
         + agreed
         + "\n"
+        + (coordinator == null || coordinator.problem() == null ? "" : coordinator.problem() + "\n")
         + (replicated == null ? "" : replicated.text())
         + Output.table(rows)
         + rejections.entrySet().stream()
@@ -212,6 +228,9 @@ record ClusterStatus(
             .with("viewAgreement", viewAgreement);
     StoreView replicated = store;
     json.put("store", replicated == null ? null : replicated.json());
+    if (coordinator != null) {
+      json.put("coordinator", coordinator.json());
+    }
     json.put("nodes", nodes.stream().map(NodeStatus::json).toList());
     if (!rejections.isEmpty()) {
       json.put("rejections", new JsonObject(rejections));

@@ -4,6 +4,7 @@ import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.agents.DataDirectory;
+import dev.dcore.cli.cluster.CoordinatorStatus;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.cluster.Readiness;
 import dev.dcore.cli.members.MemberRow;
@@ -88,7 +89,7 @@ final class AgentChecks {
     if (views.size() > 1) {
       agreement();
     }
-    if (cluster.coordinatedElsewhere()) {
+    if (cluster.coordinatedElsewhere() || alone) {
       coordinator(cluster);
     }
     DirectoryChecks.strangers(dataDirectory, cluster).values().forEach(dropped::add);
@@ -99,23 +100,21 @@ final class AgentChecks {
   /// Each agent has its own connection.
   private void coordinator(ClusterFile cluster) {
     for (RecordedNode node : cluster.nodes()) {
-      if (node.running(dataDirectory).isEmpty()) {
-        continue;
+      if (!views.containsKey(node.name())) {
+        continue; // Another finding says that it does not answer.
       }
       try {
-        JsonObject _ =
-            node.client(dataDirectory).within(COORDINATOR_TIMEOUT).get("/v1/kv/list", "limit", 1);
-        found.add(Finding.ok("coordinator", cluster.coordinator() + " answers " + node.name()));
+        CoordinatorStatus.look(node.client(dataDirectory), COORDINATOR_TIMEOUT)
+            .map(
+                status ->
+                    status.problem() == null
+                        ? Finding.ok("coordinator", status.name() + " answers " + node.name())
+                        : Finding.wrong("coordinator", status.problem()))
+            .ifPresent(found::add);
       } catch (IOException e) {
         found.add(
-            Finding.wrong(
-                "coordinator",
-                cluster.coordinator()
-                    + " does not answer "
-                    + node.name()
-                    + " ("
-                    + e.getMessage()
-                    + "): look at its servers"));
+            Finding.note(
+                "coordinator", node.name() + " does not say how it is: " + e.getMessage()));
       }
     }
   }
@@ -188,6 +187,9 @@ final class AgentChecks {
     } catch (AdminClient.Refused e) {
       if (!alone) {
         throw e;
+      }
+      if (client.get("/v1/coordinator").flag("shared")) {
+        return; // The check of its coordinator follows.
       }
       String reason = String.valueOf(e.getMessage());
       found.add(

@@ -1,0 +1,57 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Whether etcd or ZooKeeper takes the writes of an agent.
+///
+/// @param problem why not, in one sentence, or null
+public record CoordinatorStatus(String name, @Nullable String problem) {
+  /// For the agent's answer, after it has waited for the servers.
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+
+  private static final int UNKNOWN_PARAMETER = 400;
+
+  /// @param patience the time that the servers have
+  /// @return empty when the agent's coordinator has no servers of its own
+  /// @throws IOException when the agent does not answer
+  public static Optional<CoordinatorStatus> look(AdminClient agent, Duration patience)
+      throws IOException {
+    String name = agent.within(ANSWER).get("/v1/coordinator").text("coordinator");
+    if (!ClusterFile.isElsewhere(name)) {
+      return Optional.empty();
+    }
+    AdminClient patient = agent.within(patience.plus(ANSWER));
+    try {
+      JsonObject checked = patient.get("/v1/coordinator", "check", patience.toMillis());
+      return Optional.of(new CoordinatorStatus(name, checked.textOrNull("problem")));
+    } catch (AdminClient.Refused e) {
+      if (e.status() != UNKNOWN_PARAMETER) {
+        throw e;
+      }
+      return Optional.of(byReading(name, patient));
+    }
+  }
+
+  /// An agent of 0.2 has no check.
+  private static CoordinatorStatus byReading(String name, AdminClient agent) {
+    try {
+      JsonObject _ = agent.get("/v1/kv/list", "limit", 1);
+      return new CoordinatorStatus(name, null);
+    } catch (IOException e) {
+      return new CoordinatorStatus(
+          name,
+          "%s does not answer %s (%s): look at its servers"
+              .formatted(name, agent.name(), e.getMessage()));
+    }
+  }
+
+  JsonObject json() {
+    return new JsonObject().with("name", name).with("problem", problem);
+  }
+}
