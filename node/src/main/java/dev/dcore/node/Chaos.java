@@ -135,7 +135,7 @@ public final class Chaos {
   }
 
   /// Whether this fault would take the majority from the voters of the replicated store, if there
-  /// is one and they have it now.
+  /// is one and they may have it now.
   ///
   /// @throws IllegalStateException when this node cannot tell
   public boolean takesMajority(Fault another) throws InterruptedException {
@@ -146,13 +146,16 @@ public final class Chaos {
     List<Fault> now = active().stream().map(Faults.Active::fault).toList();
     Map<NodeId, String> names = new TreeMap<>();
     Set<String> gone = new TreeSet<>();
+    Set<String> doubtful = new TreeSet<>();
     for (Member member : node.members()) {
       names.put(member.id(), member.name());
       // One that is cut off from here may be well.
       boolean dead = !member.alive() && Majority.hearEachOther(node.name(), member.name(), now);
       long boot = Incarnation.boot(member.incarnation());
-      if (dead || broken.getOrDefault(member.name(), -1L) == boot) {
+      if (member.state() == MemberState.LEFT || broken.getOrDefault(member.name(), -1L) == boot) {
         gone.add(member.name());
+      } else if (dead) {
+        doubtful.add(member.name());
       }
     }
     List<String> voters = new ArrayList<>();
@@ -163,9 +166,7 @@ public final class Chaos {
         gone.add(name);
       }
     }
-    List<Fault> then = new ArrayList<>(now);
-    then.add(another);
-    return Majority.remains(voters, gone, now) && !Majority.remains(voters, gone, then);
+    return Majority.mayBeLost(voters, gone, doubtful, now, another);
   }
 
   private static List<NodeId> voters(Group group) throws InterruptedException {

@@ -1,7 +1,10 @@
 package dev.dcore.kernel.chaos;
 
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Tells whether a replicated store still has a majority under faults.
 public final class Majority {
@@ -28,6 +31,26 @@ public final class Majority {
                   working.stream().filter(each -> hearEachOther(leader, each, faults)).count();
               return followers > voters.size() / 2;
             });
+  }
+
+  /// Whether one more fault may take the majority. Each doubtful voter may run or not, so a false
+  /// suspicion neither hides the harm nor excuses it.
+  ///
+  /// @param doubtful those that are suspected or taken for dead
+  /// @param faults that are active
+  public static boolean mayBeLost(
+      List<String> voters, Set<String> gone, Set<String> doubtful, List<Fault> faults, Fault next) {
+    List<Fault> then = new ArrayList<>(faults);
+    then.add(next);
+    List<String> open = voters.stream().filter(doubtful::contains).toList();
+    for (long down = 0; down < 1L << open.size(); down++) {
+      Set<String> without = new TreeSet<>(gone);
+      BitSet.valueOf(new long[] {down}).stream().forEach(place -> without.add(open.get(place)));
+      if (remains(voters, without, faults) && !remains(voters, without, then)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Whether no fault cuts the way between two members, in either direction.

@@ -89,6 +89,18 @@ final class FaultTest {
     assertFalse(Majority.remains(FIVE, Set.of("n1", "n2"), List.of(Fault.parse("kill n3"))));
   }
 
+  @Test
+  void aSuspectedVoterMayRunOrNot() {
+    assertTrue(mayBeLost("kill n5", "n1", "n2"));
+    assertTrue(mayBeLost("kill n5", "n1", "n2", "n3"), "one of the three may be well");
+    assertFalse(mayBeLost("kill n5", "n1"));
+    assertFalse(mayBeLost("disk n5 --slow 1s", "n1", "n2", "n3"));
+  }
+
+  private static boolean mayBeLost(String fault, String... suspected) {
+    return Majority.mayBeLost(FIVE, Set.of(), Set.of(suspected), List.of(), Fault.parse(fault));
+  }
+
   private static boolean remains(String... faults) {
     return Majority.remains(FIVE, Set.of(), List.of(faults).stream().map(Fault::parse).toList());
   }
