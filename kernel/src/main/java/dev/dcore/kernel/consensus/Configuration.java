@@ -85,7 +85,7 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
   }
 
   /// Whether the voters for which it holds are enough to decide.
-  boolean decides(Predicate<NodeId> holds) {
+  public boolean decides(Predicate<NodeId> holds) {
     return majority(voters, holds) && (!joint() || majority(incoming, holds));
   }
 

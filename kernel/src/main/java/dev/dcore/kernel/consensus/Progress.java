@@ -38,6 +38,7 @@ final class Progress {
   private long heardNanos;
   private long movedNanos;
   private long round;
+  private long stateBytes;
   private Abilities abilities = Abilities.UNKNOWN;
 
   Progress(NodeId peer, long next, long nowNanos) {
@@ -190,7 +191,17 @@ final class Progress {
     flightBytes = 0;
   }
 
+  /// Bytes of the state that it was sent in the last transfer.
+  long stateBytes() {
+    return stateBytes;
+  }
+
+  void sent(RaftMessage.Chunk chunk) {
+    stateBytes = (chunk.after().length == 0 ? 0 : stateBytes) + chunk.content().length;
+  }
+
   void needsSnapshot() {
+    stateBytes = 0;
     mode = Mode.SNAPSHOT;
     flights.clear();
     flightBytes = 0;

@@ -8,6 +8,7 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One node of a consensus group. Confined to its node's loop.
@@ -79,7 +80,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     switch (input) {
       case RaftInput.Start start -> {
         replica.start(start);
-        tail.start(start.cut(), start.setAside());
+        tail.start(start.cut(), start.setAside(), start.lastVoters());
         replica.regain(start.setAside());
         if (replica.votesAlone()) {
           election.onTimer();
@@ -115,7 +116,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftInput.Compact(long through) -> replica.log.compactThrough(through);
       case RaftInput.LogRead read -> replication.onRead(read);
       case RaftInput.SnapshotTaken(long index) -> offering.onTaken(index);
-      case RaftInput.ChunkRead(NodeId to, RaftMessage.Chunk chunk) -> replica.send(to, chunk);
+      case RaftInput.ChunkRead(NodeId to, RaftMessage.Chunk chunk) ->
+          replication.onChunkRead(to, chunk);
       case RaftInput.NotStaged _ -> following.onNotStaged();
       case RaftInput.Stop _ -> {
         transfer.resign();
@@ -330,6 +332,17 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads() ? replication.unmet(replica.log.configuration()) : "";
   }
 
+  /// As [#obstacle], for linearizable reads: they wait only for writes of earlier leaders.
+  public String readObstacle() {
+    return replica.leads() && replication.withholdsFound() ? obstacle() : "";
+  }
+
+  /// @param inUse the features that the state has used, which a new voter needs; asked while this
+  ///   node leads
+  public void requireFeatures(Supplier<List<String>> inUse) {
+    replica.featuresInUse(inUse);
+  }
+
   /// Whether this node holds all that it has acknowledged, as far as any node does: one whose log
   /// was cut does not vote before that.
   public boolean whole() {
@@ -374,7 +387,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
 
   /// Whether no other node votes.
   public boolean votesAlone() {
-    return replica.votesAlone();
+    return replica.votesAlone() && !tail.knowsOtherVoters();
   }
 
   /// Entries up to here are no longer in the log.

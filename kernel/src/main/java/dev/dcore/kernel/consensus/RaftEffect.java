@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.identity.NodeId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Effects of the Raft protocol, to be done in their order, and its answers and news.
@@ -47,7 +48,22 @@ public sealed interface RaftEffect {
   record ReadFailed(Object ticket, String reason, @Nullable NodeId leader) implements Answer {}
 
   /// @param failure why not, or empty
-  record Reconfigured(Object ticket, String failure) implements Answer {}
+  record Reconfigured(Object ticket, String failure) implements Answer {
+    static final String NOT_LEADER = "this node is not the leader";
+    static final String NEW_LEADER = "the leader is new; try again";
+    static final String LEADER_CHANGED = "the leader has changed";
+    static final String MAY_COMPLETE = LEADER_CHANGED + "; the change may still complete";
+
+    /// Whether nothing was done for lack of an established leader, so that it may be asked again.
+    public boolean isRetryable() {
+      return List.of(NOT_LEADER, NEW_LEADER, LEADER_CHANGED).contains(failure);
+    }
+
+    /// Whether the next leader may complete it.
+    public boolean isIndeterminate() {
+      return failure.equals(MAY_COMPLETE);
+    }
+  }
 
   /// Leads or leads no more, or follows another. What was accepted and not applied before a loss of
   /// leadership may be applied or not.

@@ -49,12 +49,25 @@ public record RaftStatus(
     return Math.min(commit, durable);
   }
 
-  /// @param able whether it can execute all that the voters can
+  /// @param able whether it can execute all that the store uses, and that the voters can
   /// @param mode `probe`, `replicate` or `snapshot`
   /// @param match it has all up to here, durably
   /// @param heardAgoNanos since its last answer
+  /// @param sentBytes of the state that it receives in mode `snapshot`; else 0
   public record Follower(
-      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
+      NodeId id,
+      boolean votes,
+      boolean able,
+      String mode,
+      long match,
+      long heardAgoNanos,
+      long sentBytes) {
+    /// Of a follower that receives no state.
+    public Follower(
+        NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
+      this(id, votes, able, mode, match, heardAgoNanos, 0);
+    }
+
     /// @deprecated Also pass `able`, which is true here.
     @Deprecated(since = "0.2")
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.

@@ -8,18 +8,24 @@ import org.jspecify.annotations.Nullable;
 /// voters get the log first, so that the change makes nothing slower (4.2.1). And change of the
 /// policy, in one step.
 final class Reconfiguration {
-  /// Election timeouts in which a new voter must catch up, or the change fails.
+  /// Election timeouts in which a new voter must make progress, or the change fails.
   private static final int PATIENCE = 40;
 
   /// Entries that a new voter may lack and still count as caught up.
   private static final long LAG_MAX = 1_000;
 
-  private record Pending(Object ticket, Configuration target, int version, long deadlineNanos) {}
+  private record Pending(Object ticket, Configuration target, int version, long beganNanos) {}
 
   private final Replica replica;
   private final Replication replication;
   private @Nullable Pending pending;
   private boolean appended;
+  private long deadlineNanos;
+
+  /// The best that the new voters have reached: bytes of a state, and entries that they lack.
+  private long mostSent;
+
+  private long leastLag;
 
   Reconfiguration(Replica replica, Replication replication) {
     this.replica = replica;
@@ -45,12 +51,11 @@ final class Reconfiguration {
       replica.add(new RaftEffect.Reconfigured(input.ticket(), reason));
       return;
     }
-    pending =
-        new Pending(
-            input.ticket(),
-            target,
-            input.version(),
-            replica.now() + PATIENCE * replica.config.electionNanos());
+    // A state that is behind the log may not know the newest commands in use.
+    int version = replication.withholdsFound() ? replica.abilities.version() : input.version();
+    pending = new Pending(input.ticket(), target, version, replica.now());
+    mostSent = 0;
+    leastLag = Long.MAX_VALUE;
     appended = false;
     target.voters().forEach(replication::learn);
     check();
@@ -67,7 +72,7 @@ final class Reconfiguration {
       replica.add(new RaftEffect.Reconfigured(input.ticket(), reason));
       return;
     }
-    pending = new Pending(input.ticket(), next, 0, Long.MAX_VALUE);
+    pending = new Pending(input.ticket(), next, 0, replica.now());
     appended = true;
     append("policy", next, input.policy());
   }
@@ -90,17 +95,18 @@ final class Reconfiguration {
 
   private String busy() {
     if (!replica.leads()) {
-      return "this node is not the leader";
+      return RaftEffect.Reconfigured.NOT_LEADER;
+    }
+    // Before, the state may not know which commands are in use.
+    if (replica.log.term(replication.decided()) != replica.term()) {
+      return RaftEffect.Reconfigured.NEW_LEADER;
     }
     if (pending != null
         || replica.log.configuration().joint()
         || replica.log.configurationIndex() > replication.decided()) {
       return "another change of voters is in progress; try again when it has ended";
     }
-    // Before, the state may not know which commands are in use.
-    return replica.log.term(replica.commit()) == replica.term()
-        ? ""
-        : "the leader is new; try again";
+    return "";
   }
 
   /// Goes on when all that are new have caught up, and know the commands that are in use.
@@ -109,7 +115,8 @@ final class Reconfiguration {
     if (change == null || appended) {
       return;
     }
-    if (replica.now() >= change.deadlineNanos()) {
+    noteProgress(change);
+    if (replica.now() >= deadlineNanos) {
       fail("a new voter did not catch up: repeat this when it has all data, or see its status");
       return;
     }
@@ -130,12 +137,31 @@ final class Reconfiguration {
         fail(
             "a new voter lacks "
                 + String.join(" and ", lacking)
-                + ", which all voters have: start it with the same program");
+                + ", which the store uses: start it with the same program");
         return;
       }
     }
     appended = true;
     append("joint", new Configuration(now.voters(), change.target().voters()));
+  }
+
+  /// Progress renews the patience. A state takes about as long to install as to receive, without a
+  /// sign meanwhile, so the time that the change has taken is added.
+  private void noteProgress(Pending change) {
+    long sent = 0;
+    long lag = 0;
+    for (NodeId voter : change.target().voters()) {
+      if (!replica.log.configuration().votes(voter)) {
+        sent += replication.stateBytesSentTo(voter);
+        lag += Math.max(0, replication.decided() - replication.matchOf(voter) - LAG_MAX);
+      }
+    }
+    if (sent > mostSent || lag < leastLag) {
+      mostSent = Math.max(mostSent, sent);
+      leastLag = Math.min(leastLag, lag);
+      long taken = replica.now() - change.beganNanos();
+      deadlineNanos = replica.now() + PATIENCE * replica.config.electionNanos() + taken;
+    }
   }
 
   /// A decided entry may end a step of the change, also one that another leader began.
@@ -160,10 +186,7 @@ final class Reconfiguration {
   }
 
   void onLeadershipLost() {
-    fail(
-        appended
-            ? "the leader has changed; the change may still complete"
-            : "the leader has changed");
+    fail(appended ? RaftEffect.Reconfigured.MAY_COMPLETE : RaftEffect.Reconfigured.LEADER_CHANGED);
   }
 
   private void fail(String reason) {

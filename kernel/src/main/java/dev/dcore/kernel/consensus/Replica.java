@@ -8,6 +8,7 @@ import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// State that the parts of a [Raft] share: this node's term, role and log, and how far it is
@@ -28,6 +29,7 @@ final class Replica {
   private final BuggifyPoint impatient;
   private Effects<RaftEffect> effects = NOWHERE;
   private Runnable leadershipLost = () -> {};
+  private Supplier<List<String>> featuresInUse = List::of;
   private long nowNanos;
   private Ballot ballot = Ballot.NONE;
   private Role role = Role.FOLLOWER;
@@ -47,6 +49,14 @@ final class Replica {
 
   void onLeadershipLost(Runnable heard) {
     leadershipLost = heard;
+  }
+
+  void featuresInUse(Supplier<List<String>> inUse) {
+    featuresInUse = inUse;
+  }
+
+  List<String> featuresInUse() {
+    return featuresInUse.get();
   }
 
   void begin(long now, Effects<RaftEffect> sink) {

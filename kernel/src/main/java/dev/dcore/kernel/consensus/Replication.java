@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Replication of a leader's log to the others (section 3.5), in pipelined batches, while its own
 /// disk writes (10.2), and the commit index that follows from it (3.6.2).
@@ -41,6 +42,10 @@ final class Replication {
 
   /// The first entry of this leader's term.
   private long first;
+
+  /// The last command that this leader found in its log and did not know to be committed; else what
+  /// it knew to be committed.
+  private long lastFound;
 
   private long decided;
   private long checkpointed;
@@ -74,6 +79,11 @@ final class Replication {
     decided = 0;
     begunNanos = replica.now();
     first = replica.log.lastIndex() + 1;
+    lastFound = first - 1;
+    while (lastFound > replica.commit()
+        && replica.log.get(lastFound).kind() != Entry.Kind.COMMAND) {
+      lastFound--;
+    }
     meet();
     propose(Entry.Kind.NOOP, new byte[0]);
     beat();
@@ -279,10 +289,18 @@ final class Replication {
     return version;
   }
 
-  /// What the voters can execute, and this node cannot, as far as it has said.
+  /// What a new voter has to execute: all that the state has used, even if a voter was restarted
+  /// without it, and all that the voters can.
+  private List<String> neededFeatures() {
+    return Stream.concat(replica.featuresInUse().stream(), abilitiesOfAll().features().stream())
+        .distinct()
+        .toList();
+  }
+
+  /// What a voter needs and this node lacks, as far as it has said.
   List<String> lacking(NodeId id) {
     Progress peer = peers.get(id);
-    return peer == null ? List.of() : peer.abilities().lacking(abilitiesOfAll().features());
+    return peer == null ? List.of() : peer.abilities().lacking(neededFeatures());
   }
 
   /// The newest version of commands that a node has said it knows, or 0.
@@ -412,6 +430,20 @@ final class Replication {
     replicate(peer);
   }
 
+  /// Sends a part of the state.
+  void onChunkRead(NodeId to, RaftMessage.Chunk chunk) {
+    Progress peer = peers.get(to);
+    if (peer != null) {
+      peer.sent(chunk);
+    }
+    replica.send(to, chunk);
+  }
+
+  long stateBytesSentTo(NodeId id) {
+    Progress peer = peers.get(id);
+    return peer == null ? 0 : peer.stateBytes();
+  }
+
   /// Entries for that node were read from the disk.
   void onRead(RaftInput.LogRead read) {
     Progress peer = peers.get(read.to());
@@ -473,15 +505,21 @@ final class Replication {
     }
   }
 
-  /// How far the policy lets this leader commit. What it found is committed by the majority alone,
-  /// since reads need that, and no writer gets an answer for it: each was told that the leader has
-  /// changed, and asks again.
+  /// How far the policy lets this leader commit. Its first entry needs only the majority, so that
+  /// reads go on, unless it would commit commands of earlier leaders that do not meet the policy.
+  /// Those may have been acknowledged or not, so a read may neither return nor omit them.
   private long allowed(long reached) {
     Configuration now = replica.log.configuration();
-    return now.policy().isNone()
-        ? reached
-        : Math.max(
-            first, Math.min(reached, now.policy().reached(now.latest(), this::matchOf, tagsOf)));
+    if (now.policy().isNone()) {
+      return reached;
+    }
+    long met = Math.min(reached, now.policy().reached(now.latest(), this::matchOf, tagsOf));
+    return Math.max(met, replica.commit()) >= lastFound ? Math.max(first, met) : replica.commit();
+  }
+
+  /// Whether only the policy keeps this leader from committing what it found.
+  boolean withholdsFound() {
+    return decided >= first && replica.commit() < first;
   }
 
   /// The last entry that no election can take back, though the policy may not let it be committed.
@@ -567,7 +605,7 @@ final class Replication {
 
   /// For people.
   List<RaftStatus.Follower> followers() {
-    List<String> needed = abilitiesOfAll().features();
+    List<String> needed = neededFeatures();
     List<RaftStatus.Follower> followers = new ArrayList<>();
     for (Progress peer : peers.values()) {
       followers.add(
@@ -577,7 +615,8 @@ final class Replication {
               peer.abilities().lacking(needed).isEmpty(),
               peer.mode().name().toLowerCase(Locale.ROOT),
               peer.match(),
-              replica.now() - peer.heardNanos()));
+              replica.now() - peer.heardNanos(),
+              peer.mode() == Progress.Mode.SNAPSHOT ? peer.stateBytes() : 0));
     }
     return followers;
   }

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -55,6 +56,10 @@ final class Tail {
   /// The end of the log that was set aside, when it is known.
   private @Nullable LogEnd lostEnd;
 
+  /// The voters before the loss, if they were kept apart from the log. What is left of the log may
+  /// name this node as the only voter.
+  private List<Configuration> lastVoters = List.of();
+
   private long acknowledgedTerm;
   private final long nonce;
   private long round;
@@ -79,7 +84,9 @@ final class Tail {
 
   /// @param cut whether the log was cut at its end, since it was last known to be whole
   /// @param damaged a log in which the lost part may still be; null when there is none
-  void start(boolean cut, RaftInput.@Nullable SetAside damaged) {
+  /// @param voters before the loss, or empty
+  void start(boolean cut, RaftInput.@Nullable SetAside damaged, List<NodeId> voters) {
+    lastVoters = voters.isEmpty() ? List.of() : List.of(Configuration.of(voters));
     whole = !cut;
     setAside = cut && damaged != null;
     lostEnd = damaged == null || replica.ballot().lost() ? null : damaged.end();
@@ -94,6 +101,11 @@ final class Tail {
   /// Whether this node holds all that it has acknowledged, if any node does.
   boolean whole() {
     return whole;
+  }
+
+  /// Whether the lost part of the log may name voters other than this node.
+  boolean knowsOtherVoters() {
+    return !whole && lastVoters.stream().anyMatch(each -> !each.isOnly(replica.self));
   }
 
   /// Whether a vote for a candidate with such a log can lose nothing that this node has
@@ -117,6 +129,7 @@ final class Tail {
     answers.clear();
     asked.clear();
     askAll(replica.log.configuration());
+    lastVoters.forEach(this::askAll);
     settle();
   }
 
@@ -294,7 +307,7 @@ final class Tail {
 
   private Stream<Configuration> told() {
     return Stream.concat(
-        Stream.of(replica.log.configuration()),
+        Stream.concat(Stream.of(replica.log.configuration()), lastVoters.stream()),
         answers.values().stream().map(Answer::configuration));
   }
 

@@ -17,9 +17,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Data that a replica must not lose together with its log, in two slots apart from it: the term
-/// and the vote, whether the log may have lost what this node has acknowledged, and how the group
-/// began. One store is under way at a time; of those that wait the last counts, since it includes
-/// all that the earlier ones said.
+/// and the vote, whether the log may have lost what this node has acknowledged, and who votes in
+/// the group. One store is under way at a time; of those that wait the last counts, since it
+/// includes all that the earlier ones said.
 ///
 /// ```text
 /// offset  0                          24     25      33
@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///         1: it may have lost its end
 ///         2: it may have lost something before an end that is known: its term and its
 ///            index, 8 bytes each, come before the group
+///         4 is added when the latest voters are kept: their number, 1 byte, and their ids
+///            come next before the group
 /// ```
 ///
 /// Of a group without a number, only the first 24 or 25 bytes were written; when they are read it
@@ -60,25 +62,37 @@ public final class BallotSlots {
 
   /// @param lostEnd the end that the log had before it lost something; null when it is not known
   /// @param origin null in files of a group without a number
+  /// @param latest see [BallotSlots#latestVoters]
   private record Kept(
-      Ballot ballot, boolean doubted, @Nullable LogEnd lostEnd, @Nullable GroupOrigin origin) {
+      Ballot ballot,
+      boolean doubted,
+      @Nullable LogEnd lostEnd,
+      @Nullable GroupOrigin origin,
+      List<NodeId> latest) {
     private static final int BALLOT_BYTES = Ballot.NONE.encode().length;
     private static final int ID_BYTES = 16;
     private static final int END_KNOWN = 2;
+    private static final int LATEST_KEPT = 4;
 
     private Kept(Ballot ballot, @Nullable GroupOrigin origin) {
-      this(ballot, false, null, origin);
+      this(ballot, false, null, origin, List.of());
     }
 
     private byte[] encode() {
       List<NodeId> voters = origin == null ? List.of() : origin.voters();
       int length = BALLOT_BYTES + 1 + (origin == null ? 0 : Long.BYTES + ID_BYTES * voters.size());
+      length += latest.isEmpty() ? 0 : 1 + ID_BYTES * latest.size();
+      int flags = latest.isEmpty() ? 0 : LATEST_KEPT;
       ByteBuffer out = ByteBuffer.allocate(length + (lostEnd == null ? 0 : 2 * Long.BYTES));
       out.put(ballot.encode());
       if (lostEnd == null) {
-        out.put((byte) (doubted ? 1 : 0));
+        out.put((byte) (flags | (doubted ? 1 : 0)));
       } else {
-        out.put((byte) END_KNOWN).putLong(lostEnd.term()).putLong(lostEnd.index());
+        out.put((byte) (flags | END_KNOWN)).putLong(lostEnd.term()).putLong(lostEnd.index());
+      }
+      if (!latest.isEmpty()) {
+        out.put((byte) latest.size());
+        latest.forEach(voter -> out.putLong(voter.high()).putLong(voter.low()));
       }
       if (origin != null) {
         out.putLong(origin.group());
@@ -90,17 +104,24 @@ public final class BallotSlots {
     private static Kept decode(byte[] bytes) {
       Ballot ballot = Ballot.decode(Arrays.copyOf(bytes, BALLOT_BYTES));
       ByteBuffer in = ByteBuffer.wrap(bytes).position(BALLOT_BYTES);
-      int lost = in.hasRemaining() ? in.get() : 0;
+      int flags = in.hasRemaining() ? in.get() : 0;
+      int lost = flags & ~LATEST_KEPT;
       LogEnd end = lost == END_KNOWN ? new LogEnd(in.getLong(), in.getLong()) : null;
+      List<NodeId> latest = (flags & LATEST_KEPT) == 0 ? List.of() : ids(in, in.get());
       if (!in.hasRemaining()) {
-        return new Kept(ballot, lost != 0, end, null);
+        return new Kept(ballot, lost != 0, end, null, latest);
       }
       long group = in.getLong();
-      List<NodeId> voters = new ArrayList<>();
-      while (in.hasRemaining()) {
-        voters.add(new NodeId(in.getLong(), in.getLong()));
+      List<NodeId> voters = ids(in, in.remaining() / ID_BYTES);
+      return new Kept(ballot, lost != 0, end, new GroupOrigin(group, voters), latest);
+    }
+
+    private static List<NodeId> ids(ByteBuffer in, int count) {
+      List<NodeId> ids = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        ids.add(new NodeId(in.getLong(), in.getLong()));
       }
-      return new Kept(ballot, lost != 0, end, new GroupOrigin(group, voters));
+      return ids;
     }
   }
 
@@ -174,7 +195,7 @@ public final class BallotSlots {
 
   /// The files are damaged or gone, and this node had a ballot.
   void lose() {
-    saved = new Kept(Ballot.LOST, true, null, null);
+    saved = new Kept(Ballot.LOST, true, null, null, List.of());
   }
 
   void renew() {
@@ -182,19 +203,30 @@ public final class BallotSlots {
   }
 
   void save(long nowNanos, Ballot ballot, GroupOrigin origin) {
-    keep(nowNanos, new Kept(ballot, last().doubted(), last().lostEnd(), origin));
+    keep(nowNanos, new Kept(ballot, last().doubted(), last().lostEnd(), origin, latestVoters()));
   }
 
   /// The log may have lost something.
   ///
   /// @param end that it had before; null when it is not known
   void doubt(long nowNanos, @Nullable LogEnd end) {
-    keep(nowNanos, new Kept(last().ballot(), true, end, last().origin()));
+    keep(nowNanos, new Kept(last().ballot(), true, end, last().origin(), latestVoters()));
   }
 
   /// The log holds all again.
   void believe(long nowNanos) {
-    keep(nowNanos, new Kept(last().ballot(), last().origin()));
+    keep(nowNanos, new Kept(last().ballot(), false, null, last().origin(), latestVoters()));
+  }
+
+  /// The voters when the log was last whole. They are kept from the time that this node became the
+  /// only voter or ceased to be it, since an old state would mislead it then; empty before.
+  List<NodeId> latestVoters() {
+    return last().latest();
+  }
+
+  void saveVoters(long nowNanos, List<NodeId> voters) {
+    Kept last = last();
+    keep(nowNanos, new Kept(last.ballot(), last.doubted(), last.lostEnd(), last.origin(), voters));
   }
 
   private Kept last() {
@@ -227,7 +259,9 @@ public final class BallotSlots {
         if (origin == null && !told.isEmpty()) {
           origin = new GroupOrigin(GroupOrigin.UNNUMBERED, told);
         }
-        store(nowNanos, new Kept(read.ballot(), read.doubted(), read.lostEnd(), origin));
+        store(
+            nowNanos,
+            new Kept(read.ballot(), read.doubted(), read.lostEnd(), origin, read.latest()));
       }
       case SlotPairEffect.Damaged _ -> {
         lose();

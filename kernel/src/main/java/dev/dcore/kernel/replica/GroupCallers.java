@@ -7,6 +7,7 @@ import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.Operation;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupCallers {
   /// Raft takes nothing from a node that does not lead.
   private static final byte[] NOTHING = {};
-
-  /// Begins what is said when the policy lets no write be committed.
-  static final String WAIT = "writes wait: ";
 
   /// Commands of the companion that are proposed at once: what others ask comes in between.
   private static final int PROPOSED_MAX = 64;
@@ -210,11 +208,16 @@ final class GroupCallers {
     if (proposal.caller.equals(Caller.NONE)) {
       return false;
     }
+    if (!obstacle.isEmpty() && proposal.operation instanceof Operation.OpenSession) {
+      // Not as a rejection: a client of release 0.2 would never open a session again.
+      proposal.caller.answer(notLeader(Client.WRITES_WAIT + obstacle, null));
+      return true;
+    }
     String refusal = state.refusal(proposal.operation, bytesUnderWay, all);
     if (refusal.isEmpty()
         && !obstacle.isEmpty()
         && proposal.operation instanceof Operation.Execute) {
-      refusal = WAIT + obstacle;
+      refusal = Client.WRITES_WAIT + obstacle;
     }
     if (!refusal.isEmpty()) {
       proposal.caller.answer(new ClientReply.Rejected(refusal));
@@ -246,11 +249,20 @@ final class GroupCallers {
           caller.answer(notLeader(reason, leader));
       case RaftEffect.ReadFailed(Object _, String reason, NodeId leader) ->
           caller.answer(notLeader(reason, leader));
-      case RaftEffect.Reconfigured(Object _, String failure) ->
-          caller
-              .answer()
-              .accept(failure.isEmpty() ? new GroupAnswer.Done() : GroupAnswer.rejected(failure));
+      case RaftEffect.Reconfigured ended -> caller.answer().accept(answerOf(ended));
     }
+  }
+
+  private GroupAnswer answerOf(RaftEffect.Reconfigured ended) {
+    if (ended.isRetryable()) {
+      return new GroupAnswer.Replied(notLeader(ended.failure(), null));
+    }
+    if (ended.isIndeterminate()) {
+      return new GroupAnswer.Replied(new ClientReply.Indeterminate(ended.failure()));
+    }
+    return ended.failure().isEmpty()
+        ? new GroupAnswer.Done()
+        : GroupAnswer.rejected(ended.failure());
   }
 
   private ClientReply notLeader(String reason, @Nullable NodeId leader) {

@@ -291,6 +291,15 @@ final class GroupDisk {
     return ballots.origin();
   }
 
+  /// See [BallotSlots#latestVoters].
+  List<NodeId> latestVoters() {
+    return ballots.latestVoters();
+  }
+
+  void saveVoters(long nowNanos, List<NodeId> voters) {
+    ballots.saveVoters(nowNanos, voters);
+  }
+
   /// Without any other node there is none that relies on a vote.
   void renewBallot() {
     ballots.renew();

@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.TimerQueue;
 import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Boundary;
+import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.DroppedMessages;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.QuorumPolicy;
@@ -31,6 +32,7 @@ import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.StoreAnswer;
 import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.Operation;
@@ -152,6 +154,7 @@ public final class GroupReplica {
     this.disk =
         new GroupDisk(completions, bytes, self, cluster, config, pace, new DiskHeard(), steps);
     this.state = new GroupState(bytes, machine, config.state(), this.disk::onWritten);
+    raft.requireFeatures(() -> machine.featuresInUse(state.replicated().reader()));
     this.log = new GroupLog(pace, this.disk::log, this.disk::toLog, outputs::send);
     this.backlog =
         new GroupBacklog(
@@ -242,7 +245,7 @@ public final class GroupReplica {
     String obstacle = raft.obstacle();
     return obstacle.isEmpty()
         ? odd
-        : GroupCallers.WAIT + obstacle + (odd.isEmpty() ? "" : "; " + odd);
+        : Client.WRITES_WAIT + obstacle + (odd.isEmpty() ? "" : "; " + odd);
   }
 
   /// The state machine's keys to read, until the next entry.
@@ -466,7 +469,14 @@ public final class GroupReplica {
   }
 
   private void read(long nowNanos, Caller caller) {
-    toRaft(nowNanos, new RaftInput.Read(caller));
+    String obstacle = raft.readObstacle();
+    if (obstacle.isEmpty()) {
+      toRaft(nowNanos, new RaftInput.Read(caller));
+    } else {
+      caller.answer(
+          new ClientReply.Rejected(
+              "reads wait until the writes of the last leader meet the policy: " + obstacle));
+    }
   }
 
   private void reconfigure(long nowNanos, List<NodeId> voters, Consumer<GroupAnswer> answer) {
@@ -616,6 +626,7 @@ public final class GroupReplica {
       return;
     }
     compact(nowNanos, raft.carriedOut(state.position()));
+    saveVoters(nowNanos);
     callers.advanceClock(nowNanos);
     if (raft.leads()) {
       callers.trimSessions();
@@ -626,6 +637,20 @@ public final class GroupReplica {
     pace.stateHas(bytes.durable() ? 0 : state.bytes());
     if (pace.due() && disk.checkpointsIdle()) {
       disk.beginCheckpoint(nowNanos, state);
+    }
+  }
+
+  /// Without its log a replica still has to know whether others hold the data.
+  private void saveVoters(long nowNanos) {
+    List<NodeId> saved = disk.latestVoters();
+    List<NodeId> first = origin.voters();
+    boolean beganAlone = first.size() == 1 && first.getFirst().equals(self);
+    if (saved.isEmpty() && beganAlone == raft.votesAlone()) {
+      return;
+    }
+    Configuration now = raft.configuration();
+    if (raft.whole() && !now.joint() && !now.voters().equals(saved) && disk.origin() != null) {
+      disk.saveVoters(nowNanos, now.voters());
     }
   }
 
@@ -751,7 +776,13 @@ public final class GroupReplica {
     toRaft(
         nowNanos,
         new RaftInput.Start(
-            lastBallot, boundary, entries, state.position(), cut, disk.setAside(boundary)));
+            lastBallot,
+            boundary,
+            entries,
+            state.position(),
+            cut,
+            disk.setAside(boundary),
+            disk.latestVoters()));
     // Not before: some ask for the end of the log.
     callers.onOpen();
     if (!disk.readOnly().isEmpty()) {
@@ -878,6 +909,9 @@ public final class GroupReplica {
 
     @Override
     public boolean othersHoldData() {
+      if (!disk.latestVoters().isEmpty()) {
+        return !disk.latestVoters().equals(List.of(self));
+      }
       GroupOrigin kept = disk.origin();
       List<NodeId> first = kept == null ? told : kept.voters();
       return !state.boundary(first).configuration().isOnly(self);

@@ -39,6 +39,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// Commands and questions under way; further ones are refused.
   public static final int OPERATIONS_MAX = 1 << 18;
 
+  /// Begins the reason of a refusal while the quorum policy lets no write be committed.
+  public static final String WRITES_WAIT = "writes wait: ";
+
   /// Commands from the first that is not answered to the last that is sent: fewer than the results
   /// that a session keeps.
   private static final int WINDOW_MAX = 2_048;
@@ -320,6 +323,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         complete(operation, failed(operation, operation.unsettled, reason), effects);
       }
       case ClientReply.NotLeader(String reason, NodeId hint) -> {
+        if (operation == opening && reason.startsWith(WRITES_WAIT)) {
+          // The commands that wait for the session would be refused likewise.
+          while (!unnumbered.isEmpty()) {
+            complete(unnumbered.getFirst(), new Outcome.Rejected(reason), effects);
+          }
+        }
         boolean astray = hint.equals(NodeId.NONE) || ++hops % HOPS_MAX == 0;
         again(operation, hint, reason, astray ? PAUSE_NANOS : 0);
       }

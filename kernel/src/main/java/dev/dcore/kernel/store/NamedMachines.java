@@ -1,6 +1,8 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.store.ReplicatedState.KeySpace;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -138,6 +140,18 @@ public final class NamedMachines implements StateMachine {
   public List<String> features() {
     return named.entrySet().stream()
         .map(each -> feature(each.getKey(), each.getValue().version()))
+        .toList();
+  }
+
+  @Override
+  public List<String> featuresInUse(StateReader state) {
+    KeyRange versions = KeyRange.ofPrefix(new Request("", new byte[0]).versionKey());
+    return state.list(versions, Integer.MAX_VALUE, OrderedView.Order.ASCENDING).stream()
+        .map(
+            each ->
+                new String(each.key(), 1, each.key().length - 1, StandardCharsets.US_ASCII)
+                    + "/"
+                    + Bytes.getInt(each.value(), 0))
         .toList();
   }
 

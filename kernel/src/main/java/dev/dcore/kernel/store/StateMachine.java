@@ -73,6 +73,12 @@ public interface StateMachine {
     return List.of();
   }
 
+  /// Those [#features] that commands have needed so far, also if this replica lacks them. A node
+  /// that lacks one gets no vote.
+  default List<String> featuresInUse(StateReader state) {
+    return List.of();
+  }
+
   /// Work of a replica beside this state machine; a new companion for each replica.
   default Companion companion() {
     return Companion.NONE;

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
 import dev.dcore.kernel.replica.BallotSlots;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
@@ -21,6 +23,7 @@ import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.persistence.DiskDamage;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -73,6 +76,47 @@ final class DamagedReplicaTest {
       assertFalse(status.notes().contains("does not vote"), () -> what + ": " + status.notes());
       written.forEach(
           (key, value) -> assertEquals(value, group.get(damaged, key, ReadLevel.LOCAL), what));
+    }
+  }
+
+  /// What is left of its files says that it is the only voter, so it must not lead with that.
+  @Seeds(SEEDS)
+  void firstVoterOfAGroupThatHasGrownGetsItsDataFromTheOthers(long seed) {
+    SimulatedGroup group = new SimulatedGroup(seed, 3, 1);
+    SimProcess first = group.node(1);
+    group.startAll();
+    group.runFor(5);
+    group.put(first, "key", "needle");
+    if (seed % 3 == 0) {
+      group.request(first, new GroupRequest.Checkpoint(1));
+    }
+    List<NodeId> all = List.of(SimulatedGroup.id(1), SimulatedGroup.id(2), SimulatedGroup.id(3));
+    group.request(first, new GroupRequest.Reconfigure(all));
+    group.put(first, "key", "later");
+    group.runFor(1);
+    group.simulation.processes().forEach(SimProcess::kill);
+    Map<String, byte[]> files = first.disk().image();
+    if (seed % 2 == 0) {
+      assertTrue(files.keySet().removeIf(name -> name.startsWith("wal/")));
+    } else {
+      files.values().forEach(DamagedReplicaTest::damageNeedle);
+    }
+    first.disk().load(files);
+    first.start();
+    group.runFor(10);
+    assertEquals("", group.status(first).stopped());
+    assertNull(group.status(first).raft().leader());
+
+    group.startAll();
+    group.runFor(15);
+    assertEquals("later", group.get(first, "key", ReadLevel.LOCAL));
+    assertFalse(group.status(first).notes().contains("does not vote"));
+  }
+
+  private static void damageNeedle(byte[] file) {
+    int at = new String(file, StandardCharsets.ISO_8859_1).indexOf("needle");
+    if (at >= 0) {
+      file[at] = 'N';
     }
   }
 

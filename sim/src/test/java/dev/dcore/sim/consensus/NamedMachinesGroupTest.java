@@ -118,6 +118,24 @@ final class NamedMachinesGroupTest {
     assertTrue(refusal.contains("a new voter lacks m/1"), refusal);
   }
 
+  /// The state tells that it is in use.
+  @Test
+  void nodeWithoutTheMachineGetsNoVoteWhenAVoterLacksItToo() {
+    group.choosesVoters();
+    startWithMachine();
+    fillCheckpoints();
+    replace(3);
+    lead(3);
+    group.learner();
+    group.learner();
+    group.runFor(45);
+
+    assertEquals(3, group.status(group.leader()).raft().configuration().voters().size());
+    GroupRequest vote = new GroupRequest.ChangeVoters(List.of(SimulatedGroup.id(4)), List.of());
+    String refusal = group.reply(group.leader(), vote).reason();
+    assertTrue(refusal.contains("a new voter lacks m/1"), refusal);
+  }
+
   /// Further replicas get a state then, and no log.
   private void fillCheckpoints() {
     for (int i = 0; i < 100; i++) {
