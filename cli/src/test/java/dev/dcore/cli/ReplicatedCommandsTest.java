@@ -165,34 +165,12 @@ class ReplicatedCommandsTest {
           TIMEOUT,
           () -> elsewhere(here, name).succeeded().out().contains("leads"));
     }
-    // To add a voter again changes nothing. Only an election, which changes who takes it, is a
-    // reason
-    // to try again.
-    Dcore.await(
-        "an attempt without an election",
-        TIMEOUT,
-        () -> {
-          List<Long> terms = terms();
-          String leader = dcore.leader();
-          Dcore.Ended atLeader = elsewhere(here, leader, "--add", leader);
-          Dcore.Ended atFollower = elsewhere(here, other(leader), "--add", leader);
-          if (terms.stream().distinct().count() > 1 || !terms.equals(terms())) {
-            return false;
-          }
-          atLeader.succeeded();
-          atFollower.says(1, leader + " leads the store");
-          return true;
-        });
+    // To add a voter again changes nothing.
+    String leader = dcore.leader();
+    elsewhere(here, leader, "--add", leader).succeeded();
+    elsewhere(here, other(leader), "--add", leader).succeeded();
 
     assertEquals(before, Files.readString(here.resolve(ClusterFile.NAME)));
-  }
-
-  private List<Long> terms() throws Exception {
-    List<Long> terms = new ArrayList<>();
-    for (String name : NAMES) {
-      terms.add(dcore.client(name).get("/v1/group").number("term"));
-    }
-    return terms;
   }
 
   /// Asks an agent that the data directory does not know who votes.

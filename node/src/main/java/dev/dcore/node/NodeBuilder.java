@@ -213,8 +213,9 @@ public final class NodeBuilder {
 
   /// Makes the node one of a consensus group that begins when so many nodes have found each other,
   /// in place of [#voters]: the same number on every node. Each of these has a vote then. Where a
-  /// group is already, the node gets a replica of that. Such a group has up to five voters: nodes
-  /// that keep up get a vote after half a minute, and one that is gone for five minutes is
+  /// group is already, the node gets a replica of that; so none begins before all seeds and members
+  /// have answered. Such a group has up to five voters: later nodes that keep up get a vote after
+  /// half a minute and give it back when they close, and one that is gone for five minutes is
   /// replaced.
   ///
   /// @throws IllegalArgumentException when the number is not between 1 and 15

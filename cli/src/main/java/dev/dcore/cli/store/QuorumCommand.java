@@ -36,8 +36,7 @@ public final class QuorumCommand extends CommandGroup {
     super("choose a command: show, what-if or set");
   }
 
-  /// Asks the leader when it is one of the recorded agents: it hears which voters answer, and only
-  /// it can change the policy.
+  /// Asks the leader when it is one of the recorded agents: it hears which voters answer.
   private static JsonObject ask(
       AgentOptions agents, boolean changes, AgentOptions.Question<JsonObject> question)
       throws CommandFailed, InterruptedException {

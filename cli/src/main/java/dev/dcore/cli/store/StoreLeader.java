@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the agent that leads the replicated store. Only that one changes voters and policy, and
-/// knows how the other replicas stand.
+/// Finds the agent that leads the replicated store. Only that one knows how the other replicas
+/// stand.
 public final class StoreLeader {
   private static final Duration POLL = Duration.ofMillis(100);
 

@@ -77,6 +77,11 @@ public record StoreView(
       return new Replica(name, lag, null, null, null, null, null);
     }
 
+    private Replica noting(String note) {
+      String all = notes == null ? note : note + "; " + notes;
+      return new Replica(name, lag, durable, checkpoint, state, all, stopped);
+    }
+
     public JsonObject json() {
       return new JsonObject()
           .with("name", name)
@@ -132,6 +137,7 @@ public record StoreView(
       commit = Math.max(commit, group.number("commit"));
     }
     Map<String, @Nullable Long> lags = new LinkedHashMap<>();
+    Map<String, String> transfers = new LinkedHashMap<>();
     Votes votes = null;
     if (leader != null) {
       long heard = leader.texts("voters").contains(leader.text("name")) ? 1 : 0;
@@ -141,6 +147,9 @@ public record StoreView(
       for (JsonObject follower : leader.list("followers")) {
         boolean silent = follower.number("heardMillis") > HEARD_MILLIS;
         lags.put(follower.text("name"), silent ? null : follower.numberOrNull("lag"));
+        if (!silent && "snapshot".equals(follower.textOrNull("mode"))) {
+          transfers.put(follower.text("name"), transfer(follower, leader));
+        }
         // A lost replica may have been heard until just now: one that has stopped, or one without
         // its directory, so that its agent has another id.
         String name = follower.text("name");
@@ -164,6 +173,7 @@ public record StoreView(
               group.textOrNull("notes"),
               group.textOrNull("stopped")));
     }
+    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.noting(note)));
     return new StoreView(
         leader == null ? followed : leader.text("name"),
         term,
@@ -174,6 +184,20 @@ public record StoreView(
         List.copyOf(replicas.values()),
         votes,
         conflict(groups));
+  }
+
+  /// How far a follower has received the leader's state.
+  static String transfer(JsonObject follower, JsonObject leader) throws IOException {
+    Long sent = follower.numberOrNull("sentBytes");
+    String receives = "it receives the leader's state";
+    return sent == null
+        ? receives
+        : String.format(
+            Locale.ROOT,
+            "%s: %d of about %d MiB",
+            receives,
+            sent >> 20,
+            Math.max(sent, leader.number("bytes")) >> 20);
   }
 
   private static @Nullable String conflict(List<JsonObject> groups) throws IOException {

@@ -16,6 +16,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,8 +34,11 @@ import picocli.CommandLine.Option;
           + "it, with --add and --remove."
     })
 public final class VotersCommand extends AskingCommand {
-  /// Longer than a new voter has to catch up.
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+  /// The leader waits for as long as a new voter makes progress.
+  private static final Duration CHANGE_TIMEOUT = Duration.ofDays(1);
+
+  /// Between two reports of that progress.
+  private static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
   /// Of an agent that receives the state.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
@@ -106,20 +113,9 @@ public final class VotersCommand extends AskingCommand {
           "the store has no leader, so its voters cannot be changed: start a majority of "
               + "them, or restore a backup with `dcore restore`");
     }
-    if (!agent.get("/v1/group").text("name").equals(leader)) {
-      throw new CommandFailed(
-          leader
-              + " leads the store, and only the leader can change its voters: run this with the "
-              + "data directory of "
-              + leader
-              + " as --data-dir");
-    }
     while (true) {
       try {
-        return agent
-            .within(CHANGE_TIMEOUT)
-            .post("/v1/group/voters", "add", add, "remove", remove)
-            .texts("voterIds");
+        return post(agent).texts("voterIds");
       } catch (AdminClient.Refused e) {
         List<String> receivers = receivers(e, agent.get("/v1/group"), add);
         if (receivers.isEmpty()) {
@@ -131,7 +127,39 @@ public final class VotersCommand extends AskingCommand {
     }
   }
 
-  /// The leader waits only for so long, since it makes no other change meanwhile.
+  /// Asks the agent for its status meanwhile, which also ends the wait when it hangs.
+  private JsonObject post(AdminClient agent) throws IOException, InterruptedException {
+    FutureTask<JsonObject> answer =
+        new FutureTask<>(
+            () ->
+                agent
+                    .within(CHANGE_TIMEOUT)
+                    .post("/v1/group/voters", "add", add, "remove", remove));
+    Thread.ofVirtual().start(answer);
+    try {
+      while (true) {
+        try {
+          return answer.get(REPORT_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+          report(agent.get("/v1/group"));
+        }
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
+    } finally {
+      answer.cancel(true);
+    }
+  }
+
+  private static void report(JsonObject group) throws IOException {
+    for (JsonObject each : group.list("followers")) {
+      if (each.text("mode").equals("snapshot")) {
+        System.err.println("dcore: " + each.text("name") + ": " + StoreView.transfer(each, group));
+      }
+    }
+  }
+
+  /// A leader of release 0.2 gives up after 20 seconds, also while a state is on its way.
   ///
   /// @param group what the leader says of its replica after that refusal
   /// @return names of the agents for which the change is worth another attempt

@@ -20,6 +20,20 @@ class VotersWaitTest {
     assertEquals(List.of(), receivers("another change is in progress", "n4", "snapshot", 80));
   }
 
+  @Test
+  void aTransferOfTheStateShowsItsProgress() throws Exception {
+    String leader =
+        """
+        {"name": "n1", "role": "leader", "term": 2, "commit": 9, "bytes": 209715200,
+         "voters": ["n1"], "followers": [
+           {"name": "n2", "votes": false, "heardMillis": 10, "mode": "snapshot",
+            "sentBytes": 52428800}]}
+        """;
+    assertEquals(
+        "it receives the leader's state: 50 of about 200 MiB",
+        StoreView.of(List.of(JsonObject.parse(leader))).replicas().getLast().notes());
+  }
+
   private static List<String> receivers(String refusal, String added, String mode, int heardMillis)
       throws IOException {
     String group =

@@ -1,9 +1,12 @@
 package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.topology.Zone;
+import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.RaftStatus.Follower;
+import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Choice of the voters of a store that began by itself: up to five, spread over the zones, and
-/// none that is gone for long. Asked by the leader, now and then.
+/// none that is gone for long. It never has fewer than it began with, and a later voter keeps its
+/// vote only while it is a member. Asked on every replica, now and then; only a leader gets
+/// changes.
 public final class VotePolicy {
-  /// A voter that is added or replaced.
+  /// Voters that are added, replaced or removed.
   public record Change(List<NodeId> add, List<NodeId> remove) {
     public Change {
       add = List.copyOf(add);
@@ -48,13 +53,30 @@ public final class VotePolicy {
   /// The time since which a voter is gone, or a replica without a vote keeps up.
   private final Map<NodeId, Long> since = new LinkedHashMap<>();
 
-  /// @param raft the leader's status
+  /// The last start of each member in which it had a vote.
+  private final Map<NodeId, Long> votedInBoot = new LinkedHashMap<>();
+
+  private final List<NodeId> first;
+
+  /// A policy that takes no vote away without giving it to another.
+  public VotePolicy() {
+    this(List.of());
+  }
+
+  /// @param first the voters with which the store began
+  public VotePolicy(List<NodeId> first) {
+    this.first = List.copyOf(first);
+  }
+
+  /// @param raft this replica's status
   /// @return null when the voters are well chosen, or no better choice is safe
   public @Nullable Change next(long nowNanos, RaftStatus raft, List<Member> members) {
     Map<NodeId, Member> alive = new LinkedHashMap<>();
     members.stream().filter(Member::alive).forEach(member -> alive.put(member.id(), member));
+    noteVoters(raft.configuration(), members);
     List<NodeId> gone = new ArrayList<>();
     List<NodeId> ready = new ArrayList<>();
+    boolean shrinks = spare(raft.configuration().voters()) > 0;
     Set<NodeId> seen = new LinkedHashSet<>();
     for (Follower follower : raft.followers()) {
       boolean there = alive.containsKey(follower.id()) && follower.heardAgoNanos() < HEARD_NANOS;
@@ -65,7 +87,11 @@ public final class VotePolicy {
       if (counts) {
         seen.add(follower.id());
         long lasted = nowNanos - since.computeIfAbsent(follower.id(), _ -> nowNanos);
-        if (lasted >= (follower.votes() ? GONE_NANOS : STEADY_NANOS)) {
+        boolean due =
+            follower.votes()
+                ? lasted >= GONE_NANOS || (shrinks && hasLeftLater(follower.id(), members))
+                : lasted >= STEADY_NANOS || isBack(alive.get(follower.id()));
+        if (due) {
           (follower.votes() ? gone : ready).add(follower.id());
         }
       }
@@ -74,9 +100,63 @@ public final class VotePolicy {
     return raft.configuration().joint() ? null : change(raft, gone, ready, alive);
   }
 
-  private static @Nullable Change change(
+  /// The votes to remove before this node leaves: its own, and those of absent voters if the rest
+  /// would have no majority otherwise. Empty when it keeps its vote.
+  public List<NodeId> resigning(NodeId self, Configuration voters, List<Member> members) {
+    Set<NodeId> alive = new LinkedHashSet<>();
+    members.stream().filter(Member::alive).forEach(member -> alive.add(member.id()));
+    if (first.contains(self) || !voters.votes(self) || !voters.decides(alive::contains)) {
+      return List.of();
+    }
+    List<NodeId> rest = new ArrayList<>(voters.all());
+    List<NodeId> removed = new ArrayList<>(List.of(self));
+    rest.stream().filter(id -> !alive.contains(id) && !first.contains(id)).forEach(removed::add);
+    for (int count = 1; count <= Math.min(removed.size(), spare(voters.all())); count++) {
+      rest.remove(removed.get(count - 1));
+      if (2 * rest.stream().filter(alive::contains).count() > rest.size()) {
+        return List.copyOf(removed.subList(0, count));
+      }
+    }
+    return List.of();
+  }
+
+  /// How many of these votes may be removed.
+  private int spare(List<NodeId> voters) {
+    return first.isEmpty() ? 0 : Math.max(0, voters.size() - first.size());
+  }
+
+  private void noteVoters(Configuration voters, List<Member> members) {
+    Set<NodeId> known = new LinkedHashSet<>();
+    for (Member member : members) {
+      known.add(member.id());
+      if (voters.votes(member.id())) {
+        votedInBoot.put(member.id(), Incarnation.boot(member.incarnation()));
+      }
+    }
+    votedInBoot.keySet().retainAll(known);
+  }
+
+  /// Whether it was a voter before its restart.
+  public boolean isBack(@Nullable Member member) {
+    return member != null
+        && Incarnation.boot(member.incarnation())
+            > votedInBoot.getOrDefault(member.id(), Long.MAX_VALUE);
+  }
+
+  /// Whether a later voter has left without giving its vote back.
+  private boolean hasLeftLater(NodeId voter, List<Member> members) {
+    return !first.contains(voter)
+        && members.stream()
+            .anyMatch(each -> each.id().equals(voter) && each.state() == MemberState.LEFT);
+  }
+
+  private @Nullable Change change(
       RaftStatus raft, List<NodeId> gone, List<NodeId> ready, Map<NodeId, Member> alive) {
     List<NodeId> voters = new ArrayList<>(raft.configuration().voters());
+    int spare = Math.min(gone.size(), spare(voters));
+    if (ready.isEmpty() && spare > 0) {
+      return new Change(List.of(), gone.subList(0, spare));
+    }
     // An even number survives no more losses than one less.
     int wanted = !gone.isEmpty() || voters.size() % 2 == 0 ? 1 : 2;
     if (ready.size() < wanted || (gone.isEmpty() && voters.size() + wanted > VOTERS)) {

@@ -12,7 +12,6 @@ import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.founding.Surroundings;
-import dev.dcore.kernel.founding.VotePolicy;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -30,7 +29,6 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.NodeConfig;
-import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.runtime.StoreAnswer;
 import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientCall;
@@ -108,11 +106,6 @@ final class GroupService implements Part, GroupReplica.Outputs {
   /// Why the store does not begin, or empty.
   private String blocked = "";
 
-  /// Of a group that chooses its voters itself.
-  private @Nullable VotePolicy votes;
-
-  private long votesNanos = Long.MAX_VALUE;
-
   GroupService(
       Loop loop,
       NodeConfig config,
@@ -156,15 +149,12 @@ final class GroupService implements Part, GroupReplica.Outputs {
     }
   }
 
-  /// The first voters were found, not typed: the replica opens, if it waits for them, and when it
-  /// leads it sees to it that there are enough.
+  /// The first voters were found, not typed: the replica opens, if it waits for them.
   void useVoters(List<NodeId> first) {
     GroupConfig group = config.group();
     if (group != null && group.awaitsVoters()) {
       begin(group.withVoters(first));
     }
-    votes = new VotePolicy();
-    votesNanos = now();
   }
 
   /// This node, as its founding sees it.
@@ -228,6 +218,11 @@ final class GroupService implements Part, GroupReplica.Outputs {
     return config.group() == null;
   }
 
+  /// Whether other nodes may have replicas of its store.
+  boolean isShared() {
+    return !own();
+  }
+
   private void openOwn() {
     if (own() && client == null && !self.equals(NodeId.NONE)) {
       begin(GroupConfig.ofOwnStore());
@@ -267,7 +262,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
     }
   }
 
-  private void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
+  void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
     if (replica == null) {
       answer.accept(new GroupAnswer.Replied(new ClientReply.NotLeader(absent(), server)));
     } else {
@@ -537,8 +532,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
 
   @Override
   public long deadlineNanos() {
-    long own = Math.min(clientWakeNanos, votesNanos);
-    return replica == null ? own : Math.min(own, replica.deadlineNanos());
+    return replica == null ? clientWakeNanos : Math.min(clientWakeNanos, replica.deadlineNanos());
   }
 
   @Override
@@ -549,25 +543,6 @@ final class GroupService implements Part, GroupReplica.Outputs {
     if (now() >= clientWakeNanos) {
       clientWakeNanos = Long.MAX_VALUE;
       toClient(new ClientInput.Wake());
-    }
-    VotePolicy policy = votes;
-    if (policy != null && now() >= votesNanos) {
-      votesNanos = now() + VotePolicy.PERIOD_NANOS;
-      toReplica(new GroupRequest.AskStatus(), answer -> chooseVoters(policy, answer));
-    }
-  }
-
-  private void chooseVoters(VotePolicy policy, GroupAnswer answer) {
-    if (answer instanceof GroupAnswer.Status status && status.raft().role() == Role.LEADER) {
-      VotePolicy.Change change = policy.next(now(), status.raft(), swim.members());
-      if (change != null) {
-        loop.trace(
-            new RuntimeTrace.VotersChosen(change.add().toString(), change.remove().toString()));
-        toReplica(new GroupRequest.ChangeVoters(change.add(), change.remove()), _ -> {});
-      }
-    } else {
-      // What it has seen as a leader is old when it leads again.
-      votes = new VotePolicy();
     }
   }
 

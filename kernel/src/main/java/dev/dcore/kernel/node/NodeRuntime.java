@@ -58,6 +58,8 @@ public final class NodeRuntime implements Loop {
   private final Services services;
   private final Explanations explanations;
   private final Surveys surveys;
+  private final GroupChanges changes;
+  private final AutomaticVoters voters;
 
   /// The parts that build on membership, in the order in which they are told of events.
   private final List<Part> parts;
@@ -75,7 +77,7 @@ public final class NodeRuntime implements Loop {
   private @Nullable MembersSnapshot remembered;
   private boolean started;
 
-  /// Whether it was told to leave, and does so when the group has let go of its session.
+  /// Whether it was told to leave, and does so when the group has let go of its session and vote.
   private boolean leaving;
 
   private boolean halted;
@@ -145,6 +147,8 @@ public final class NodeRuntime implements Loop {
             this::begin);
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);
+    this.changes = new GroupChanges(services.host("changes"), group::toReplica);
+    this.voters = new AutomaticVoters(services.host("voters"), group::toReplica, changes);
     services.add(factories);
     this.parts = List.of(requests, remembering, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
@@ -241,6 +245,7 @@ public final class NodeRuntime implements Loop {
         if (started) {
           leaving = true;
           group.close();
+          voters.resign();
           leaveWhenClosed();
         } else {
           halt("told to leave before it had started");
@@ -270,6 +275,9 @@ public final class NodeRuntime implements Loop {
           deliver(new Delivery.Health(ticket, swim.viewAgreement(), swim.localHealth()));
       case Command.SendEvent send -> events.onSend(send);
       case Command.UseStore use -> group.onCommand(use);
+      case Command.UseGroup(long ticket, var request)
+          when group.isShared() && GroupChanges.isChange(request) ->
+          changes.submit(request, answer -> deliver(new Delivery.GroupAnswered(ticket, answer)));
       case Command.OfGroup ofGroup -> group.onCommand(ofGroup);
       case Command.Explain explain -> queue.handle(() -> explanations.onExplain(explain));
       case Command.Survey survey -> queue.handle(() -> surveys.onSurvey(survey));
@@ -277,7 +285,7 @@ public final class NodeRuntime implements Loop {
   }
 
   private void leaveWhenClosed() {
-    if (leaving && group.closed()) {
+    if (leaving && group.closed() && !voters.resigning()) {
       leaving = false;
       membership.toSwim(new SwimInput.Leave());
     }
@@ -310,7 +318,12 @@ public final class NodeRuntime implements Loop {
       services.startAll(own);
       seeds.remember(snapshot);
       services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
-      services.ask(new Founding.AskVoters(), group::useVoters);
+      services.ask(
+          new Founding.AskVoters(),
+          first -> {
+            group.useVoters(first);
+            voters.start(own.id(), first);
+          });
       wire.open(() -> halted);
     }
   }
@@ -332,6 +345,7 @@ public final class NodeRuntime implements Loop {
     }
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
+    voters.onMember(event);
   }
 
   // --------------------------------------------------------------------------------- for all parts

@@ -91,6 +91,7 @@ final class GroupRoutes {
         .with("votes", follower.votes())
         .with("mode", follower.mode())
         .with("match", follower.match())
+        .with("sentBytes", follower.sentBytes())
         .with("lag", known ? raft.lastIndex() - follower.match() : null)
         .with("heardMillis", follower.heardAgoNanos() / 1_000_000);
   }

@@ -93,17 +93,6 @@ final class QuorumRoutes {
     boolean force = "true".equals(request.textOrNull("force"));
     Group group = group();
     QuorumPolicy policy = Routes.legal(() -> QuorumPolicy.parse(text));
-    RaftStatus raft = await(group.status()).raft();
-    if (raft.role() != dev.dcore.kernel.consensus.Role.LEADER) {
-      NodeId leader = raft.leader();
-      throw new RequestRefused(
-          409,
-          leader == null
-              ? "the store has no leader, so its policy cannot be changed: start a majority of its"
-                  + " voters"
-              : name(await(group.quorum()), leader)
-                  + " leads the store, and only the leader can change its policy: ask that agent");
-    }
     await(group.setPolicy(policy, force));
     return json(show(List.of()));
   }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,62 @@ final class VotePolicyTest {
     group.runFor(60);
 
     assertTrue(voters().contains(SimulatedGroup.id(silent.index() + 1)));
+  }
+
+  @Test
+  void laterVotersGiveTheirVotesBackWhenTheyLeave() {
+    growTo(5, group).forEach(each -> each.command(new Command.Leave()));
+    group.runFor(3);
+
+    assertEquals(3, voters().size());
+  }
+
+  /// No leader could take their votes away afterwards.
+  @Seeds(5)
+  void aStoreThatBeganAloneOutlivesTwoVotersThatLeaveTogether(long seed) {
+    SimulatedGroup small = new SimulatedGroup(seed, 1, 1);
+    List<SimProcess> later = growTo(3, small);
+    small.request(
+        small.node(1), new GroupRequest.TransferLeadership(SimulatedGroup.id(2 - (int) seed % 2)));
+    small.runFor(2);
+    later.forEach(each -> each.command(new Command.Leave()));
+    small.runFor(5);
+
+    small.put(small.node(1), "key", "value");
+  }
+
+  @Test
+  void aVoterThatRestartsHasItsVoteBackAtOnce() {
+    SimProcess restarted = growTo(5, group).getFirst();
+    restarted.command(new Command.Leave());
+    group.runFor(10);
+    assertEquals(4, voters().size());
+    restarted.start();
+    group.runFor(3);
+
+    assertEquals(5, voters().size());
+  }
+
+  @Test
+  void votesOfTheLostAreRemovedDownToTheFirstNumber() {
+    growTo(5, group).forEach(SimProcess::kill);
+    group.runFor(320);
+    assertEquals(3, voters().size());
+
+    group.node(group.leader() == group.node(1) ? 2 : 1).command(new Command.Leave());
+    group.runFor(320);
+    assertEquals(3, voters().size());
+  }
+
+  /// @return the two later voters
+  private static List<SimProcess> growTo(int voters, SimulatedGroup group) {
+    group.choosesVoters();
+    group.startAll();
+    group.runFor(5);
+    List<SimProcess> later = List.of(group.learner(), group.learner());
+    group.runFor(50);
+    assertEquals(voters, group.status(group.leader()).raft().configuration().voters().size());
+    return later;
   }
 
   private void lead(SimProcess next) {

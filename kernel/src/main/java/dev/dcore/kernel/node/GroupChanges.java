@@ -1,0 +1,244 @@
+package dev.dcore.kernel.node;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// Brings changes of the voters, of the quorum policy and of the leader to the node that leads, and
+/// waits for one through an election. A change is repeated only while it has had no effect.
+final class GroupChanges {
+  private static final String SUBJECT = "group-change";
+  private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
+
+  /// As long as a write waits for a leader.
+  private static final long LEADER_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// The leader answers when a new voter has the whole state. A leader that is lost ends the wait
+  /// earlier.
+  private static final long ANSWER_NANOS = Duration.ofDays(1).toNanos();
+
+  /// A node that forwarded a change waits so long for it to arrive in its own log.
+  private static final long ARRIVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// From a client to a replica, and from there to the leader. Nodes may name each other.
+  private static final int HOPS_MAX = 2;
+
+  private static final int REPLACE = 1;
+  private static final int CHANGE = 2;
+  private static final int POLICY = 3;
+  private static final int TRANSFER = 4;
+
+  private record Forwarded(
+      int kind, int hops, List<NodeId> add, List<NodeId> remove, String policy, boolean force) {}
+
+  /// @param failure empty when it is done
+  /// @param configuration of the node that answers, afterwards
+  private record Result(String failure, boolean indeterminate, byte[] configuration) {}
+
+  private static final RecordCodec<Forwarded> FORWARDED =
+      RecordCodec.plain("forwarded change", Forwarded.class);
+  private static final RecordCodec<Result> RESULT = RecordCodec.plain("result", Result.class);
+
+  private record Change(
+      GroupRequest request, int hops, long deadlineNanos, Consumer<GroupAnswer> answer) {}
+
+  private final Host host;
+  private final BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica;
+  private final Timers<Runnable> timers;
+
+  /// @param replica asks this node's replica; a status comes at once
+  GroupChanges(Host host, BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica) {
+    this.host = host;
+    this.replica = replica;
+    this.timers = host.timers(Runnable::run);
+    host.serve(SUBJECT, (_, body, answer) -> onForwarded(body, answer));
+  }
+
+  static boolean isChange(GroupRequest request) {
+    return request instanceof GroupRequest.Reconfigure
+        || request instanceof GroupRequest.ChangeVoters
+        || request instanceof GroupRequest.SetPolicy
+        || request instanceof GroupRequest.TransferLeadership;
+  }
+
+  /// @param answer called once
+  void submit(GroupRequest request, Consumer<GroupAnswer> answer) {
+    attempt(new Change(request, 0, host.nowNanos() + LEADER_NANOS, answer));
+  }
+
+  private void attempt(Change change) {
+    replica.accept(new GroupRequest.AskStatus(), status -> route(change, status));
+  }
+
+  private void route(Change change, GroupAnswer own) {
+    if (own instanceof GroupAnswer.Status status && status.stopped().isEmpty()) {
+      RaftStatus raft = status.raft();
+      if (raft.role() != Role.LEADER) {
+        forward(change, raft.leader() == null ? NodeId.NONE : raft.leader());
+        return;
+      }
+    } else if (own instanceof GroupAnswer.Replied(ClientReply.NotLeader(var _, NodeId server))) {
+      if (server.equals(NodeId.NONE)) {
+        change.answer().accept(own);
+      } else {
+        forward(change, server);
+      }
+      return;
+    }
+    replica.accept(
+        change.request(),
+        answer -> {
+          if (answer instanceof GroupAnswer.Replied(ClientReply.NotLeader _)) {
+            retry(change);
+          } else {
+            change.answer().accept(answer);
+          }
+        });
+  }
+
+  private void retry(Change change) {
+    if (host.nowNanos() < change.deadlineNanos()) {
+      timers.set(() -> attempt(change), RETRY_NANOS);
+    } else {
+      change
+          .answer()
+          .accept(GroupAnswer.rejected("the store has no leader: start a majority of its voters"));
+    }
+  }
+
+  private void forward(Change change, NodeId to) {
+    Member member = host.member(to);
+    if (member == null || !member.state().participates() || change.hops() >= HOPS_MAX) {
+      retry(change);
+      return;
+    }
+    byte[] body = FORWARDED.encode(forwarded(change.request(), change.hops() + 1));
+    host.call(to, SUBJECT, body, ANSWER_NANOS, outcome -> onOutcome(change, member, outcome));
+  }
+
+  private void onOutcome(Change change, Member asked, Outcome outcome) {
+    switch (outcome) {
+      case Outcome.Ok(byte[] body) -> onResult(change, body);
+      case Outcome.Rejected(String reason) -> {
+        String why = asked.name() + " leads the store and takes no forwarded change (" + reason;
+        change.answer().accept(GroupAnswer.rejected(why + "): ask that agent, or upgrade it"));
+      }
+      case Outcome.Indeterminate(String reason) ->
+          change.answer().accept(indeterminate(reason + "; the change may still complete"));
+    }
+  }
+
+  private void onResult(Change change, byte[] body) {
+    Result result;
+    try {
+      result = RESULT.decode(body);
+    } catch (MalformedFrame e) {
+      change.answer().accept(indeterminate(e.reason()));
+      return;
+    }
+    if (result.failure().isEmpty()) {
+      awaitArrival(change, result.configuration(), host.nowNanos() + ARRIVAL_NANOS);
+    } else if (result.indeterminate()) {
+      change.answer().accept(indeterminate(result.failure()));
+    } else {
+      change.answer().accept(GroupAnswer.rejected(result.failure()));
+    }
+  }
+
+  /// So that the caller reads its own change from this node.
+  private void awaitArrival(Change change, byte[] configuration, long deadlineNanos) {
+    withConfiguration(
+        own -> {
+          if (own.length == 0
+              || Arrays.equals(own, configuration)
+              || host.nowNanos() >= deadlineNanos) {
+            change.answer().accept(new GroupAnswer.Done());
+          } else {
+            timers.set(() -> awaitArrival(change, configuration, deadlineNanos), RETRY_NANOS);
+          }
+        });
+  }
+
+  private void onForwarded(byte[] body, Consumer<Outcome> answer) {
+    Change change;
+    try {
+      Forwarded forwarded = FORWARDED.decode(body);
+      change =
+          new Change(
+              request(forwarded),
+              forwarded.hops(),
+              host.nowNanos() + LEADER_NANOS,
+              done -> withConfiguration(own -> answer.accept(result(done, own))));
+    } catch (MalformedFrame | IllegalArgumentException e) {
+      answer.accept(new Outcome.Rejected(String.valueOf(e.getMessage())));
+      return;
+    }
+    attempt(change);
+  }
+
+  /// @param then gets no bytes on a node without a replica
+  private void withConfiguration(Consumer<byte[]> then) {
+    replica.accept(
+        new GroupRequest.AskStatus(),
+        answer ->
+            then.accept(
+                answer instanceof GroupAnswer.Status status
+                    ? status.raft().configuration().encode()
+                    : new byte[0]));
+  }
+
+  private static Outcome result(GroupAnswer answer, byte[] configuration) {
+    Result result =
+        answer instanceof GroupAnswer.Replied(ClientReply reply)
+            ? new Result(reply.reason(), reply instanceof ClientReply.Indeterminate, configuration)
+            : new Result("", false, configuration);
+    return new Outcome.Ok(RESULT.encode(result));
+  }
+
+  private static GroupAnswer indeterminate(String reason) {
+    return new GroupAnswer.Replied(new ClientReply.Indeterminate(reason));
+  }
+
+  private static Forwarded forwarded(GroupRequest request, int hops) {
+    List<NodeId> none = List.of();
+    if (request instanceof GroupRequest.Reconfigure(var voters)) {
+      return new Forwarded(REPLACE, hops, voters, none, "", false);
+    }
+    if (request instanceof GroupRequest.ChangeVoters(var add, var remove)) {
+      return new Forwarded(CHANGE, hops, add, remove, "", false);
+    }
+    if (request instanceof GroupRequest.SetPolicy(QuorumPolicy policy, boolean force)) {
+      return new Forwarded(POLICY, hops, none, none, policy.toString(), force);
+    }
+    NodeId to = ((GroupRequest.TransferLeadership) request).to();
+    return new Forwarded(TRANSFER, hops, List.of(to), none, "", false);
+  }
+
+  private static GroupRequest request(Forwarded change) {
+    List<NodeId> add = change.add();
+    return switch (change.kind()) {
+      case REPLACE -> new GroupRequest.Reconfigure(add);
+      case CHANGE -> new GroupRequest.ChangeVoters(add, change.remove());
+      case POLICY ->
+          new GroupRequest.SetPolicy(QuorumPolicy.parse(change.policy()), change.force());
+      case TRANSFER ->
+          new GroupRequest.TransferLeadership(add.isEmpty() ? NodeId.NONE : add.getFirst());
+      default -> throw new IllegalArgumentException("it does not know this kind of change");
+    };
+  }
+}
