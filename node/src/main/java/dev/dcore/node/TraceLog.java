@@ -6,6 +6,8 @@ import dev.dcore.kernel.monitoring.Tracer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LoggingEventAware;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Writes trace events to SLF4J's logger `dev.dcore.trace`. It is called on the loop, so it needs
 /// an appender that does not block.
@@ -16,13 +18,26 @@ public final class TraceLog implements Tracer {
   /// The key under which the event itself is in its line, for appenders that want its fields.
   public static final String EVENT = "event";
 
-  private final Logger logger = LoggerFactory.getLogger(LOGGER);
+  private final Logger logger;
+
+  public TraceLog() {
+    this(LoggerFactory.getLogger(LOGGER));
+  }
+
+  TraceLog(Logger logger) {
+    this.logger = logger;
+  }
 
   @Override
   public void trace(long nowNanos, TraceEvent event) {
     Level level = level(event.level());
     if (logger.isEnabledForLevel(level)) {
-      logger.atLevel(level).addKeyValue(EVENT, event).log(TraceText.of(event));
+      LoggingEventBuilder line = logger.atLevel(level);
+      // For other providers SLF4J would print the event before its text, which says the same.
+      if (logger instanceof LoggingEventAware) {
+        line = line.addKeyValue(EVENT, event);
+      }
+      line.log(TraceText.of(event));
     }
   }
 
