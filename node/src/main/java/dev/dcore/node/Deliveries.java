@@ -225,8 +225,13 @@ final class Deliveries implements Outlet {
       case Delivery.Completed completed -> answer(completed.ticket(), completed);
       case Delivery.LeaderChanged _ -> {}
       case Delivery.Surveyed surveyed -> answer(surveyed.ticket(), surveyed);
-      case Delivery.Failed(String reason) -> onFailed(reason);
+      case Delivery.Failed(String reason) -> onFailed(reason, null);
     }
+  }
+
+  @Override
+  public void deliver(Delivery.Failed failed, Throwable cause) {
+    onFailed(failed.reason(), cause);
   }
 
   @Override
@@ -269,12 +274,13 @@ final class Deliveries implements Outlet {
     }
   }
 
-  private void onFailed(String reason) {
+  private void onFailed(String reason, @Nullable Throwable cause) {
     phaseDetail = reason;
     end("the node is stopped: " + reason);
     CALLBACKS.execute(
         () -> {
-          NodeFailed failed = new NodeFailed(reason);
+          NodeFailed failed =
+              cause == null ? new NodeFailed(reason) : new NodeFailed(reason, cause);
           booted.completeExceptionally(failed);
           up.completeExceptionally(failed);
           down.completeExceptionally(failed);

@@ -99,6 +99,8 @@ class ServiceTest {
 
       assertTrue(failed.getMessage().contains("boom in a service"), failed::getMessage);
       assertEquals(Phase.DOWN, node.phase());
+      Throwable down = assertThrows(CompletionException.class, node.whenDown()::join).getCause();
+      assertEquals("boom in a service", down.getCause().getMessage());
     }
   }
 

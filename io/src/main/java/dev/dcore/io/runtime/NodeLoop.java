@@ -482,7 +482,7 @@ public final class NodeLoop implements AutoCloseable {
     try {
       options.tracer().trace(lastNanos, new RuntimeTrace.Halted(reason));
       if (!told) {
-        options.outlet().deliver(new Delivery.Failed(reason));
+        options.outlet().deliver(new Delivery.Failed(reason), bug);
       }
     } catch (RuntimeException e) {
       LOG.error(

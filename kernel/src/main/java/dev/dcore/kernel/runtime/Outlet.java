@@ -6,6 +6,11 @@ package dev.dcore.kernel.runtime;
 public interface Outlet {
   void deliver(Delivery delivery);
 
+  /// On real sockets: an exception has stopped the node.
+  default void deliver(Delivery.Failed failed, Throwable cause) {
+    deliver(failed);
+  }
+
   /// On real sockets: a turn of the loop has ended, and with it a burst of deliveries.
   default void flush() {}
 }
