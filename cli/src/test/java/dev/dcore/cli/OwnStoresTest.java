@@ -65,7 +65,25 @@ class OwnStoresTest {
     dcore.run("kv", "put", "merge/names", "a\r\nb", "--agent", "n1").succeeded();
     dcore.run("kv", "put", "merge/names", "c\na\n", "--agent", "n2").succeeded();
     dcore.run("kv", "put", "merge/last", "older", "--agent", "n2").succeeded();
+    for (String key : new String[] {"gone/deleted", "gone/again", "gone/leased"}) {
+      dcore.run("kv", "put", key, "old", "--agent", "n2").succeeded();
+    }
+    dcore.run("reconcile", "gone/", "--rule", "max").succeeded();
+    dcore.run("kv", "delete", "gone/again", "--agent", "n1").succeeded();
     Thread.sleep(250); // Agents keep the time of a write to a tenth of a second.
+    dcore.run("kv", "delete", "gone/deleted", "--agent", "n1").succeeded();
+    dcore.run("kv", "put", "gone/again", "new", "--agent", "n2").succeeded();
+    dcore.run("kv", "put", "gone/leased", "mine", "--ttl", "1h", "--agent", "n1").succeeded();
+    dcore.run("kv", "delete", "gone/leased", "--agent", "n1").succeeded();
+    assertEquals(
+        """
+        gone/again: new at n2 => new
+        gone/deleted: old at n2; deleted later on another agent
+        gone/leased: old at n2 => old
+        the same on all agents: 0 keys; values written: 2 to n1; keys deleted: 1 at n2
+        """,
+        dcore.run("reconcile", "gone/", "--rule", "max").succeeded().out());
+    assertEquals(1, dcore.run("kv", "get", "gone/deleted", "--agent", "n2").exitCode());
     dcore.run("kv", "put", "merge/last", "newer", "--agent", "n1").succeeded();
 
     String shown =

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 final class Arrivals implements Messenger.Application {
   private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
 
+  /// Begins the refusal of an unknown name, in all releases.
+  static final String NO_HANDLER = "it has no handler for \"";
+
   private static final byte[] NOTHING = {};
 
   /// Begins the names of what nodes ask each other, which they answer until they have left.
@@ -224,7 +227,7 @@ final class Arrivals implements Messenger.Application {
   }
 
   private static Outcome unknown(String name) {
-    return new Outcome.Rejected("it has no handler for \"" + name + "\"");
+    return new Outcome.Rejected(NO_HANDLER + name + "\"");
   }
 
   /// Lets the sender go on. Called for one letter of a lane at a time.

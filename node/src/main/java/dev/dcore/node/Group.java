@@ -328,7 +328,9 @@ public final class Group {
   }
 
   void written(KvAnswer answer) {
-    if (answer instanceof KvAnswer.Stored || answer instanceof KvAnswer.Decided) {
+    if (answer instanceof KvAnswer.Stored
+        || answer instanceof KvAnswer.Decided
+        || answer instanceof KvAnswer.Deleted) {
       onWritten.accept(answer.revision());
     }
   }

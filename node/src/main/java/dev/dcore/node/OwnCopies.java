@@ -1,12 +1,16 @@
 package dev.dcore.node;
 
+import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.reconciliation.Copies;
 import dev.dcore.kernel.reconciliation.Copy;
 import dev.dcore.kernel.reconciliation.Edit;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvDeletions;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class OwnCopies {
   static final String READ = "dcore-keys";
   static final String WRITE = "dcore-edits";
+  static final String DELETIONS = "dcore-deletions";
+
+  /// As [#WRITE]; a member of release 0.2 would write an empty value for a deletion.
+  static final String DELETE = "dcore-deleting-edits";
 
   private static final String SHARED = "it shares its keys with other members";
   private static final int KEYS_MAX = 1_000;
@@ -30,6 +38,11 @@ final class OwnCopies {
 
   record Edits(List<Edit> edits) {}
 
+  record Keys(List<byte[]> keys) {}
+
+  /// @param millis when each key was deleted, or 0
+  record Deletions(List<Long> millis) {}
+
   /// @param failures why an edit was not done, or empty, for each of them
   record Done(List<String> failures) {}
 
@@ -42,7 +55,11 @@ final class OwnCopies {
     Codec json = Codec.JSON_RECORDS;
     Messages messages = node.messages();
     messages.onBeside(READ, (body, _) -> json.encode(read(json.decode(body, Question.class))));
-    messages.onBeside(WRITE, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
+    for (String name : List.of(WRITE, DELETE)) {
+      messages.onBeside(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
+    }
+    messages.onBeside(
+        DELETIONS, (body, _) -> json.encode(deletions(json.decode(body, Keys.class))));
   }
 
   static int bytes(byte[] key, byte[] value) {
@@ -85,6 +102,20 @@ final class OwnCopies {
     return new Copies(copies, found.more(), "");
   }
 
+  private Deletions deletions(Keys asked) throws IOException, InterruptedException {
+    if (!node.store().begun()) {
+      return new Deletions(Collections.nCopies(asked.keys().size(), 0L));
+    }
+    List<Long> millis = new ArrayList<>();
+    try (StateView state = node.store().alone().snapshot()) {
+      for (byte[] key : asked.keys()) {
+        long revision = KvDeletions.revision(state, key);
+        millis.add(revision == 0 ? 0 : times.at(revision));
+      }
+    }
+    return new Deletions(millis);
+  }
+
   private Done write(Edits asked) {
     if (node.sharesKeyValues()) {
       throw new IllegalStateException(SHARED);
@@ -108,7 +139,7 @@ final class OwnCopies {
     if (!decided.succeeded()) {
       return "it was written meanwhile";
     }
-    times.written(decided.revision(), edit.writtenMillis());
+    times.written(decided.revision(), Math.abs(edit.writtenMillis()));
     return "";
   }
 }

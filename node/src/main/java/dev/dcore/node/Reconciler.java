@@ -10,12 +10,14 @@ import dev.dcore.kernel.reconciliation.Rule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 
 /// Merges the keys that each member keeps by itself. Thread-safe.
 record Reconciler(Node node) {
@@ -68,8 +70,65 @@ record Reconciler(Node node) {
           }
         });
     Reconciliation plan = Reconciliation.of(copies, rule);
-    List<Reconciled.Failure> failures = write ? write(plan.decisions(), ids) : List.of();
-    return new Reconciled(plan.decisions(), plan.agreed(), plan.next(), silent, failures);
+    ids.keySet().retainAll(copies.keySet());
+    List<Decision> decisions = withDeletions(plan.decisions(), ids);
+    List<Reconciled.Failure> failures = write ? write(decisions, ids) : List.of();
+    return new Reconciled(decisions, plan.agreed(), plan.next(), silent, failures);
+  }
+
+  /// Asks each member whether it has deleted the keys that it lacks.
+  private List<Decision> withDeletions(List<Decision> decisions, Map<String, String> ids) {
+    Map<String, CompletableFuture<Map<byte[], Long>>> asked = new TreeMap<>();
+    ids.forEach((name, id) -> asked.put(name, deletions(id, lacking(name, decisions))));
+    List<Decision> all = new ArrayList<>();
+    for (Decision decision : decisions) {
+      long millis = 0;
+      String unknown = "";
+      for (var each : asked.entrySet()) {
+        try {
+          if (!decision.copies().containsKey(each.getKey())) {
+            millis = Math.max(millis, each.getValue().join().getOrDefault(decision.key(), 0L));
+          }
+        } catch (CompletionException e) {
+          String why = Deliveries.lineOf(Deliveries.causeOf(e));
+          unknown = each.getKey() + " does not say whether it has deleted it: " + why;
+        }
+      }
+      all.add(
+          unknown.isEmpty()
+              ? decision.deletedAt(millis)
+              : new Decision(
+                  decision.key(), decision.copies(), new byte[0], unknown, new TreeMap<>()));
+    }
+    return all;
+  }
+
+  private static List<byte[]> lacking(String member, List<Decision> decisions) {
+    return decisions.stream()
+        .filter(each -> !each.copies().containsKey(member))
+        .map(Decision::key)
+        .toList();
+  }
+
+  /// @return their times, by key; none of a member whose release does not tell them
+  private CompletableFuture<Map<byte[], Long>> deletions(String id, List<byte[]> keys) {
+    Map<byte[], Long> times = new TreeMap<>(Arrays::compareUnsigned);
+    if (keys.isEmpty()) {
+      return CompletableFuture.completedFuture(times);
+    }
+    return ask(id, OwnCopies.DELETIONS, new OwnCopies.Keys(keys), OwnCopies.Deletions.class)
+        .handle(
+            (found, failure) -> {
+              if (failure == null) {
+                for (int i = 0; i < keys.size(); i++) {
+                  times.put(keys.get(i), found.millis().get(i));
+                }
+              } else if (!Deliveries.lineOf(Deliveries.causeOf(failure))
+                  .contains(Arrivals.NO_HANDLER)) {
+                throw new CompletionException(Deliveries.causeOf(failure));
+              }
+              return times;
+            });
   }
 
   private List<Reconciled.Failure> write(List<Decision> decisions, Map<String, String> ids) {
@@ -81,14 +140,20 @@ record Reconciler(Node node) {
     }
     List<CompletableFuture<List<Reconciled.Failure>>> begun = new ArrayList<>();
     edits.forEach(
-        (name, all) ->
+        (name, all) -> {
+          String id = ids.getOrDefault(name, name);
+          for (List<Edit> alike :
+              all.stream().collect(Collectors.partitioningBy(Edit::deletes)).values()) {
             begun.add(
-                CompletableFuture.supplyAsync(
-                    () -> write(name, ids.getOrDefault(name, name), all), Deliveries.CALLBACKS)));
+                CompletableFuture.supplyAsync(() -> write(name, id, alike), Deliveries.CALLBACKS));
+          }
+        });
     return begun.stream().flatMap(each -> each.join().stream()).toList();
   }
 
   /// In parts, one after the other.
+  ///
+  /// @param edits all of them deletions, or none
   private List<Reconciled.Failure> write(String name, String id, List<Edit> edits) {
     List<Reconciled.Failure> failures = new ArrayList<>();
     int from = 0;
@@ -100,12 +165,11 @@ record Reconciler(Node node) {
         to++;
       }
       List<Edit> part = edits.subList(from, to);
+      String request = part.getFirst().deletes() ? OwnCopies.DELETE : OwnCopies.WRITE;
       List<String> outcomes;
       try {
         outcomes =
-            ask(id, OwnCopies.WRITE, new OwnCopies.Edits(part), OwnCopies.Done.class)
-                .join()
-                .failures();
+            ask(id, request, new OwnCopies.Edits(part), OwnCopies.Done.class).join().failures();
       } catch (CompletionException e) {
         String why = String.valueOf(Deliveries.causeOf(e).getMessage());
         outcomes = part.stream().map(_ -> why).toList();

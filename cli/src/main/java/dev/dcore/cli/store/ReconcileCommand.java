@@ -105,6 +105,7 @@ public final class ReconcileCommand extends AskingCommand {
   static String text(JsonObject answer, boolean preview) throws IOException {
     StringBuilder text = new StringBuilder();
     Map<String, Integer> edits = new TreeMap<>(NaturalOrder.BY_NAME);
+    Map<String, Integer> deletions = new TreeMap<>(NaturalOrder.BY_NAME);
     for (JsonObject key : answer.list("keys")) {
       text.append(KvCommand.key(key)).append(": ").append(copies(key));
       String refusal = key.textOrNull("refusal");
@@ -112,27 +113,37 @@ public final class ReconcileCommand extends AskingCommand {
         text.append("; not merged: ").append(refusal).append('\n');
         continue;
       }
-      text.append(" => ").append(value(key)).append('\n');
-      key.texts("members").forEach(member -> edits.merge(member, 1, Integer::sum));
+      boolean deleted = key.flagOrFalse("deleted");
+      text.append(deleted ? "; deleted later on another agent" : " => " + value(key)).append('\n');
+      key.texts("members")
+          .forEach(member -> (deleted ? deletions : edits).merge(member, 1, Integer::sum));
       JsonObject failures = key.object("failures");
       for (String member : failures.keySet()) {
         text.append("  not written to ").append(ShownText.of(member)).append(": ");
         text.append(failures.text(member)).append('\n');
       }
     }
-    String written =
-        edits.entrySet().stream()
-            .map(each -> each.getValue() + " to " + ShownText.of(each.getKey()))
-            .collect(Collectors.joining(", "));
     text.append("the same on all agents: ").append(Output.count(answer.number("agreed"), "key"));
     text.append(preview ? "; values to write: " : "; values written: ");
-    text.append(written.isEmpty() ? "none" : written).append('\n');
+    text.append(edits.isEmpty() ? "none" : counts(edits, " to "));
+    if (!deletions.isEmpty()) {
+      text.append(preview ? "; keys to delete: " : "; keys deleted: ")
+          .append(counts(deletions, " at "));
+    }
+    text.append('\n');
     JsonObject silent = answer.object("silent");
     for (String member : silent.keySet()) {
       text.append(ShownText.of(member)).append(" was not reached: ");
       text.append(silent.text(member)).append('\n');
     }
     return text.toString();
+  }
+
+  /// `1 to n1, 2 to n3`.
+  private static String counts(Map<String, Integer> byMember, String preposition) {
+    return byMember.entrySet().stream()
+        .map(each -> each.getValue() + preposition + ShownText.of(each.getKey()))
+        .collect(Collectors.joining(", "));
   }
 
   /// `10 at n1, n2; 20 at n3`.

@@ -25,6 +25,25 @@ public record Decision(
     edits = Collections.unmodifiableSortedMap(edits);
   }
 
+  /// Whether the members that have the key delete it.
+  public boolean deletes() {
+    return edits.values().stream().anyMatch(Edit::deletes);
+  }
+
+  /// The decision if a member without the key has deleted it. The deletion wins, whatever the rule,
+  /// unless a copy was written later.
+  ///
+  /// @param millis time of the deletion by that member's wall clock, or 0 for none
+  public Decision deletedAt(long millis) {
+    if (millis <= 0 || copies.values().stream().anyMatch(copy -> copy.writtenMillis() > millis)) {
+      return this;
+    }
+    SortedMap<String, Edit> deletions = new TreeMap<>();
+    copies.forEach(
+        (member, copy) -> deletions.put(member, new Edit(key, NONE, copy.revision(), -millis)));
+    return new Decision(key, copies, NONE, "", deletions);
+  }
+
   /// @param members all that get the value
   static Decision of(
       byte[] key, Iterable<String> members, SortedMap<String, Copy> copies, Rule rule) {

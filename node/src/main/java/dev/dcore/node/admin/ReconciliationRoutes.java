@@ -72,6 +72,7 @@ final class ReconciliationRoutes {
     List<String> members =
         decision.edits().keySet().stream().filter(each -> !failures.containsKey(each)).toList();
     return json.withBytes("value", "encoding", decision.value())
+        .with("deleted", decision.deletes())
         .with("members", members)
         .with("failures", failures);
   }

@@ -1,7 +1,5 @@
 package dev.dcore.node.admin;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import static dev.dcore.node.admin.Routes.await;
 import static dev.dcore.node.admin.Routes.json;
 
@@ -17,8 +15,10 @@ import dev.dcore.node.KeptMessage;
 import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Node;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Routes about topics that keep their messages. Bodies are passed on as they come.
 final class TopicRoutes {

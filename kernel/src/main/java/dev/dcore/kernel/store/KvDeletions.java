@@ -1,0 +1,25 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.ReplicatedState.KeySpace;
+import java.util.List;
+
+/// Deletions of keys, as far back as a state keeps replaced versions.
+public final class KvDeletions {
+  private KvDeletions() {}
+
+  /// The revision that deleted a key.
+  ///
+  /// @return 0 when the key is there, went with a lease, or was not deleted since the horizon
+  public static long revision(StateView state, byte[] key) {
+    byte[] data = KeySpace.MACHINE.in(KvState.data(key));
+    List<Entry> changes = state.changes(KvOp.only(data), state.horizon(), Integer.MAX_VALUE);
+    if (changes == null || changes.isEmpty() || !changes.getLast().tombstone()) {
+      return 0;
+    }
+    long revision = changes.getLast().position();
+    Entry deleted = state.get(data, revision - 1);
+    return deleted == null || KvState.leaseOfData(deleted) != 0 ? 0 : revision;
+  }
+}
