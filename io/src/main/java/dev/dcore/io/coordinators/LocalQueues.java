@@ -19,6 +19,9 @@ final class LocalQueues {
   /// so that the next one is already in place when the holder lets go.
   static final int ADMITTED_MAX = 4;
 
+  /// The same for callers that do not exclude each other, such as readers: they come in together.
+  static final int SHARING_ADMITTED_MAX = 64;
+
   private final Map<String, Line> lines = new HashMap<>();
 
   /// The callers of one lock.
@@ -32,7 +35,7 @@ final class LocalQueues {
     private @Nullable CompletableFuture<KvAnswer> query;
 
     void advance() {
-      if (entering == null && admitted < ADMITTED_MAX && !waiting.isEmpty()) {
+      if (entering == null && !waiting.isEmpty() && admitted < waiting.getFirst().admittedMax) {
         Turn next = waiting.removeFirst();
         entering = next;
         admitted++;
@@ -42,9 +45,11 @@ final class LocalQueues {
   }
 
   /// Puts a caller at the end of a lock's queue.
-  synchronized Turn join(String lock) {
+  ///
+  /// @param competes whether it takes what a caller of its own kind could have had
+  synchronized Turn join(String lock, boolean competes) {
     Line line = lines.computeIfAbsent(lock, _ -> new Line());
-    Turn turn = new Turn(lock, line);
+    Turn turn = new Turn(lock, line, competes ? ADMITTED_MAX : SHARING_ADMITTED_MAX);
     line.waiting.add(turn);
     line.advance();
     return turn;
@@ -54,16 +59,27 @@ final class LocalQueues {
   final class Turn implements AutoCloseable {
     private final String lock;
     private final Line line;
+    private final int admittedMax;
     private final CompletableFuture<@Nullable Void> admission = new CompletableFuture<>();
 
-    private Turn(String lock, Line line) {
+    private Turn(String lock, Line line, int admittedMax) {
       this.lock = lock;
       this.line = line;
+      this.admittedMax = admittedMax;
     }
 
     /// Done when the caller may enter the store's queue.
     CompletableFuture<?> admission() {
       return admission;
+    }
+
+    /// How many callers wait in the program before this one, counted up to a limit.
+    long ahead(int limit) {
+      synchronized (LocalQueues.this) {
+        return admission.isDone()
+            ? 0
+            : line.waiting.stream().takeWhile(each -> each != this).limit(limit).count();
+      }
     }
 
     /// Reports that the caller's request to enter is on its way.

@@ -49,7 +49,12 @@ public final class Lock {
   /// @param ahead prefix of the keys that a contender waits for
   /// @param all prefix of the keys of all contenders
   /// @param permits how many may hold it at a time
-  record Queue(String own, String ahead, String all, int permits) {}
+  record Queue(String own, String ahead, String all, int permits) {
+    /// Whether its contenders wait for each other.
+    boolean competes() {
+      return own.startsWith(ahead);
+    }
+  }
 
   /// @param gate which only one contender passes at a time, or null
   Lock(SessionLoop loop, String name, String holder, Queue queue, @Nullable Lock gate) {
@@ -68,14 +73,15 @@ public final class Lock {
   /// @throws IllegalArgumentException when others hold a semaphore with another number of permits
   public Grant acquire(Duration atMost) throws KvStoreFailed, InterruptedException {
     long end = SessionLoop.after(atMost);
-    try (LocalQueues.Turn turn = loop.callers().join(queue.all + queue.permits)) {
+    try (LocalQueues.Turn turn = loop.callers().join(queue.all + queue.permits, queue.competes())) {
       awaitAdmission(turn, end);
       return acquire(turn, end);
     }
   }
 
-  /// A caller whose time is over waits on while the lock is free for it: those ahead of it then
-  /// only delay it. When the session loop closes, each admitted caller fails and admits the next.
+  /// A caller whose time is over waits on while enough is free for it and those ahead of it, who
+  /// then only delay it. When the session loop closes, each admitted caller fails and admits the
+  /// next.
   private void awaitAdmission(LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
@@ -101,8 +107,9 @@ public final class Lock {
     }
     try {
       return StoreCalls.await(answer, KvAnswer.Found.class).items().stream()
-              .filter(item -> Names.text(item.key()).startsWith(queue.ahead))
-              .count()
+                  .filter(item -> Names.text(item.key()).startsWith(queue.ahead))
+                  .count()
+              + (queue.competes() ? turn.ahead(queue.permits) : 0)
           < queue.permits;
     } catch (KvStoreFailed e) {
       throw unanswered(String.valueOf(e.getMessage()));

@@ -70,7 +70,7 @@ class CrowdTest {
     Lock lock = read ? crowded.readLock("l") : crowded.lock("l");
     Grant first = other.lock("l").acquire(LONG);
     List<Future<Long>> patient = crowd(() -> token(lock));
-    awaitContenders(lock, 1 + LocalQueues.ADMITTED_MAX);
+    awaitContenders(lock, 1 + (read ? LocalQueues.SHARING_ADMITTED_MAX : LocalQueues.ADMITTED_MAX));
     int before = counted.commands.get();
 
     for (int i = 0; i < 20; i++) {
@@ -87,6 +87,21 @@ class CrowdTest {
     assertEquals(CROWD, granted(crowd(() -> crowded.readLock("r").acquire(Duration.ZERO))));
     assertEquals(20, granted(crowd(() -> crowded.semaphore("s", 20).acquire(Duration.ZERO))));
     assertEquals(1, granted(crowd(() -> crowded.lock("l").acquire(Duration.ZERO))));
+  }
+
+  @Test
+  void aCallerGivesUpInTimeWhenThoseAheadWillTakeWhatIsFree() throws Exception {
+    Lock semaphore = crowded.semaphore("s", 3);
+    semaphore.acquire(LONG).close();
+    counted.open = new CompletableFuture<>();
+    List<Future<Long>> patient = crowd(() -> token(semaphore));
+    int before = counted.queries.get();
+
+    assertThrows(NotGranted.class, () -> semaphore.acquire(Duration.ZERO));
+
+    assertEquals(before + 1, counted.queries.get());
+    counted.open.complete(true);
+    assertEquals(CROWD, all(patient).size());
   }
 
   /// A contender that missed its notice would look again only after half a minute.
@@ -227,10 +242,11 @@ class CrowdTest {
     return assertThrows(ExecutionException.class, call::get).getCause();
   }
 
-  /// Counts commands and watches, and holds commands back until it is open.
+  /// Counts calls, and holds commands back until it is open.
   private final class Counted implements KvStore {
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger watches = new AtomicInteger();
+    private final AtomicInteger queries = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
 
     @Override
@@ -246,6 +262,7 @@ class CrowdTest {
 
     @Override
     public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+      queries.incrementAndGet();
       return memory.ask(query, level);
     }
 
