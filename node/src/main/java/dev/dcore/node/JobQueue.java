@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -157,39 +156,32 @@ public final class JobQueue<T> {
   }
 
   /// Gives a job back without counting the attempt, for a reason of the worker: it stops, or cannot
-  /// run any job. While voters of release 0.2 remain, the attempt does count, and a job that would
-  /// be dead gets all its attempts again.
+  /// run any job. While replicas of release 0.2 remain, the attempt does count, and a job that
+  /// would be dead gets all its attempts again.
   ///
   /// @param delay time before a worker may take it
   /// @return as for [#ack]
   public CompletableFuture<Boolean> giveBack(String receipt, Duration delay) {
     return ofReceipt(
         receipt,
-        (number, taken) -> {
-          QueueCancellation back =
-              new QueueCancellation.GiveBack(name, number, taken, nanos(delay));
-          return Deliveries.supply(
-              () -> giveBack(back, new QueueCommand.Release(name, number, taken, nanos(delay))));
-        });
+        (number, taken) ->
+            cancel(new QueueCancellation.GiveBack(name, number, taken, nanos(delay)))
+                .exceptionallyCompose(
+                    failure ->
+                        Deliveries.causeOf(failure) instanceof GroupFailed refused
+                                && QueueMachine.isUnsupported(String.valueOf(refused.getMessage()))
+                            ? releaseAlive(
+                                new QueueCommand.Release(name, number, taken, nanos(delay)))
+                            : CompletableFuture.failedFuture(failure)));
   }
 
-  /// A command that is refused again, by a leader that answers, is too new for the voters.
-  private int giveBack(QueueCancellation back, QueueCommand.Release instead) {
-    for (int tries = 0; tries < 2; tries++) {
-      try {
-        return cancel(back).join();
-      } catch (CompletionException e) {
-        if (!(e.getCause() instanceof GroupFailed failed) || failed.indeterminate()) {
-          throw e;
-        }
-        var _ = now().join();
-      }
-    }
-    int released = changed(instead).join();
-    if (released > 0) {
-      var _ = retry(instead.number()).join();
-    }
-    return released;
+  private CompletableFuture<Integer> releaseAlive(QueueCommand.Release release) {
+    return changed(release)
+        .thenCompose(
+            jobs ->
+                jobs == 0
+                    ? CompletableFuture.completedFuture(0)
+                    : retry(release.number()).thenApply(_ -> jobs));
   }
 
   /// Keeps a job for longer.
@@ -240,7 +232,7 @@ public final class JobQueue<T> {
     return all(() -> changed(new QueueCommand.Delete(name, 0)), 0);
   }
 
-  /// Deletes all jobs that were put before this call, whatever their state. It fails while voters
+  /// Deletes all jobs that were put before this call, whatever their state. It fails while replicas
   /// of release 0.2 remain.
   ///
   /// @return how many there were

@@ -235,8 +235,12 @@ final class WorkCommand extends QueueCommand.OfQueue
     try {
       boolean _ = ask("release", "released", job, "delay", delay.toMillis(), "counted", false);
     } catch (CommandFailed _) {
-      // An agent of release 0.2 knows no such parameter, and counts every attempt.
-      boolean _ = ask("release", "released", job, "delay", delay.toMillis());
+      // An agent of release 0.2 counts every attempt. At least the job is not left dead.
+      if (ask("release", "released", job, "delay", delay.toMillis())) {
+        var _ =
+            agents.insist(
+                agent -> agent.post("/v1/queue/retry", "queue", queue, "job", job.number()), null);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Companion;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
@@ -44,7 +45,20 @@ public final class QueueMachine implements StateMachine {
   /// The version that brought [QueueCancellation].
   private static final int CANCELLATIONS_VERSION = 2;
 
+  /// The store's version of the same release. Unlike that of a named state machine, it is allowed
+  /// only when replicas without a vote know it too: they would stop at an unknown command.
+  private static final int STORE_VERSION = 3;
+
   private static final String COMMAND = "a command to a queue";
+  private static final String UNREADABLE = COMMAND + " cannot be read: ";
+  private static final String TOO_NEW =
+      "not all agents of the store support this command yet; upgrade all of them";
+
+  /// Whether a leader refused a [QueueCancellation] because it, or another replica, runs an earlier
+  /// release. Released leaders say so only in words.
+  public static boolean isUnsupported(String refusal) {
+    return refusal.contains(TOO_NEW) || refusal.contains(UNREADABLE);
+  }
 
   @Override
   public int version() {
@@ -153,14 +167,17 @@ public final class QueueMachine implements StateMachine {
   public String refusal(byte[] command, StateReader state) {
     try {
       return isCancellation(command)
-          ? refusal(QueueMessages.CANCELLATIONS.decode(command))
+          ? refusalOf(QueueMessages.CANCELLATIONS.decode(command), state)
           : refusalOf(QueueMessages.COMMANDS.decode(command), state);
     } catch (MalformedFrame e) {
-      return COMMAND + " cannot be read: " + e.reason();
+      return UNREADABLE + e.reason();
     }
   }
 
-  private static String refusal(QueueCancellation decoded) {
+  private static String refusalOf(QueueCancellation decoded, StateReader state) {
+    if (NamedMachines.storeVersion(state) < STORE_VERSION) {
+      return TOO_NEW;
+    }
     String name = NamedRules.name("a queue's name", decoded.queue());
     return name.isEmpty() && decoded instanceof QueueCancellation.GiveBack back
         ? NamedRules.time("a delay", 0, back.delayNanos())

@@ -59,6 +59,14 @@ final class Jobs {
     }
   }
 
+  /// @param storeVersion what the leader allows first
+  String refusal(QueueCancellation command, int storeVersion) throws Exception {
+    byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(storeVersion)).encode();
+    var _ = machine.state().apply(machine.state().position() + 1, entry);
+    return new QueueMachine()
+        .refusal(QueueMessages.CANCELLATIONS.encode(command), machine.state().reader());
+  }
+
   void beginEra(long position) {
     machine.state().beginEra(position, new TreeMap<>());
   }

@@ -63,6 +63,14 @@ class QueueMachineTest {
   }
 
   @Test
+  void cancellationsWaitUntilEveryReplicaKnowsThem() throws Exception {
+    QueueCancellation clear = new QueueCancellation.Clear("q", 0);
+
+    assertTrue(QueueMachine.isUnsupported(jobs.refusal(clear, 2)));
+    assertEquals("", jobs.refusal(clear, 3));
+  }
+
+  @Test
   void clearingDeletesJobsInEveryStateButNoLaterOnes() {
     for (String body : List.of("dead", "taken", "waiting")) {
       long _ = jobs.put(1, body, 1);
