@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Needs;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,29 @@ class ZooKeeperLeasesIT {
 
     var _ = Recovery.await("the key expires", this::items, List::isEmpty);
     assertNothingIsLeft();
+  }
+
+  /// The test shortens the lease and then renews it by hand, so no other timer ends it.
+  @Test
+  void aLeaseThatIsKeptAliveWhileItsExpiryIsInFlightStays() throws Exception {
+    long lease = grant(LONG);
+    execute(new KvOp.Put(KEY, KEY, lease));
+    store.close();
+    try (Wire wire = servers.wire()) {
+      Wire.Hold atOnce = wire.hold();
+      store = wire.connect(name);
+      raw.setData(space.leaseNode(lease), ByteBuffer.allocate(9).putLong(1).array(), -1);
+      atOnce.awaitRequest();
+      byte[] renewed = ByteBuffer.allocate(9).putLong(LONG.toNanos()).array();
+      raw.setData(space.leaseNode(lease), renewed, -1);
+      Wire.Hold byTombstone = wire.hold();
+      atOnce.release();
+      byTombstone.awaitRequest();
+      byTombstone.release();
+
+      assertInstanceOf(KvAnswer.Granted.class, get(store.keepAlive(lease)));
+      assertEquals(lease, items().getFirst().lease());
+    }
   }
 
   @Test
