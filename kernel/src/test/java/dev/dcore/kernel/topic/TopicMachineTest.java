@@ -180,11 +180,14 @@ class TopicMachineTest {
   }
 
   private void upgrade() throws UnknownCommand {
-    Operation upgrade =
-        Operation.Execute.once(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade()));
+    apply(Operation.Execute.once(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade())));
+  }
+
+  private void apply(Operation operation) throws UnknownCommand {
     ReplicatedState state = topics.state();
     var _ =
-        state.apply(state.position() + 1, new ReplicatedEntry(state.nowNanos(), upgrade).encode());
+        state.apply(
+            state.position() + 1, new ReplicatedEntry(state.nowNanos(), operation).encode());
   }
 
   private void restore(long era) {
@@ -201,6 +204,19 @@ class TopicMachineTest {
     assertEquals(1, publish(1, "as the older voter numbers it"));
     upgrade();
     assertEquals("", refusal(publish, ".topic/2"));
+  }
+
+  @Test
+  void moveOfASubscriberThatIsReadUpgradesOnlyWhenNoReplicaIsOlder() throws UnknownCommand {
+    TopicCommand move = new TopicCommand.Move("t", "s", 1);
+    assertEquals("", refusal(move, ".topic/1"), "older voters know the first command");
+    long reader = follow(1, 0, 1, 10).reader();
+    assertEquals("", refusal(move, ".topic/2"));
+
+    apply(new Operation.AllowVersion(3));
+    assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(move, ".topic/2"));
+    var _ = follow(2, reader, 1, 0);
+    assertEquals("", refusal(move, ".topic/2"));
   }
 
   @Test
