@@ -30,6 +30,9 @@ final class Asked<A> extends CompletableFuture<A> {
   private volatile @Nullable Thread waiter;
   private boolean held;
 
+  /// Under which the loop answers, or 0 before it is asked.
+  long ticket;
+
   /// @param reader makes the value; what it throws fails the future
   /// @param failure makes the reason from that of the reader, or of the node when there is no
   ///   answer

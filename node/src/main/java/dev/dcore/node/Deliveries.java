@@ -6,6 +6,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -164,6 +166,15 @@ final class Deliveries implements Outlet {
     return answer;
   }
 
+  /// Fails an answer of [#ask] when the time is over. It then no longer counts as an open request.
+  <A> CompletableFuture<A> within(CompletableFuture<A> answer, Duration timeout) {
+    long ticket = ((Asked<A>) answer).ticket;
+    // The timer's thread serves the whole process, and must not run what hangs on the future.
+    return answer
+        .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
+        .whenCompleteAsync((_, _) -> asked.remove(ticket), CALLBACKS);
+  }
+
   Feed<StableView> stableViews() {
     return stableViews;
   }
@@ -301,6 +312,9 @@ final class Deliveries implements Outlet {
   private <C, T> boolean send(
       Predicate<C> loop, LongFunction<C> command, Map<Long, ? super T> waiting, T waiter) {
     long ticket = nextTicket.getAndIncrement();
+    if (waiter instanceof Asked<?> answer) {
+      answer.ticket = ticket;
+    }
     waiting.put(ticket, waiter);
     boolean taken = loop.test(command.apply(ticket)) && stopped.isEmpty();
     if (!taken) {

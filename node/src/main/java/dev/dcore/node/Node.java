@@ -579,6 +579,12 @@ public final class Node implements AutoCloseable {
     return ask(question, answer -> answer, failure -> failure);
   }
 
+  /// As [#ask(Question)], and fails with `TimeoutException` when the service has not answered in
+  /// time. A later answer is dropped.
+  public <A> CompletableFuture<A> ask(Question<A> question, Duration timeout) {
+    return deliveries.within(ask(question), timeout);
+  }
+
   /// As [#ask(Question)], for a value that is made of the answer.
   ///
   /// @param failure makes the reason why there is none

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +81,23 @@ class ServiceTest {
           assertThrows(CompletionException.class, () -> node.ask(new Names.Unanswered()).join());
 
       assertEquals("no service of this node answers Unanswered", failed.getCause().getMessage());
+    }
+  }
+
+  @Test
+  void questionThatIsNotAnsweredInTimeFails() throws Exception {
+    Service.Factory silent =
+        host -> {
+          host.answer(Names.Unanswered.class, (_, _) -> {});
+          return new Names("one", host);
+        };
+    try (Node node = start("n1", silent)) {
+      var unanswered = node.ask(new Names.Unanswered(), Duration.ofMillis(1));
+
+      assertInstanceOf(
+          TimeoutException.class,
+          assertThrows(CompletionException.class, unanswered::join).getCause());
+      assertEquals(List.of("one"), node.ask(new Names.AllNames(), Duration.ofMinutes(1)).join());
     }
   }
 
