@@ -106,6 +106,27 @@ class BackupTest {
     assertTrue(refusal.contains("holds no replica"), refusal);
   }
 
+  @Test
+  void theBackupOfASoleVoterHasTheEntriesBeforeTheDamageOfItsLog() throws Exception {
+    Path backup = directory.resolve("backup");
+    Path home = directory.resolve("n1");
+    try (Node node = start(home, List.of(Node.identity(home)))) {
+      for (String key : List.of("intact", "damaged, with its batch", "later")) {
+        node.keyValues().put(key, "value");
+      }
+    }
+    Path segment = home.resolve("wal/0000000000000001.log");
+    String log = Files.readString(segment, StandardCharsets.ISO_8859_1);
+    Files.writeString(segment, log.replace("damaged", "DAMAGED"), StandardCharsets.ISO_8859_1);
+
+    List<String> notes = Group.backupAlone(home, backup);
+
+    assertTrue(notes.getFirst().contains("from there on are missing"), notes::toString);
+    assertFalse(NodeStore.inspect(backup).confirmed());
+    String saved = Files.readString(backup, StandardCharsets.ISO_8859_1);
+    assertTrue(saved.contains("intact") && !saved.contains("later"));
+  }
+
   private static List<Object> contents(Path home) throws IOException {
     List<Object> contents = new ArrayList<>();
     try (Stream<Path> files = Files.walk(home)) {

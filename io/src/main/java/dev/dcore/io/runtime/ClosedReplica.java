@@ -118,7 +118,7 @@ public final class ClosedReplica implements GroupReplica.Outputs {
               Choices.seeded(self.low(), "backup"),
               this,
               new Steps(false, _ -> {}));
-      replica.open(MonotonicClock.nowNanos());
+      replica.openCopy(MonotonicClock.nowNanos());
       replica.request(
           MonotonicClock.nowNanos(), new GroupRequest.TakeAll(true), said -> answer = said);
       while (true) {

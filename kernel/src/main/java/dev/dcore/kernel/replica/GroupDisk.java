@@ -73,6 +73,9 @@ final class GroupDisk {
     /// Whether other nodes vote in the group: they hold all that was agreed on.
     boolean othersHoldData();
 
+    /// Whether a damaged log is salvaged even if no other node holds what it has lost.
+    boolean salvagesAlone();
+
     /// Nothing is written any more.
     void failed(String reason);
 
@@ -188,7 +191,7 @@ final class GroupDisk {
   /// Begins another log in place of one that cannot be used, when other nodes hold what this
   /// replica has lost; else it stops.
   void renewLog(long nowNanos, String damage) {
-    if (renewed || !heard.othersHoldData()) {
+    if (renewed || !(heard.othersHoldData() || heard.salvagesAlone())) {
       heard.failed(damage + "; no other replica has the data: restore a backup");
       return;
     }
@@ -196,7 +199,7 @@ final class GroupDisk {
     if (ballots.origin() == null) {
       ballots.lose();
     }
-    note(damage + LOSES);
+    note(damage + (heard.salvagesAlone() ? "; the entries from there on are missing" : LOSES));
     toLog(new LogInput.Close(), nowNanos);
   }
 
@@ -219,6 +222,10 @@ final class GroupDisk {
     } else {
       heard.failed("the files of a damaged log cannot be renamed: " + failure);
     }
+  }
+
+  boolean keepsDamagedLog() {
+    return damaged.kept();
   }
 
   Log log() {

@@ -121,6 +121,13 @@ public final class GroupReplica {
   /// Up to here entries are to be applied.
   private long committed;
 
+  /// Whether the backend would block the loop. Entries then wait for a checkpoint, which flushes
+  /// it.
+  private boolean congested;
+
+  /// Whether it is opened only to take its state, in a copy of its files.
+  private boolean copied;
+
   /// The end of the log as it was found.
   private long found;
 
@@ -177,6 +184,13 @@ public final class GroupReplica {
   public void open(long nowNanos) {
     disk.open(nowNanos);
     heed(nowNanos);
+  }
+
+  /// Opens a copy of a replica's files, only to take its state. A damaged log gives what is intact,
+  /// also where no other replica has the rest.
+  public void openCopy(long nowNanos) {
+    copied = true;
+    open(nowNanos);
   }
 
   /// Asks for something.
@@ -310,7 +324,7 @@ public final class GroupReplica {
       last.backend().close();
       return GroupAnswer.rejected("this replica holds nothing: ask another voter");
     }
-    if (!raft.votesAlone()) {
+    if (!raft.votesAlone() || (copied && disk.keepsDamagedLog())) {
       last.markUnconfirmed();
     }
     return new GroupAnswer.Snapshot(last.snapshot());
@@ -410,7 +424,8 @@ public final class GroupReplica {
   }
 
   private boolean appliesMore() {
-    return !intake.replaces() && state.position() < committed;
+    boolean paused = congested && !disk.checkpointsIdle();
+    return !intake.replaces() && state.position() < committed && !paused;
   }
 
   public void onWoken(long nowNanos) {
@@ -605,8 +620,8 @@ public final class GroupReplica {
       toRaft(nowNanos, new RaftInput.ChunkRead(to, chunk));
     } else {
       disk.note(
-          "a value in the store is too large to send, so replicas that need the whole "
-              + "state cannot get it: replace the value by smaller ones");
+          "a key in the store is too large to send, so replicas that need the whole "
+              + "state cannot get it: replace the key by a shorter one");
     }
   }
 
@@ -635,7 +650,8 @@ public final class GroupReplica {
     callers.serve();
     // A flush writes what is new, however much there is.
     pace.stateHas(bytes.durable() ? 0 : state.bytes());
-    if (pace.due() && disk.checkpointsIdle()) {
+    congested = bytes.congested();
+    if ((pace.due() || congested) && disk.checkpointsIdle()) {
       disk.beginCheckpoint(nowNanos, state);
     }
   }
@@ -905,6 +921,11 @@ public final class GroupReplica {
       FormerStore read = disk.former(bytes);
       former = read;
       read.begin(nowNanos);
+    }
+
+    @Override
+    public boolean salvagesAlone() {
+      return copied;
     }
 
     @Override

@@ -48,6 +48,21 @@ final class GroupPaceTest {
     assertTrue(log <= LOG_BYTES_MAX, "its log has " + log + " bytes");
   }
 
+  /// These writes are too few for a checkpoint by their size.
+  @Test
+  void aCongestedBackendIsFlushedAndTheWritesGoOn() {
+    SimProcess node = group.node(1);
+    node.keepState();
+    group.startAll();
+    group.runFor(1);
+
+    for (int i = 0; i < 500; i++) {
+      group.put(node, "key", "value" + i);
+    }
+
+    assertTrue(group.status(node).checkpoint() > 0);
+  }
+
   @Test
   void oneCheckpointThatFailsDoesNotStopIt() {
     SimProcess node = started();
