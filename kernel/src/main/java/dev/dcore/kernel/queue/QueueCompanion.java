@@ -39,6 +39,11 @@ final class QueueCompanion extends WakingCompanion {
   }
 
   @Override
+  public long awaitedNanos(StateHistory state) {
+    return QueueState.nextDueNanos(state);
+  }
+
+  @Override
   public byte[] askedAsLeader(long nowNanos, byte[] question, StateHistory state)
       throws UnknownQuery {
     return QueueMachine.answer(question, state, state.nowNanos() + nowNanos - appliedNanos);

@@ -127,6 +127,24 @@ final class QueueState {
     return new KeyRange(order(queue, last, nowNanos + 1, 0), order(queue, last, Long.MAX_VALUE, 0));
   }
 
+  /// The next time at which a job of any queue becomes due or dead, or `Long.MAX_VALUE`. It reads
+  /// at most four keys of each queue.
+  static long nextDueNanos(StateReader state) {
+    long next = Long.MAX_VALUE;
+    byte[] end = {ORDER + 1};
+    for (byte[] from = {ORDER}; ; ) {
+      List<Entry> found = state.list(new KeyRange(from, end), 1, Order.ASCENDING);
+      if (found.isEmpty()) {
+        return next;
+      }
+      Place place = Place.of(found.getFirst().key());
+      boolean ahead = place.dueNanos() > state.nowNanos();
+      next = ahead ? Math.min(next, place.dueNanos()) : next;
+      long skipped = ahead ? Long.MAX_VALUE : state.nowNanos() + 1;
+      from = order(Place.queue(found.getFirst().key()), place.last(), skipped, 0);
+    }
+  }
+
   /// @param order an entry of that kind
   static QueuedJob.State stateOf(Entry order, long nowNanos) {
     Place place = Place.of(order.key());

@@ -44,6 +44,13 @@ final class GroupCallers {
   /// Commands of the companion that are proposed at once: what others ask comes in between.
   private static final int PROPOSED_MAX = 64;
 
+  /// While the state waits for a time, an idle leader writes its clock after this part of the
+  /// remaining wait, within these bounds. A crash loses no more time than that.
+  private static final int TICKS_PER_WAIT = 16;
+
+  private static final long TICK_NANOS_MIN = 1_000_000_000L;
+  private static final long TICK_NANOS_MAX = 60 * TICK_NANOS_MIN;
+
   private static final ClientReply REPLACED =
       new ClientReply.NotLeader("another leader replaced the entry", NodeId.NONE);
 
@@ -82,6 +89,11 @@ final class GroupCallers {
   private long stateNanos;
 
   private long sinceNanos;
+
+  /// Times of this node at which the last entry was applied, and at which a tick may be due.
+  private long appliedNanos;
+
+  private long tickNanos = Companion.NEVER;
 
   /// Number of times that sessions had been trimmed when a trim was proposed last, or -1.
   private long trimsBefore = -1;
@@ -130,13 +142,16 @@ final class GroupCallers {
 
   /// Time at which [#proposeDue] has something next.
   long deadlineNanos() {
-    return companionLeads ? companion.deadlineNanos() : Companion.NEVER;
+    return companionLeads ? Math.min(companion.deadlineNanos(), tickNanos) : Companion.NEVER;
   }
 
   /// Proposes what the companion wants now, and that newer commands are allowed.
   ///
   /// @param version all voters know the state machine's commands up to it
   void proposeDue(long nowNanos, int version) {
+    if (companionLeads && nowNanos >= tickNanos) {
+      tick(nowNanos);
+    }
     if (nowNanos >= deadlineNanos()) {
       for (byte[] command : companion.due(nowNanos, PROPOSED_MAX)) {
         if (state.allows(command)) {
@@ -146,6 +161,21 @@ final class GroupCallers {
     }
     if (version > state.version()) {
       add(Caller.NONE, new Operation.AllowVersion(version));
+    }
+  }
+
+  private void tick(long nowNanos) {
+    long awaited = companion.awaitedNanos(state.reader());
+    tickNanos = Companion.NEVER;
+    if (awaited == Companion.NEVER) {
+      return;
+    }
+    long part = (awaited - state.nowNanos()) / TICKS_PER_WAIT;
+    long due = appliedNanos + Math.clamp(part, TICK_NANOS_MIN, TICK_NANOS_MAX);
+    if (nowNanos >= due) {
+      add(Caller.NONE, new Operation.Tick());
+    } else {
+      tickNanos = due;
     }
   }
 
@@ -277,6 +307,8 @@ final class GroupCallers {
   ///   all that was committed before
   void onApplied(long nowNanos, Entry entry, Applied applied, boolean ownTerm) {
     companion.applied(nowNanos, applied);
+    appliedNanos = nowNanos;
+    tickNanos = nowNanos + TICK_NANOS_MIN;
     if (ownTerm && entry.kind() == Entry.Kind.NOOP) {
       companionLeads = true;
       companion.lead(nowNanos, state.reader());

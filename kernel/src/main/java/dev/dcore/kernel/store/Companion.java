@@ -40,6 +40,13 @@ public interface Companion {
     return List.of();
   }
 
+  /// The next logical time after that of the state at which something changes without a command,
+  /// such as the end of a delay; or [#NEVER]. Until then an idle leader writes its time into the
+  /// log now and then, so that a crash does not take back the time that has passed.
+  default long awaitedNanos(StateHistory state) {
+    return NEVER;
+  }
+
   /// Answers a question about something that only a leader knows. The client may ask again when no
   /// answer came. This node was still the leader at a moment after the question came.
   ///

@@ -89,6 +89,15 @@ final class NamedCompanions implements Companion {
   }
 
   @Override
+  public long awaitedNanos(StateHistory state) {
+    long first = keyValues.awaitedNanos(state);
+    for (Named each : named.values()) {
+      first = Math.min(first, each.companion.awaitedNanos(state.of(each.keys)));
+    }
+    return first;
+  }
+
+  @Override
   public byte[] askedAsLeader(long nowNanos, byte[] question, StateHistory state)
       throws UnknownQuery {
     Request request = Request.of(question);

@@ -165,6 +165,11 @@ public final class UserMachine implements StateMachine {
     }
 
     @Override
+    public long awaitedNanos(StateHistory state) {
+      return own("Companion.awaitedNanos()", () -> companion.awaitedNanos(state));
+    }
+
+    @Override
     public byte[] askedAsLeader(long nowNanos, byte[] question, StateHistory state)
         throws UnknownQuery {
       return answer(

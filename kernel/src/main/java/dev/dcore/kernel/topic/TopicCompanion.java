@@ -106,6 +106,12 @@ final class TopicCompanion extends WakingCompanion {
   }
 
   @Override
+  public long awaitedNanos(StateHistory state) {
+    boolean waits = firstNanos != NEVER && firstNanos + aheadNanos > state.nowNanos();
+    return waits ? firstNanos + aheadNanos : NEVER;
+  }
+
+  @Override
   public List<byte[]> due(long nowNanos, int max) {
     List<String> due =
         trims.entrySet().stream()
