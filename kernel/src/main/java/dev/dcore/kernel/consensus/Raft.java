@@ -76,6 +76,16 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     }
   }
 
+  /// Tells a replica that has just started of an entry in its log that it knew to be committed.
+  public void recall(long nowNanos, long committed, Effects<RaftEffect> effects) {
+    replica.begin(nowNanos, effects);
+    try {
+      replica.commitTo(Math.min(committed, lastIndex()));
+    } finally {
+      replica.end();
+    }
+  }
+
   private void take(RaftInput input) {
     switch (input) {
       case RaftInput.Start start -> {

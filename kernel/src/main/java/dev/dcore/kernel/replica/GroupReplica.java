@@ -102,6 +102,7 @@ public final class GroupReplica {
   private final GroupSnapshots snapshots;
   private final GroupIntake intake;
   private final GroupBacklog backlog;
+  private final CommitHint hint;
   private final Steps steps;
   private final TimerQueue<RaftTimer> timers = new TimerQueue<>();
   private final EffectQueue<RaftEffect> fromRaft = new EffectQueue<>(this::carryOut, this::advance);
@@ -127,6 +128,9 @@ public final class GroupReplica {
 
   /// Whether it is opened only to take its state, in a copy of its files.
   private boolean copied;
+
+  /// Up to here entries were applied before the start: local reads wait for them.
+  private long recalled;
 
   /// The end of the log as it was found.
   private long found;
@@ -167,6 +171,7 @@ public final class GroupReplica {
         new GroupBacklog(
             completions, this.disk::log, this.disk.terms(), (read, now) -> toRaft(now, read));
     this.callers = new GroupCallers(machine.companion(), state.replicated());
+    this.hint = new CommitHint(completions);
     this.snapshots = new GroupSnapshots(choices);
     this.intake =
         new GroupIntake(
@@ -182,7 +187,7 @@ public final class GroupReplica {
 
   /// Opens it, once.
   public void open(long nowNanos) {
-    disk.open(nowNanos);
+    hint.load(disk::open);
     heed(nowNanos);
   }
 
@@ -286,6 +291,9 @@ public final class GroupReplica {
       case ClientCall.Query(byte[] question, boolean linearizable) -> {
         if (linearizable) {
           read(nowNanos, new Caller(answer, () -> state.answer(question)));
+        } else if (stopped.isEmpty() && state.position() < recalled) {
+          Caller reader = new Caller(answer, () -> state.answer(question));
+          callers.on(new RaftEffect.ReadAt(reader, recalled), state.position());
         } else {
           answer.accept(state.answer(question));
         }
@@ -408,8 +416,12 @@ public final class GroupReplica {
 
   public void onDisk(long nowNanos, DiskEvent event) {
     this.nowNanos = nowNanos;
-    silentBeats = 0;
+    boolean hinting = hint.isWriting();
     completions.completed(nowNanos, event);
+    // A write without a sync also completes on a disk that hangs.
+    if (hinting == hint.isWriting()) {
+      silentBeats = 0;
+    }
     heed(nowNanos);
   }
 
@@ -417,6 +429,7 @@ public final class GroupReplica {
   public long deadlineNanos() {
     long next = Math.min(timers.nextDeadlineNanos(), disk.deadlineNanos());
     next = Math.min(next, Math.min(intake.deadlineNanos(), callers.deadlineNanos()));
+    next = Math.min(next, Math.max(nowNanos, hint.deadlineNanos()));
     if (!stopped.isEmpty()) {
       return NEVER;
     }
@@ -439,6 +452,7 @@ public final class GroupReplica {
       }
     }
     proposeDue(nowNanos);
+    hint.writeIfDue(nowNanos);
     if (appliesMore()) {
       apply(nowNanos);
     }
@@ -680,6 +694,9 @@ public final class GroupReplica {
       stop(reason);
       return 0;
     }
+    if (entry.index() > recalled && !raft.votesAlone()) {
+      hint.onApplied(origin.group(), entry);
+    }
     callers.onApplied(nowNanos, entry, applied, raft.leads() && entry.term() == raft.term());
     int keys = applied instanceof Applied.Executed executed ? executed.written().size() : 0;
     return 1 + keys + entry.data().length / BYTES_OF_A_KEY;
@@ -799,6 +816,8 @@ public final class GroupReplica {
             cut,
             disk.setAside(boundary),
             disk.latestVoters()));
+    recalled = hint.among(entries, origin.group());
+    raft.recall(nowNanos, recalled, fromRaft);
     // Not before: some ask for the end of the log.
     callers.onOpen();
     if (!disk.readOnly().isEmpty()) {
