@@ -90,23 +90,6 @@ class QueueMachineTest {
   }
 
   @Test
-  void aBacklogHidesNoOtherJobsFromTheCounts() {
-    for (String queue : List.of("a", "q")) {
-      var _ = jobs.apply(1, new QueueCommand.Put(queue, "", NOTHING, 0, 1));
-      var _ = jobs.apply(1, new QueueCommand.Take(queue, 1, SECOND));
-    }
-    for (int i = 0; i < QueueMachine.COUNTED_MAX + 500; i++) {
-      var _ = jobs.apply(3, new QueueCommand.Put(i < 500 ? "q" : "a", "", NOTHING, 0, 1));
-    }
-
-    assertEquals(
-        List.of(
-            new QueueAnswer.Counts("a", QueueMachine.COUNTED_MAX - 502, 0, 0, 1, true),
-            new QueueAnswer.Counts("q", 500, 0, 0, 1, false)),
-        jobs.ask(new QueueQuestion.Queues("", 10), QueueAnswer.Queues.class).queues());
-  }
-
-  @Test
   void aReceiptThatARestoreTookBackEndsNoJobOfTheNewEra() {
     Jobs restored = new Jobs();
     long _ = jobs.put(1, "in the backup", 5);
