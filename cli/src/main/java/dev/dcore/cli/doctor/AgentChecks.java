@@ -58,6 +58,7 @@ final class AgentChecks {
   private final StoreChecks store = new StoreChecks(found);
   private final Set<String> ids = new TreeSet<>();
   private final Set<String> dropped = new TreeSet<>();
+  private final Set<String> shutOut = new TreeSet<>();
 
   /// Alerts about the store, which all agents have, are said once.
   private final Set<String> said = new TreeSet<>();
@@ -151,6 +152,11 @@ final class AgentChecks {
   ///
   /// @param majority whether the others can change the voters
   String remedy(String id, boolean majority, boolean allRun) {
+    if (shutOut.contains(id)) {
+      return "it is shut out: admit it again, or take its vote away with `dcore voters --remove "
+          + id
+          + "`";
+    }
     if (ids.contains(id)) {
       return "start it with " + starter();
     }
@@ -220,6 +226,7 @@ final class AgentChecks {
       if (rejection != null) {
         // All else that it reports follows from this, and would blame the network.
         found.add(Finding.wrong(check, who + " is shut out: " + rejection));
+        shutOut.add(status.text("id"));
         return;
       }
       views.put(node.name(), MemberRow.listOf(client.list("/v1/members")));

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -239,7 +238,9 @@ public final class SecretSharing implements Service {
     Announced own = unannounced();
     if (own != null) {
       announceFromNanos = host.nowNanos() + ANNOUNCEMENT_BACKOFF_NANOS;
-      change(new Change(new TreeMap<>(Map.of(own.entry(), own.value()))), _ -> {});
+      SortedMap<String, byte[]> entry = new TreeMap<>();
+      entry.put(own.entry(), own.value());
+      change(new Change(entry), _ -> {});
     }
   }
 
