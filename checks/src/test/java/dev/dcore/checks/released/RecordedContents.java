@@ -90,7 +90,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
     for (String age : AGES) {
       keysWork(age + "/", fromBackup);
       jobsWork(age);
-      topicWorks(age);
+      topicWorks(age, fromBackup);
     }
   }
 
@@ -129,9 +129,14 @@ record RecordedContents(Calls calls, JsonObject facts) {
     assertTrue(calls.send("POST", "/v1/queue/put", "new", "queue", queue).number("job") > newest);
   }
 
-  private void topicWorks(String topic) throws IOException {
-    assertEquals(
-        4, calls.send("POST", "/v1/topic/publish", "fourth", "topic", topic).number("number"));
+  private void topicWorks(String topic, boolean fromBackup) throws IOException {
+    long number =
+        calls.send("POST", "/v1/topic/publish", "fourth", "topic", topic).number("number");
+    if (fromBackup) {
+      assertTrue(number > 1L << 32, "a restore lets numbers jump, but this is " + number);
+    } else {
+      assertEquals(4, number);
+    }
     List<String> all = List.of("first", "second", "third", "fourth");
     for (int handled : List.of(0, 1, 3)) {
       List<JsonObject> unread = calls.read(topic, "after" + handled).list("messages");
