@@ -2,8 +2,6 @@ package dev.dcore.node;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,26 +37,10 @@ final class Insistence {
           return null;
         }
         if (first) {
-          LOG.warn("A worker tries again: {}", why.getMessage());
+          LOG.warn("A worker or reader tries again: {}", why.getMessage());
         }
         Thread.sleep(PAUSE);
       }
     }
-  }
-
-  /// Says again and again that this node lives, until the work has ended.
-  ///
-  /// @param time after which others go on with the work
-  static void keep(CountDownLatch ended, Duration time, Ask<?> say) {
-    Deliveries.CALLBACKS.execute(
-        () -> {
-          try {
-            while (!ended.await(time.toMillis() / 3, TimeUnit.MILLISECONDS)) {
-              var _ = insist(say);
-            }
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          }
-        });
   }
 }

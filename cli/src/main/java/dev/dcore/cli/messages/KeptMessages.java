@@ -4,6 +4,7 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.topics.TopicFollower;
 import dev.dcore.node.topics.remote.AgentTopic;
@@ -86,7 +87,7 @@ final class KeptMessages extends AgentTopic {
     long wait = Math.clamp(left, 1, waitMillisMax());
     Page<Message> page;
     try {
-      page = agents.insist(agent -> page(agent, reader, handled, wait), idle);
+      page = agents.insist(agent -> pageUnlessStopped(agent, reader, handled, wait), idle);
     } catch (CommandFailed e) {
       failure = Thread.currentThread().isInterrupted() ? null : e;
       return null;
@@ -96,6 +97,19 @@ final class KeptMessages extends AgentTopic {
     }
     // Only an answer says that no message waits: this process may have stood still.
     return left <= 0 && page.messages().isEmpty() ? null : page;
+  }
+
+  /// The interrupt of a stop closes the connection, which is no failure of the agent.
+  private Page<Message> pageUnlessStopped(AdminClient agent, long reader, long handled, long wait)
+      throws IOException, InterruptedException {
+    try {
+      return page(agent, reader, handled, wait);
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw e;
+    }
   }
 
   private void onBegun(boolean holds) {
