@@ -102,19 +102,12 @@ public final class DownCommand implements Callable<Integer> {
   /// Stops these.
   static Result stop(ClusterFile cluster, List<RecordedNode> nodes, Path dataDirectory)
       throws InterruptedException {
-    return stop(cluster, nodes, dataDirectory, GRACE);
-  }
-
-  /// @param grace after which an agent is killed
-  static Result stop(
-      ClusterFile cluster, List<RecordedNode> nodes, Path dataDirectory, Duration grace)
-      throws InterruptedException {
     Map<RecordedNode, AgentProcess> running = new LinkedHashMap<>();
     for (RecordedNode node : nodes) {
       node.running(dataDirectory).ifPresent(process -> running.put(node, process));
     }
     running.forEach((node, process) -> process.terminate(node.directory(dataDirectory)));
-    Set<RecordedNode> stubborn = awaitEnd(running, dataDirectory, grace);
+    Set<RecordedNode> stubborn = awaitEnd(running, dataDirectory, GRACE);
     stubborn.forEach(node -> process(running, node).kill(node.directory(dataDirectory)));
     Set<RecordedNode> survivors = awaitEnd(running, dataDirectory, KILL_WAIT);
     List<Stopped> stopped = new ArrayList<>();
