@@ -96,7 +96,8 @@ class ReleasedAnswersIT {
       dcore.run("sim " + scenario + brief);
     }
     dcore.run(Transcript.ANY_EXIT, "sim membership --runs=2" + brief);
-    dcore.run(Transcript.ANY_EXIT, "sim crash --no-matrix --runs=1");
+    // A counter is printed only if its event occurs in one of the runs.
+    dcore.run(Transcript.ANY_EXIT, "sim crash --no-matrix --runs=20");
     dcore.run("sim show membership" + brief);
     dcore.run("sim new Lease.java");
     Files.writeString(directory.resolve("Fragile.java"), FRAGILE);
