@@ -82,8 +82,8 @@ final class LogMutants {
           new Mutant(
               "damaged-middle-is-cut-as-if-a-tail",
               RECOVERY,
-              "if (last() < durable) {",
-              "if (last() < 0) {",
+              "if (last() < durable || scan().cutShort()) {",
+              "if (scan().cutShort()) {",
               1),
           new Mutant(
               "checksum-misses-the-header",
