@@ -24,11 +24,13 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicQuestion;
@@ -108,6 +110,9 @@ public final class Node implements AutoCloseable {
 
   private final CompletableFuture<Void> left = released.thenCompose(_ -> leaveNow());
 
+  /// Whether a state machine of the program takes the place of the group's keys and values.
+  private final boolean ownMachine;
+
   Node(
       NodeLoop.Options options,
       NodeLoop loop,
@@ -121,7 +126,9 @@ public final class Node implements AutoCloseable {
     this.deliveries = deliveries;
     this.tracers = tracers;
     this.messages = messages;
-    boolean grouped = options.group() != null;
+    GroupConfig config = options.group();
+    boolean grouped = config != null;
+    this.ownMachine = config != null && config.machine() instanceof UserMachine;
     String refusal = grouped ? "this node's store is the one of its group" : "";
     this.store = new NodeStore(loop, deliveries, refusal, options.dataDirectory());
     this.group = grouped ? new Group(loop, deliveries, "", _ -> {}) : null;
@@ -323,6 +330,12 @@ public final class Node implements AutoCloseable {
   /// Whether other nodes have the same [#sharedKeyValues].
   public boolean sharesKeyValues() {
     return elsewhere != null || group != null;
+  }
+
+  /// Whether there are [#sharedKeyValues], and so resources and a catalogue: not when the group
+  /// replicates a state machine without a name in their place.
+  public boolean hasKeyValues() {
+    return elsewhere != null || !ownMachine;
   }
 
   /// The keys and values at the coordinator; those of this node alone where it keeps none.

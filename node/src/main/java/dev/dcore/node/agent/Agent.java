@@ -69,7 +69,7 @@ public final class Agent implements AutoCloseable {
       if (node.chaos().enabled()) {
         node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED));
       }
-      if (node.sharesKeyValues()) {
+      if (node.sharesKeyValues() && node.hasKeyValues()) {
         node.resources().takeAnyWhenUsed();
       }
       String token = AdminServer.loadOrCreateToken(directory);
@@ -107,7 +107,7 @@ public final class Agent implements AutoCloseable {
   /// Goes on to check the services that were registered with this agent in an earlier life. Where
   /// each agent has only its own store, that begins with the first question.
   private static void checkServices(Node node) {
-    if (node.sharesKeyValues()) {
+    if (node.sharesKeyValues() && node.hasKeyValues()) {
       Thread.ofVirtual()
           .name("dcore-catalogue")
           .start(

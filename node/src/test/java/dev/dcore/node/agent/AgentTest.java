@@ -1,7 +1,12 @@
 package dev.dcore.node.agent;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AgentFacts;
@@ -10,6 +15,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +46,37 @@ class AgentTest {
     assertThrows(NodeFailed.class, () -> start(directory));
     Files.delete(inTheWay);
     start(directory).close();
+  }
+
+  /// It has no keys, so the agent must not look for resources or services in it.
+  @Test
+  void aStateMachineWithoutANameGetsOnlyTheProgramsRequests() throws Exception {
+    List<Integer> lengths = new CopyOnWriteArrayList<>();
+    StateMachine echo =
+        new StateMachine() {
+          @Override
+          public byte[] apply(byte[] command, StateWriter state) {
+            lengths.add(command.length);
+            return command;
+          }
+
+          @Override
+          public byte[] query(byte[] query, StateHistory state) {
+            lengths.add(query.length);
+            return query;
+          }
+
+          @Override
+          public String refusal(byte[] command, StateReader state) {
+            return "";
+          }
+        };
+    try (Agent agent =
+        Agent.start(Node.builder().name("n1").stateMachine(echo), directory, admin)) {
+      agent.node().group().orElseThrow().submit(new byte[1]).get();
+    }
+
+    assertEquals(List.of(1), lengths);
   }
 
   private Agent start(Path home) throws Exception {
