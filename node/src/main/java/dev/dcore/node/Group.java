@@ -47,7 +47,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The consensus group that a node belongs to: one state machine, replicated. It does not matter
-/// which of its nodes is asked. Thread-safe.
+/// which of its nodes is asked: changes of voters, policy and leader are forwarded too.
+/// Thread-safe.
 ///
 /// Each method's future fails with [GroupFailed], which says why, or with `IllegalStateException`
 /// when the node is stopped, which says why if it stopped by itself. A command that was under way
@@ -137,16 +138,14 @@ public final class Group {
     return request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
   }
 
-  /// Makes these the voters; to be asked of the leader. Done when a majority of the old and of the
-  /// new ones have decided it.
+  /// Makes these the voters. Done when a majority of the old and of the new ones have decided it.
   public CompletableFuture<Void> reconfigure(List<NodeId> voters) {
     return request(new GroupRequest.Reconfigure(voters), GroupAnswer.Done.class)
         .thenApply(_ -> null);
   }
 
-  /// Gives votes to some nodes and takes those of others; to be asked of the leader. Unlike with
-  /// [#reconfigure], of two changes at once none undoes the other: the later one fails while the
-  /// first is under way.
+  /// Gives votes to some nodes and takes those of others. Unlike with [#reconfigure], of two
+  /// changes at once none undoes the other: the later one fails while the first is under way.
   public CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove) {
     return request(new GroupRequest.ChangeVoters(add, remove), GroupAnswer.Done.class)
         .thenApply(_ -> null);
@@ -182,8 +181,8 @@ public final class Group {
     return new Quorum(raft.configuration(), voters);
   }
 
-  /// Makes this the condition that writes must meet beside the majority; to be asked of the leader.
-  /// Fails when the voters that are alive do not meet it.
+  /// Makes this the condition that writes must meet beside the majority. Fails when the voters that
+  /// are alive do not meet it.
   public CompletableFuture<Void> setPolicy(QuorumPolicy policy) {
     return setPolicy(policy, false);
   }
@@ -196,7 +195,7 @@ public final class Group {
         .thenApply(_ -> null);
   }
 
-  /// Lets another voter lead; to be asked of the leader. Fails for a node without a vote.
+  /// Lets another voter lead. Fails for a node without a vote.
   public CompletableFuture<Void> transferLeadership(NodeId to) {
     return request(new GroupRequest.TransferLeadership(to), GroupAnswer.Done.class)
         .thenApply(_ -> null);
