@@ -12,4 +12,9 @@ public interface Members {
 
   /// The member with this id, this node itself included, or null.
   @Nullable Member member(NodeId id);
+
+  /// Whether that member is gone and a living one has its name, as after the loss of its directory.
+  default boolean isReplaced(NodeId id) {
+    return false;
+  }
 }

@@ -77,12 +77,10 @@ final class SeedCheck {
   /// Whether an operator has forced it to leave, or has started another node under its name.
   boolean isDismissed(NodeId id) {
     Evidence evidence = swim.evidence(loop.nowNanos(), id.toString());
-    if (evidence == null || evidence.state().participates()) {
-      return false;
-    }
-    Member namesake = swim.member(evidence.name());
-    return (evidence.state() == MemberState.LEFT && !evidence.accuser().equals(NodeId.NONE))
-        || (namesake != null && namesake.state().participates());
+    return swim.isReplaced(id)
+        || (evidence != null
+            && evidence.state() == MemberState.LEFT
+            && !evidence.accuser().equals(NodeId.NONE));
   }
 
   /// A request or reply came, perhaps from this node itself.

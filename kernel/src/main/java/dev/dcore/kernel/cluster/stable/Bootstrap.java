@@ -2,6 +2,7 @@ package dev.dcore.kernel.cluster.stable;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,10 @@ final class Bootstrap {
   /// How long a node is up, and has seen no change, before it begins a lineage.
   private static final long QUIET_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /// How long a member of a view that is stuck waits for a node outside of it to begin. That node
+  /// may never have known the members that were replaced, and then sees no reason to.
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
   private long quietSince = Long.MIN_VALUE;
   private @Nullable NodeId before;
 
@@ -23,12 +28,14 @@ final class Bootstrap {
     quietSince = nowNanos;
   }
 
-  boolean isTime(Step step, NodeId self) {
+  /// @param stuck the view of which this process is a member, or null
+  boolean isTime(Step step, NodeId self, @Nullable StableView stuck) {
     if (step.nowNanos() - quietSince < QUIET_NANOS) {
       return false;
     }
+    StableView among = step.nowNanos() - quietSince < PATIENCE_NANOS ? null : stuck;
     NodeId known = before;
-    if (known != null && isAlive(step.members().member(known))) {
+    if (known != null && mayBegin(step.members().member(known), among)) {
       return false;
     }
     int alive = 0;
@@ -38,12 +45,18 @@ final class Bootstrap {
       all += each.state() == MemberState.LEFT ? 0 : 1;
       if (isAlive(each)) {
         alive++;
-        if (each.id().compareTo(self) < 0) {
+        if (each.id().compareTo(self) < 0 && mayBegin(each, among)) {
           before = each.id();
         }
       }
     }
     return before == null && 2 * alive > all;
+  }
+
+  private static boolean mayBegin(@Nullable Member member, @Nullable StableView among) {
+    return member != null
+        && isAlive(member)
+        && (among == null || among.contains(member.id(), Incarnation.boot(member.incarnation())));
   }
 
   private static boolean isAlive(@Nullable Member member) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// The view that this process holds, the cuts that led to it, and the rule for taking over another.
@@ -30,9 +30,14 @@ final class HeldView {
   /// each the last view is kept, for nodes that still hold an earlier one.
   private static final int LEFT_MAX = 8;
 
+  /// Of so many more lineages only the number of the last view is kept. A process would have to see
+  /// its cluster lose a majority that often, while a member of the first still waits for its vote.
+  private static final int FORGOTTEN_MAX = 4_096;
+
   private final ViewFactory views;
   private final Deque<Cut> cuts = new ArrayDeque<>();
-  private final Map<Long, StableView> left = new LinkedHashMap<>();
+  private final SequencedMap<Long, StableView> left = new LinkedHashMap<>();
+  private final SequencedMap<Long, Long> forgotten = new LinkedHashMap<>();
   private @Nullable NodeIdentity self;
   private @Nullable StableView view;
   private int place = -1;
@@ -149,15 +154,21 @@ final class HeldView {
   /// view on which it may have voted; an observer had no vote.
   private boolean isOver(StableView next) {
     StableView last = left.get(next.lineage());
-    return last != null
-        && (next.number() < last.number()
-            || (next.number() == last.number() && last.contains(self().id(), self().boot())));
+    if (last == null) {
+      return next.number() <= forgotten.getOrDefault(next.lineage(), 0L);
+    }
+    return next.number() < last.number()
+        || (next.number() == last.number() && last.contains(self().id(), self().boot()));
   }
 
   private void leave(StableView held) {
-    left.put(held.lineage(), held);
+    left.putLast(held.lineage(), held);
     if (left.size() > LEFT_MAX) {
-      left.remove(left.keySet().iterator().next());
+      StableView oldest = left.pollFirstEntry().getValue();
+      forgotten.putLast(oldest.lineage(), oldest.number());
+    }
+    if (forgotten.size() > FORGOTTEN_MAX) {
+      forgotten.pollFirstEntry();
     }
   }
 

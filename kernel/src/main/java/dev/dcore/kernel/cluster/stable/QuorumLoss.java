@@ -6,8 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /// Whether the held view can never change again, because so many of its members are gone by their
-/// own word, or by an operator's, that no majority is left: see [CutDetector#isProvenGone]. That
-/// others are merely dead proves nothing: they may live on the other side of a split.
+/// own word, or by an operator's, that no majority is left: see [CutDetector#isProvenGone]. To
+/// start another node under the name of a dead one is an operator's word, too. That others are
+/// merely dead proves nothing: they may live on the other side of a split.
 ///
 /// An operator may be wrong. Then the owner answers with a higher incarnation, and counts again.
 final class QuorumLoss {
@@ -20,14 +21,14 @@ final class QuorumLoss {
   }
 
   /// The weak view of this member changed.
-  void onChange(Member member) {
+  void onChange(Step step, Member member) {
     StableView view = heldView.view();
     if (view == null) {
       return;
     }
     int place = view.placeOf(member.id());
     if (place >= 0) {
-      weigh(member, view.members().get(place));
+      weigh(step, member, view.members().get(place));
     }
   }
 
@@ -67,7 +68,7 @@ final class QuorumLoss {
     int voters = 0;
     for (StableMember member : view.members()) {
       Member known = step.members().member(member.id());
-      if (known != null && !CutDetector.isProvenGone(known, member)) {
+      if (known != null && !isGone(step, known, member)) {
         voters++;
       }
     }
@@ -96,12 +97,16 @@ final class QuorumLoss {
   private void check(Step step, StableMember member) {
     Member known = step.members().member(member.id());
     if (known != null) {
-      weigh(known, member);
+      weigh(step, known, member);
     }
   }
 
-  private void weigh(Member known, StableMember member) {
-    if (CutDetector.isProvenGone(known, member)) {
+  private static boolean isGone(Step step, Member known, StableMember member) {
+    return CutDetector.isProvenGone(known, member) || step.members().isReplaced(member.id());
+  }
+
+  private void weigh(Step step, Member known, StableMember member) {
+    if (isGone(step, known, member)) {
       gone.add(member.id());
     } else {
       gone.remove(member.id());

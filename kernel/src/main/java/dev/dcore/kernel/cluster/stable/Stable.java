@@ -94,7 +94,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
 
   private void onMemberChanged(Step step, MemberEvent event) {
     // Whatever the event tells, it may be in a later life.
-    quorumLoss.onChange(event.member());
+    quorumLoss.onChange(step, event.member());
     if (event.kind() == MemberEvent.Kind.SUSPECTED || event.kind() == MemberEvent.Kind.DIED) {
       probation.onTrouble(step.nowNanos(), event.member().id(), event.member().incarnation());
     }
@@ -245,7 +245,7 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     boolean again;
     if (homeless) {
       again = true;
-      if (bootstrap.isTime(step, heldView.self().id())) {
+      if (bootstrap.isTime(step, heldView.self().id(), heldView.isMember() ? view : null)) {
         adopt(step, founding(), "founding");
       }
     } else {
@@ -295,7 +295,8 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     StableView left = heldView.left(next.lineage());
     boolean returns = left != null && left.equals(next) && QuorumLoss.canChange(step, next);
     if (!(returns ? heldView.resume(next, stuck) : heldView.adopt(next, stuck))) {
-      dissemination.onUnwanted(next);
+      // It may return later, when it knows more members of that view to be there.
+      dissemination.onUnwanted(next, left != null && left.equals(next));
       return;
     }
     Acceptor votes =

@@ -118,8 +118,13 @@ final class ViewDissemination {
     }
   }
 
-  /// A whole view came that this process does not go over to; it need not come again.
-  void onUnwanted(StableView view) {
+  /// A whole view came that this process does not go over to.
+  ///
+  /// @param forNow whether it may want the same view later; else that need not come again
+  void onUnwanted(StableView view, boolean forNow) {
+    if (forNow) {
+      return;
+    }
     pullUntil = Long.MIN_VALUE;
     foreignLineage = view.lineage();
     foreignNumber = view.number();

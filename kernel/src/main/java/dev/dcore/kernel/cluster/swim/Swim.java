@@ -158,6 +158,12 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return self.started() ? view.member(id) : null;
   }
 
+  @Override
+  public boolean isReplaced(NodeId id) {
+    int slot = view.table().slot(id);
+    return slot != MemberTable.NONE && view.table().isReplaced(slot);
+  }
+
   /// The member of this name or id, or null; of one name, one that takes part before the others.
   public @Nullable Member member(String nameOrId) {
     return self.started() ? view.member(nameOrId) : null;

@@ -48,6 +48,16 @@ final class HeldViewTest {
   }
 
   @Test
+  void aViewThatIsNoLongerKeptGetsNoSecondVoteEither() {
+    for (int lineage = 1; lineage <= 20; lineage++) {
+      assertTrue(heldView.adopt(view(lineage, 3, 1), true));
+    }
+
+    assertFalse(heldView.adopt(view(1, 3, 1), true));
+    assertTrue(heldView.adopt(view(1, 4, 1), true));
+  }
+
+  @Test
   void whoOnlyObservedHadNoVote() {
     heldView.adopt(view(4, 3, 2), false);
     heldView.adopt(view(5, 1, 1), false);

@@ -20,7 +20,7 @@ final class QuorumLossTest {
   private final QuorumLoss quorumLoss = new QuorumLoss(heldView);
 
   private void change(int number, MemberState state, long incarnation) {
-    quorumLoss.onChange(weak.set(number, state, incarnation));
+    quorumLoss.onChange(weak.step(0), weak.set(number, state, incarnation));
   }
 
   private boolean isStuck() {
