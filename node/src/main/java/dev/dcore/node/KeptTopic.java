@@ -100,23 +100,23 @@ public final class KeptTopic<T> {
   /// @param subscriber a name, 1 to 200 characters
   /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(String subscriber, KeptHandler<T> handler) {
-    return subscribe(named(subscriber), Instant.EPOCH, Insistence.TIME, handler);
+    return subscribe(named(subscriber), Instant.EPOCH, handler);
   }
 
   /// As [#subscribe(String, KeptHandler)], without a name: nothing remembers how far it is.
   ///
   /// @param from time of the first message; [Instant#EPOCH] for all that are kept
   public Subscription subscribe(Instant from, KeptHandler<T> handler) {
-    return subscribe("", from, Insistence.TIME, handler);
+    return subscribe("", from, handler);
   }
 
   /// As [StoreTopic] has the parameters.
-  Subscription subscribe(String subscriber, Instant from, Duration time, KeptHandler<T> handler) {
+  private Subscription subscribe(String subscriber, Instant from, KeptHandler<T> handler) {
     var _ = Names.require("a topic's name", name);
     OrderlyStop stop = calls.group().orderlyStop();
     TopicFollower<KeptMessage> follower =
         new TopicFollower<>(
-            new StoreTopic(this, stop, subscriber, from, time),
+            new StoreTopic(this, stop, subscriber, from),
             message -> {
               try (OrderlyStop.Work _ = stop.track()) {
                 handler.handle(messages.decode(message.bytes(), type), message);

@@ -19,19 +19,17 @@ final class StoreTopic implements TopicSource<KeptMessage> {
   private final OrderlyStop stop;
   private final String subscriber;
   private final Instant from;
-  private final Duration time;
 
   /// Without a subscriber one reader lasts, since it notices when the topic is made anew.
   private @Nullable TopicReader nameless;
 
   /// @param subscriber empty for none
   /// @param from time of the first message, without a subscriber
-  StoreTopic(KeptTopic<?> topic, OrderlyStop stop, String subscriber, Instant from, Duration time) {
+  StoreTopic(KeptTopic<?> topic, OrderlyStop stop, String subscriber, Instant from) {
     this.topic = topic;
     this.stop = stop;
     this.subscriber = subscriber;
     this.from = from;
-    this.time = time;
   }
 
   @Override
@@ -45,7 +43,7 @@ final class StoreTopic implements TopicSource<KeptMessage> {
   }
 
   private TopicReader named(long reader, long handled) {
-    return topic.reader(subscriber, time, reader, handled + 1);
+    return topic.reader(subscriber, time(), reader, handled + 1);
   }
 
   private TopicReader nameless(long handled) {
@@ -86,7 +84,7 @@ final class StoreTopic implements TopicSource<KeptMessage> {
 
   @Override
   public Duration time() {
-    return time;
+    return Insistence.TIME;
   }
 
   @Override
