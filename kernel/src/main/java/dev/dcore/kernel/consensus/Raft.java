@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     switch (input) {
       case RaftInput.Start start -> {
         replica.start(start);
-        tail.start(start.cut(), start.setAside(), start.lastVoters());
+        tail.start(start.cut(), start.setAside());
         replica.regain(start.setAside());
         if (replica.votesAlone()) {
           election.onTimer();
@@ -351,6 +352,18 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   ///   node leads
   public void requireFeatures(Supplier<List<String>> inUse) {
     replica.featuresInUse(inUse);
+  }
+
+  /// Before the start: the voters as they were kept apart from the log, which may have lost them.
+  ///
+  /// @param voters empty when they were not kept
+  public void recallVoters(List<NodeId> voters) {
+    tail.recall(voters);
+  }
+
+  /// Bytes of this leader's state that each node has been sent which is receiving it.
+  public Map<NodeId, Long> transfers() {
+    return replication.transfers();
   }
 
   /// Whether this node holds all that it has acknowledged, as far as any node does: one whose log

@@ -14,31 +14,16 @@ public sealed interface RaftInput {
   /// @param cut whether entries may be missing at the log's end that this node has acknowledged,
   ///   since it was last said to be whole ([RaftEffect.Whole])
   /// @param setAside a damaged log in which such entries may still be; null when there is none
-  /// @param lastVoters the voters before such a loss, which the log may no longer name; empty when
-  ///   they were not kept
   record Start(
       Ballot ballot,
       Boundary boundary,
       List<Entry> entries,
       long applied,
       boolean cut,
-      @Nullable SetAside setAside,
-      List<NodeId> lastVoters)
+      @Nullable SetAside setAside)
       implements RaftInput {
     public Start {
       entries = List.copyOf(entries);
-      lastVoters = List.copyOf(lastVoters);
-    }
-
-    /// Of a replica that knows its voters only from its state and its log.
-    public Start(
-        Ballot ballot,
-        Boundary boundary,
-        List<Entry> entries,
-        long applied,
-        boolean cut,
-        @Nullable SetAside setAside) {
-      this(ballot, boundary, entries, applied, cut, setAside, List.of());
     }
   }
 

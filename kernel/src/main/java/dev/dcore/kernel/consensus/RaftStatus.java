@@ -53,21 +53,8 @@ public record RaftStatus(
   /// @param mode `probe`, `replicate` or `snapshot`
   /// @param match it has all up to here, durably
   /// @param heardAgoNanos since its last answer
-  /// @param sentBytes of the state that it receives in mode `snapshot`; else 0
   public record Follower(
-      NodeId id,
-      boolean votes,
-      boolean able,
-      String mode,
-      long match,
-      long heardAgoNanos,
-      long sentBytes) {
-    /// Of a follower that receives no state.
-    public Follower(
-        NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
-      this(id, votes, able, mode, match, heardAgoNanos, 0);
-    }
-
+      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
     /// @deprecated Also pass `able`, which is true here.
     @Deprecated(since = "0.2")
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.

@@ -439,6 +439,15 @@ final class Replication {
     replica.send(to, chunk);
   }
 
+  /// Bytes of the state that each node has been sent which is receiving it.
+  Map<NodeId, Long> transfers() {
+    Map<NodeId, Long> sent = new LinkedHashMap<>();
+    peers.values().stream()
+        .filter(peer -> peer.mode() == Progress.Mode.SNAPSHOT)
+        .forEach(peer -> sent.put(peer.peer, peer.stateBytes()));
+    return sent;
+  }
+
   long stateBytesSentTo(NodeId id) {
     Progress peer = peers.get(id);
     return peer == null ? 0 : peer.stateBytes();
@@ -615,8 +624,7 @@ final class Replication {
               peer.abilities().lacking(needed).isEmpty(),
               peer.mode().name().toLowerCase(Locale.ROOT),
               peer.match(),
-              replica.now() - peer.heardNanos(),
-              peer.mode() == Progress.Mode.SNAPSHOT ? peer.stateBytes() : 0));
+              replica.now() - peer.heardNanos()));
     }
     return followers;
   }

@@ -84,9 +84,7 @@ final class Tail {
 
   /// @param cut whether the log was cut at its end, since it was last known to be whole
   /// @param damaged a log in which the lost part may still be; null when there is none
-  /// @param voters before the loss, or empty
-  void start(boolean cut, RaftInput.@Nullable SetAside damaged, List<NodeId> voters) {
-    lastVoters = voters.isEmpty() ? List.of() : List.of(Configuration.of(voters));
+  void start(boolean cut, RaftInput.@Nullable SetAside damaged) {
     whole = !cut;
     setAside = cut && damaged != null;
     lostEnd = damaged == null || replica.ballot().lost() ? null : damaged.end();
@@ -101,6 +99,11 @@ final class Tail {
   /// Whether this node holds all that it has acknowledged, if any node does.
   boolean whole() {
     return whole;
+  }
+
+  /// @param voters before the loss, or empty
+  void recall(List<NodeId> voters) {
+    lastVoters = voters.isEmpty() ? List.of() : List.of(Configuration.of(voters));
   }
 
   /// Whether the lost part of the log may name voters other than this node.

@@ -218,6 +218,11 @@ final class GroupService implements Part, GroupReplica.Outputs {
     return config.group() == null;
   }
 
+  /// Answers [dev.dcore.kernel.runtime.AskTransfers].
+  Map<NodeId, Long> transfers() {
+    return replica == null ? new LinkedHashMap<>() : replica.transfers();
+  }
+
   /// Whether other nodes may have replicas of its store.
   boolean isShared() {
     return !own();

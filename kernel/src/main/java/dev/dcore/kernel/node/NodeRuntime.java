@@ -21,6 +21,7 @@ import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.replica.Steps;
+import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
@@ -116,7 +117,7 @@ public final class NodeRuntime implements Loop {
             this::onMemberChanged);
     this.swim = membership.swim();
     this.wire = membership.wire();
-    this.remembering = new Remembering(this, disk, swim::snapshot, this::onRemembered);
+    this.remembering = new Remembering(this, disk, swim, this::onRemembered);
     this.seeds = new SeedCheck(this, swim, wire, config.settings().address());
     this.events = new EventService(this, swim, wire);
     this.group =
@@ -149,6 +150,7 @@ public final class NodeRuntime implements Loop {
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes = new GroupChanges(services.host("changes"), group::toReplica);
     this.voters = new AutomaticVoters(services.host("voters"), group::toReplica, changes);
+    services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     services.add(factories);
     this.parts = List.of(requests, remembering, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);

@@ -1,21 +1,28 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
+import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.SlotFiles;
 import dev.dcore.kernel.persistence.SlotPairEffect;
 import dev.dcore.kernel.persistence.SlotPairInput;
 import dev.dcore.kernel.persistence.SlotTurns;
 import dev.dcore.kernel.runtime.RuntimeTrace;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.transport.AddressCodec;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Keeps a [MembersSnapshot] of the members in the data directory, and reads it at the start.
 /// Nothing waits for a save: changes are gathered, one save is under way at a time, and one that
 /// fails is traced and tried again later. A snapshot that cannot be read counts as none.
+///
+/// The snapshot's fields are followed by field 5: the seeds of [Swim#unmetSeeds].
 final class Remembering implements Part {
   static final String FILES = "members";
 
@@ -28,9 +35,16 @@ final class Remembering implements Part {
 
   private static final long NEVER = Long.MAX_VALUE;
 
+  private record Unmet(List<Address> seeds) {}
+
+  private static final RecordCodec<Unmet> UNMET =
+      RecordCodec.<Unmet>of("unmet seeds")
+          .list(5, AddressCodec.KEPT, Unmet::seeds)
+          .build(in -> new Unmet(in.list(5, AddressCodec.KEPT)));
+
   private final SlotTurns slots = new SlotTurns(MembersSnapshot.MAGIC);
   private final SlotFiles files;
-  private final Supplier<MembersSnapshot> take;
+  private final Swim swim;
   private final Consumer<MembersSnapshot> onLoaded;
   private final Loop loop;
   private boolean changed;
@@ -38,13 +52,8 @@ final class Remembering implements Part {
   private long earliestNanos = Long.MIN_VALUE;
   private long saveAtNanos = NEVER;
 
-  /// @param take makes a snapshot of the members as they are
-  Remembering(
-      Loop loop,
-      SharedDisk disk,
-      Supplier<MembersSnapshot> take,
-      Consumer<MembersSnapshot> onLoaded) {
-    this.take = take;
+  Remembering(Loop loop, SharedDisk disk, Swim swim, Consumer<MembersSnapshot> onLoaded) {
+    this.swim = swim;
     this.onLoaded = onLoaded;
     this.loop = loop;
     this.files = new SlotFiles(disk, slots, FILES, MembersSnapshot.BYTES_MAX, this::onResult);
@@ -75,12 +84,13 @@ final class Remembering implements Part {
       return;
     }
     saveAtNanos = NEVER;
-    MembersSnapshot snapshot = take.get();
+    List<Address> unmet = swim.unmetSeeds().stream().limit(MembersSnapshot.LIVING_MAX).toList();
     // No event tells when a node stops looking for its seeds.
-    changed = !snapshot.unmet().isEmpty();
+    changed = !unmet.isEmpty();
     matters = false;
     earliestNanos = nowNanos + SAVE_PERIOD_NANOS;
-    files.step(nowNanos, new SlotPairInput.Store(snapshot.encode()));
+    byte[] value = Bytes.joined(swim.snapshot().encode(), UNMET.encode(new Unmet(unmet)));
+    files.step(nowNanos, new SlotPairInput.Store(value));
   }
 
   private void onResult(long nowNanos, SlotPairEffect result) {
@@ -106,6 +116,7 @@ final class Remembering implements Part {
 
   private MembersSnapshot read(byte[] value) {
     try {
+      swim.recallUnmetSeeds(UNMET.decode(value).seeds());
       return MembersSnapshot.decode(value);
     } catch (MalformedFrame e) {
       loop.trace(new RuntimeTrace.SnapshotIgnored(e.reason()));

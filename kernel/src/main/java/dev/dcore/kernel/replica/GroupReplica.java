@@ -39,6 +39,7 @@ import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -371,6 +372,11 @@ public final class GroupReplica {
               + "two clusters another label, or start the nodes that should join with empty "
               + "directories");
     }
+  }
+
+  /// See [Raft#transfers].
+  public Map<NodeId, Long> transfers() {
+    return raft.transfers();
   }
 
   /// The group's number, for what is sent.
@@ -806,16 +812,11 @@ public final class GroupReplica {
         new GroupTrace.Opened(
             state.position(), boundary.index(), entries.size(), lastBallot.term()));
     log.begin(entries, state.position());
+    raft.recallVoters(disk.latestVoters());
     toRaft(
         nowNanos,
         new RaftInput.Start(
-            lastBallot,
-            boundary,
-            entries,
-            state.position(),
-            cut,
-            disk.setAside(boundary),
-            disk.latestVoters()));
+            lastBallot, boundary, entries, state.position(), cut, disk.setAside(boundary)));
     recalled = hint.among(entries, origin.group());
     raft.recall(nowNanos, recalled, fromRaft);
     // Not before: some ask for the end of the log.

@@ -35,7 +35,7 @@ final class NewVoterTest {
     }
 
     assertEquals(List.of(), failures());
-    assertEquals(120 * CHUNK_BYTES, raft.status().followers().getFirst().sentBytes());
+    assertEquals(120 * CHUNK_BYTES, raft.transfers().get(NEW));
   }
 
   @Test

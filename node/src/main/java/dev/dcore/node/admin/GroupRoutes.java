@@ -10,6 +10,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -55,6 +56,7 @@ final class GroupRoutes {
     GroupAnswer.Usage usage = await(group.usage());
     RaftStatus raft = status.raft();
     Map<NodeId, String> names = names(node);
+    Map<NodeId, Long> sent = await(node.ask(new AskTransfers()));
     NodeId leader = raft.leader();
     List<NodeId> voters = raft.configuration().all();
     return named(node)
@@ -70,7 +72,10 @@ final class GroupRoutes {
         .with("state", node.state())
         .withEach("voters", voters, id -> name(names, id))
         .withEach("voterIds", voters, NodeId::toString)
-        .withEach("followers", raft.followers(), each -> follower(each, raft, names))
+        .withEach(
+            "followers",
+            raft.followers(),
+            each -> follower(each, raft, names).with("sentBytes", sent.getOrDefault(each.id(), 0L)))
         .with("keys", count(group))
         .with("bytes", status.bytes())
         .with("heldBytes", usage.heldBytes())
@@ -91,7 +96,6 @@ final class GroupRoutes {
         .with("votes", follower.votes())
         .with("mode", follower.mode())
         .with("match", follower.match())
-        .with("sentBytes", follower.sentBytes())
         .with("lag", known ? raft.lastIndex() - follower.match() : null)
         .with("heardMillis", follower.heardAgoNanos() / 1_000_000);
   }

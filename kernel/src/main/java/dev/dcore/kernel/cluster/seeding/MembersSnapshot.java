@@ -26,10 +26,7 @@ import java.util.List;
 /// @param living members that took part, at most [#LIVING_MAX]
 /// @param tombstones members that are dead or have left, at most [#TOMBSTONES_MAX]
 /// @param own what this node said of itself
-/// @param unmet seeds that a node of a new cluster has not met yet; after a restart it still merges
-///   with the cluster that they have begun
-public record MembersSnapshot(
-    List<Living> living, List<Tombstone> tombstones, Described own, List<Address> unmet) {
+public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, Described own) {
   /// One that answers is enough to join; that all of so many have moved away is another cluster.
   public static final int LIVING_MAX = 256;
 
@@ -154,7 +151,6 @@ public record MembersSnapshot(
           .list(2, TOMBSTONE, MembersSnapshot::tombstones)
           .list(3, TagCodec.CODEC, snapshot -> snapshot.own().given().tags())
           .list(4, TagCodec.CODEC, snapshot -> snapshot.own().changed().tags())
-          .list(5, AddressCodec.KEPT, MembersSnapshot::unmet)
           .build(
               in ->
                   new MembersSnapshot(
@@ -162,23 +158,16 @@ public record MembersSnapshot(
                       in.list(2, TOMBSTONE),
                       new Described(
                           Metadata.ofTags(in.list(3, TagCodec.CODEC)),
-                          Metadata.ofTags(in.list(4, TagCodec.CODEC))),
-                      in.list(5, AddressCodec.KEPT)));
+                          Metadata.ofTags(in.list(4, TagCodec.CODEC)))));
 
   /// @throws IllegalArgumentException when there is more than fits
   public MembersSnapshot {
     living = List.copyOf(living);
     tombstones = List.copyOf(tombstones);
-    unmet = unmet.stream().limit(LIVING_MAX).toList();
     if (living.size() > LIVING_MAX || tombstones.size() > TOMBSTONES_MAX) {
       throw new IllegalArgumentException(
           living.size() + " members and " + tombstones.size() + " tombstones are too many");
     }
-  }
-
-  /// Of a node that has met all its seeds.
-  public MembersSnapshot(List<Living> living, List<Tombstone> tombstones, Described own) {
-    this(living, tombstones, own, List.of());
   }
 
   public byte[] encode() {

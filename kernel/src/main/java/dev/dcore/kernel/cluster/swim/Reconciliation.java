@@ -60,7 +60,7 @@ final class Reconciliation {
   /// Whether [#BEGINS_NANOS] have not passed since this node started.
   private boolean young = true;
 
-  /// See [dev.dcore.kernel.cluster.seeding.MembersSnapshot#unmet].
+  /// The seeds that this node was still looking for when it stopped.
   private List<Address> unmetBefore = List.of();
 
   private final Admission admission;
@@ -221,9 +221,7 @@ final class Reconciliation {
   /// Begins the tries of the dead, each node at its own random time within the period.
   ///
   /// @param settledBefore whether this node belonged to a cluster before it started
-  /// @param unmet the seeds that it was still looking for when it stopped
-  void begin(Step step, boolean settledBefore, List<Address> unmet) {
-    unmetBefore = unmet;
+  void begin(Step step, boolean settledBefore) {
     settled = settledBefore;
     beganNanos = step.nowNanos();
     step.timerIn(
@@ -393,6 +391,10 @@ final class Reconciliation {
   /// The seeds that this node has never met, and whose cluster it would still merge with.
   List<Address> unmet() {
     return seeds.wanted().stream().filter(this::isUnmet).toList();
+  }
+
+  void recall(List<Address> unmet) {
+    unmetBefore = List.copyOf(unmet);
   }
 
   private boolean isUnmet(Address seed) {

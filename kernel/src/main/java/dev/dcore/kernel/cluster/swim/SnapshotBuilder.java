@@ -5,7 +5,6 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.transport.Address;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +15,7 @@ final class SnapshotBuilder {
   private SnapshotBuilder() {}
 
   /// @param given what this node was told to say of itself when it started
-  /// @param unmet see [MembersSnapshot#unmet]
-  static MembersSnapshot of(View view, Metadata given, Choice sample, List<Address> unmet) {
+  static MembersSnapshot of(View view, Metadata given, Choice sample) {
     MemberTable table = view.table();
     List<MembersSnapshot.Living> living = new ArrayList<>();
     for (int slot : table.pick(MembersSnapshot.LIVING_MAX, sample, table::participates)) {
@@ -34,8 +32,7 @@ final class SnapshotBuilder {
     return new MembersSnapshot(
         living,
         tombstones.stream().limit(MembersSnapshot.TOMBSTONES_MAX).toList(),
-        new MembersSnapshot.Described(given, view.self().profile().metadata()),
-        unmet);
+        new MembersSnapshot.Described(given, view.self().profile().metadata()));
   }
 
   /// The latest first.

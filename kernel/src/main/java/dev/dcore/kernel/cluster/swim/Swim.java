@@ -184,6 +184,17 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return seeds.wanted();
   }
 
+  /// The seeds that this node of a new cluster has not met yet, and whose cluster it would merge
+  /// with.
+  public List<Address> unmetSeeds() {
+    return reconciliation.unmet();
+  }
+
+  /// Before the start: the [#unmetSeeds] of this node's last life, which it goes on looking for.
+  public void recallUnmetSeeds(List<Address> unmet) {
+    reconciliation.recall(unmet);
+  }
+
   /// Whether a file or a name server has yet to name further seeds.
   public boolean awaitsSeeds() {
     return seeds.isAwaited();
@@ -197,7 +208,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// What to remember of the members over a restart.
   public MembersSnapshot snapshot() {
     return self.started()
-        ? SnapshotBuilder.of(view, settings.metadata(), remembered, reconciliation.unmet())
+        ? SnapshotBuilder.of(view, settings.metadata(), remembered)
         : MembersSnapshot.EMPTY;
   }
 
@@ -249,7 +260,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     view.publish(step, MemberEvent.Kind.JOINED);
     step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
     step.timerIn(new SwimTimer.ProbePeriod(), firstProbe.between(1, config.probe().periodNanos()));
-    reconciliation.begin(step, settled, snapshot.unmet());
+    reconciliation.begin(step, settled);
     if (seeds.isEmpty()) {
       enter(step, Phase.UP);
       return;
