@@ -121,7 +121,7 @@ class BackupTest {
 
     List<String> notes = Group.backupAlone(home, backup);
 
-    assertTrue(notes.getFirst().contains("from there on are missing"), notes::toString);
+    assertTrue(notes.getFirst().contains("from there on may be missing"), notes::toString);
     assertFalse(NodeStore.inspect(backup).confirmed());
     String saved = Files.readString(backup, StandardCharsets.ISO_8859_1);
     assertTrue(saved.contains("intact") && !saved.contains("later"));

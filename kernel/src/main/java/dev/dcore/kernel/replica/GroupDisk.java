@@ -199,7 +199,7 @@ final class GroupDisk {
     if (ballots.origin() == null) {
       ballots.lose();
     }
-    note(damage + (heard.salvagesAlone() ? "; the entries from there on are missing" : LOSES));
+    note(damage + (heard.salvagesAlone() ? "; the entries from there on may be missing" : LOSES));
     toLog(new LogInput.Close(), nowNanos);
   }
 
