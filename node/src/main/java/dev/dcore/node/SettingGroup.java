@@ -23,6 +23,9 @@ final class SettingGroup {
   private final List<Setting<?>> settings = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> first = new CompletableFuture<>();
 
+  /// The thread that runs users' code now.
+  private volatile @Nullable Thread running;
+
   // The fields below are guarded by this.
   private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
   private boolean known;
@@ -56,10 +59,13 @@ final class SettingGroup {
     last =
         last.thenRunAsync(
             () -> {
+              running = Thread.currentThread();
               try {
                 task.run();
               } catch (Throwable e) {
                 LOG.warn("the code for the configuration of \"{}\" failed", key, e);
+              } finally {
+                running = null;
               }
             },
             Deliveries.CALLBACKS);
@@ -95,8 +101,12 @@ final class SettingGroup {
     notifyAll();
   }
 
-  /// Waits until the settings have the value of a change that is in effect, or a later one.
+  /// Waits until the settings have the value of a change that is in effect, or a later one. A
+  /// listener of this key does not wait: the change is applied when it has returned.
   void awaitApplied(long change, Duration most) throws InterruptedException {
+    if (Thread.currentThread().equals(running)) {
+      return;
+    }
     if (!Monitors.await(this, most.toNanos(), () -> applied >= change)) {
       LOG.warn("the change {} of \"{}\" is in effect, but not yet in this program", change, key);
     }

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,18 @@ class ConfigurationTest {
     }
     var _ = two.delete("count", "ann");
     assertEquals(0, count.get());
+  }
+
+  @Test
+  void aListenerThatDeletesItsKeyDoesNotWaitForItself() throws Exception {
+    SettingGroup group = new SettingGroup("k");
+    CompletableFuture<Boolean> returned = new CompletableFuture<>();
+    group.run(
+        () -> {
+          assertDoesNotThrow(() -> group.awaitApplied(1, Duration.ofDays(1)));
+          returned.complete(true);
+        });
+    assertTrue(returned.get(1, TimeUnit.MINUTES));
   }
 
   @Test
