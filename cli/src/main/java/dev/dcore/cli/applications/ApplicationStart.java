@@ -23,8 +23,9 @@ public final class ApplicationStart {
   /// What does not run yet.
   ///
   /// @param reason empty when all runs
+  /// @param failed whether a run that is missing has failed, and is not only slow
   /// @param hopeless whether it is not worth waiting for
-  record Missing(String reason, boolean hopeless) {}
+  public record Missing(String reason, boolean failed, boolean hopeless) {}
 
   /// Asks an agent for the overview of its cluster.
   @FunctionalInterface
@@ -36,24 +37,26 @@ public final class ApplicationStart {
 
   /// @param copies names of the applications' copies in the folder
   /// @param agents number of agents that run them
-  /// @return why one does not run, or empty
-  public static String await(
+  public static Missing await(
       Overviews overviews, Path folder, List<String> copies, int agents, BooleanSupplier cancelled)
       throws CommandFailed, InterruptedException {
     List<ApplicationSpec> specs = ApplicationFiles.specs(folder, copies);
     long begun = System.nanoTime();
     long told = begun;
+    boolean failed = false; // A share that has moved on shows no failures for a moment.
     while (true) {
       Missing missing;
       try {
         missing = missing(overviews.next(), specs, agents);
       } catch (IOException e) {
-        missing = new Missing("the agents do not say what they run: " + e.getMessage(), false);
+        missing =
+            new Missing("the agents do not say what they run: " + e.getMessage(), false, false);
       }
+      failed |= missing.failed;
       long now = System.nanoTime();
       boolean over = now - begun > TIMEOUT.toNanos() || cancelled.getAsBoolean();
       if (missing.reason.isEmpty() || missing.hopeless || over) {
-        return missing.reason;
+        return new Missing(missing.reason, failed, missing.hopeless);
       }
       if (now - told > PROGRESS.toNanos()) {
         told = now;
@@ -65,13 +68,13 @@ public final class ApplicationStart {
 
   static Missing missing(JsonObject overview, List<ApplicationSpec> specs, int agents)
       throws IOException {
-    Missing first = new Missing("", false);
+    Missing first = new Missing("", false, false);
     for (ApplicationSpec spec : specs) {
       Missing missing = missing(overview, spec, spec.isPlaced() ? spec.shares() : agents);
       if (missing.hopeless) {
         return missing;
       }
-      first = first.reason.isEmpty() ? missing : first;
+      first = first.reason.isEmpty() || (missing.failed && !first.failed) ? missing : first;
     }
     return first;
   }
@@ -81,6 +84,7 @@ public final class ApplicationStart {
     int running = 0;
     String reason = "the application " + spec.name() + " does not run";
     String why = " yet";
+    boolean failed = false;
     for (JsonObject member : overview.list("members")) {
       for (JsonObject run : member.list("applications")) {
         if (!run.text("name").equals(spec.name())) {
@@ -90,12 +94,14 @@ public final class ApplicationStart {
           running++;
         } else if (!run.text("note").isEmpty()) {
           why = " on " + member.text("name") + ": " + run.text("note");
+          failed |= run.number("failures") > 0;
           if (!spec.isPlaced() && run.number("failures") >= FAILURES_MAX) {
-            return new Missing(reason + why, true);
+            return new Missing(reason + why, true, true);
           }
         }
       }
     }
-    return new Missing(running >= runs ? "" : reason + why, false);
+    boolean all = running >= runs;
+    return new Missing(all ? "" : reason + why, failed && !all, false);
   }
 }

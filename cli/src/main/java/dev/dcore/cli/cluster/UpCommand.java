@@ -236,7 +236,7 @@ public final class UpCommand extends AskingCommand {
         System.err.println("all " + cluster.nodes().size() + " agents are already running");
       }
       if (startsSome || !applications.isEmpty()) {
-        awaitApplications(now, dataDirectory);
+        awaitApplications(now, dataDirectory, startsSome && !detach);
       }
     }
     ClusterStatus status = ClusterStatus.look(agents, agents.recorded()).justStarted();
@@ -262,13 +262,15 @@ public final class UpCommand extends AskingCommand {
     return started;
   }
 
-  /// One that was not asked for now does not keep the cluster from being started.
-  private void awaitApplications(ClusterFile cluster, Path dataDirectory)
+  /// Fails only for one that was asked for now, and has failed.
+  ///
+  /// @param stays whether this command goes on, so that Ctrl-C stops the agents
+  private void awaitApplications(ClusterFile cluster, Path dataDirectory, boolean stays)
       throws CommandFailed, InterruptedException {
     if (cluster.applications().isEmpty()) {
       return;
     }
-    String missing =
+    ApplicationStart.Missing missing =
         ApplicationStart.await(
             () -> cluster.nodes().getFirst().client(dataDirectory).get("/v1/overview"),
             copies(dataDirectory),
@@ -276,11 +278,12 @@ public final class UpCommand extends AskingCommand {
             cluster.nodes().size(),
             gate::isClosed);
     gate.pass(() -> {});
-    if (missing.isEmpty()) {
+    if (missing.reason().isEmpty()) {
       return;
     }
-    String said = missing + "; the agents keep running and try again: see `dcore app list`";
-    if (!applications.isEmpty()) {
+    String said =
+        missing.reason() + "; the agents keep running and try again: see `dcore app list`";
+    if (missing.failed() && !applications.isEmpty() && !stays) {
       throw new CommandFailed(said);
     }
     System.err.println(DataDirectory.inCommands(dataDirectory, said));

@@ -26,21 +26,28 @@ class ApplicationStartTest {
 
   @Test
   void allRunsAndAllSharesAreWaitedFor() throws Exception {
-    Missing notYet = new Missing("the application web does not run yet", false);
+    Missing notYet = new Missing("the application web does not run yet", false, false);
     String running = run("running", 0, "");
     assertEquals(notYet, missing(WEB, run("starting", 0, "")));
     assertEquals(notYet, missing(WEB.onOneNode()));
     assertEquals(notYet, missing(WEB.byKey(2), running));
-    assertEquals(new Missing("", false), missing(WEB.byKey(2), running, running));
-    assertEquals(new Missing("", false), missing(WEB, running));
+    assertEquals(new Missing("", false, false), missing(WEB.byKey(2), running, running));
+    assertEquals(new Missing("", false, false), missing(WEB, running));
+  }
+
+  @Test
+  void oneThatWaitsForAnotherHasNotFailed() throws Exception {
+    assertEquals(
+        new Missing("the application web does not run on n1: needs db", false, false),
+        missing(WEB, run("waiting", 0, "needs db")));
   }
 
   @Test
   void oneThatKeepsFailingEndsTheWaitUnlessAnotherNodeGetsIt() throws Exception {
     String reason = "the application web does not run on n1: no luck";
-    assertEquals(new Missing(reason, false), missing(WEB, run("waiting", 1, "no luck")));
-    assertEquals(new Missing(reason, true), missing(WEB, run("waiting", 3, "no luck")));
+    assertEquals(new Missing(reason, true, false), missing(WEB, run("waiting", 1, "no luck")));
+    assertEquals(new Missing(reason, true, true), missing(WEB, run("waiting", 3, "no luck")));
     assertEquals(
-        new Missing(reason, false), missing(WEB.onOneNode(), run("waiting", 3, "no luck")));
+        new Missing(reason, true, false), missing(WEB.onOneNode(), run("waiting", 3, "no luck")));
   }
 }
