@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ public final class ApplicationContext {
   private final Run run;
   private final ApplicationRuns runs;
   private final @Nullable OwnedShare owned;
-  private final List<Thread> threads = new CopyOnWriteArrayList<>();
+  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final List<HttpPort> ports = new CopyOnWriteArrayList<>();
   private volatile boolean ended;
   private volatile String address = "";
@@ -154,7 +156,8 @@ public final class ApplicationContext {
       try {
         HttpPort port = HttpPort.take(run.application(), free, HttpLimits.DEFAULT);
         ports.add(port);
-        port.serve(new ServedRequests(answers, free.getAddress().isLoopbackAddress()));
+        port.serve(
+            new ServedRequests(whileRunning(answers), free.getAddress().isLoopbackAddress()));
         endLate();
         return;
       } catch (IOException e) {
@@ -163,6 +166,16 @@ public final class ApplicationContext {
         }
       }
     }
+  }
+
+  /// Makes requests a part of this run, so that the next one begins only when they have ended.
+  private Answers whileRunning(Answers answers) {
+    return request ->
+        call(
+            () -> {
+              requireRunning();
+              return answers.answer(request);
+            });
   }
 
   /// Settings of the application, which `dcore config set NAME VALUE` changes on all nodes while it
@@ -232,10 +245,11 @@ public final class ApplicationContext {
   /// Also what began while the run ended.
   private void endLate() {
     if (ended) {
+      // First, so that no client takes a request that was cut short for one that was refused.
+      ports.forEach(HttpPort::close);
       synchronized (this) {
         threads.forEach(Thread::interrupt);
       }
-      ports.forEach(HttpPort::close);
     }
   }
 }

@@ -197,6 +197,10 @@ final class ApplicationRuns {
     return node.orderlyStop().timeoutNanos();
   }
 
+  private long interruptedNanos() {
+    return node.orderlyStop().interruptedNanos();
+  }
+
   /// The node is gone: nothing is waited for.
   private void abandon() {
     List<Slot> left;
@@ -232,7 +236,7 @@ final class ApplicationRuns {
     BooleanSupplier ended = () -> closed || !supervisor.status().containsKey(run);
     if (!share.awaitWhileHeld(this, stopNanos(), ended)) {
       cutShort(run::equals); // It may still be starting.
-      if (!share.awaitWhileHeld(this, stopNanos(), ended)) {
+      if (!share.awaitWhileHeld(this, interruptedNanos(), ended)) {
         LOG.warn("the application {} does not end, and may run beside its next owner", run);
       }
     }
@@ -377,7 +381,7 @@ final class ApplicationRuns {
       }
       context.end();
       // A node that leaves has a limit of its own, and keeps its locks while this waits.
-      if (!context.awaitThreads(leaving ? Long.MAX_VALUE : stopNanos())) {
+      if (!context.awaitThreads(leaving ? Long.MAX_VALUE : interruptedNanos())) {
         LOG.warn("a thread of the application {} ignores its interrupt", context.run());
       }
     } catch (InterruptedException _) {

@@ -149,6 +149,11 @@ final class OrderlyStop {
     return JobQueue.nanos(timeout);
   }
 
+  /// Time that the work of a resource gets after its interrupt, before the next owner begins.
+  long interruptedNanos() {
+    return Math.max(timeoutNanos(), CLEANUP.toNanos());
+  }
+
   /// Time until the current stage interrupts its work.
   long nanosLeft() {
     return Math.max(0, timeoutNanos() - (System.nanoTime() - stageBegunNanos));

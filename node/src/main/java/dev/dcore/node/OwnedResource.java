@@ -128,16 +128,16 @@ public final class OwnedResource {
   }
 
   /// Takes no more requests, and waits for those that are being handled. After the timeout, or an
-  /// interrupt, it interrupts them and waits as long again.
+  /// interrupt, it interrupts them and waits again.
   ///
   /// @return false when it did not run, or is being stopped already
-  synchronized boolean drain(long timeoutNanos) {
+  synchronized boolean drain(OrderlyStop times) {
     boolean ran = open;
     end();
-    if (!awaitWhileHeld(this, timeoutNanos, requests::isEmpty)) {
+    if (!awaitWhileHeld(this, times.timeoutNanos(), requests::isEmpty)) {
       cutShort = true;
       requests.forEach(Thread::interrupt);
-      if (!awaitWhileHeld(this, timeoutNanos, requests::isEmpty)) {
+      if (!awaitWhileHeld(this, times.interruptedNanos(), requests::isEmpty)) {
         LOG.warn("the resource {} stops beside a request that ignores its interrupt", name);
       }
     }

@@ -33,11 +33,11 @@ final class ResourceRuns {
   /// Threads that are in a handler, other than for a request.
   private final Set<Thread> working = ConcurrentHashMap.newKeySet();
 
-  private final long stopNanos;
+  private final OrderlyStop times;
 
-  /// @param stopNanos how long a resource that stops waits for its requests
-  ResourceRuns(Resources resources, KvStore store, long stopNanos) {
-    this.stopNanos = stopNanos;
+  /// @param times says how long a resource that stops waits for its requests
+  ResourceRuns(Resources resources, KvStore store, OrderlyStop times) {
+    this.times = times;
     this.resources = resources;
     this.store = store;
   }
@@ -52,6 +52,11 @@ final class ResourceRuns {
   /// The resource, if it runs here.
   @Nullable OwnedResource owned(String name) {
     return owned.get(name);
+  }
+
+  /// Whether the calling thread is in a handler, other than for a request.
+  boolean runsCaller() {
+    return working.contains(Thread.currentThread());
   }
 
   /// Interrupts the handlers that run now.
@@ -133,7 +138,7 @@ final class ResourceRuns {
     }
     byte[] state;
     try {
-      state = resource.drain(stopNanos) ? handlerOf(resource).stop(resource) : null;
+      state = resource.drain(times) ? handlerOf(resource).stop(resource) : null;
     } finally {
       resource.stopped();
     }

@@ -93,10 +93,14 @@ public final class Resources {
   /// The revision of the store that the duty has reached.
   private volatile long reached;
 
+  /// Whether a resource has changed since the last review; a reading in pages tells of that after
+  /// its revision. Used on the duty's thread.
+  private boolean changed;
+
   Resources(Node node, LinearizableStore store) {
     this.node = node;
     this.store = store;
-    this.runs = new ResourceRuns(this, store.store(), node.orderlyStop().timeoutNanos());
+    this.runs = new ResourceRuns(this, store.store(), node.orderlyStop());
     this.control = store.control(ResourceKeys.ALL, following());
     this.calls = new ResourceCalls(node, this, runs);
   }
@@ -116,7 +120,8 @@ public final class Resources {
       @Override
       public void review(long nowNanos, Writes writes) {
         duty.review(nowNanos, writes);
-        if (reached != writes.revision()) {
+        if (changed || reached != writes.revision()) {
+          changed = false;
           reached = writes.revision();
           wake();
         }
@@ -131,6 +136,7 @@ public final class Resources {
 
   private void onEffect(ResourceEffect effect) {
     if (effect instanceof ResourceEffect.Changed(String name, Kept kept)) {
+      changed = true;
       if (kept == null) {
         all.remove(name);
       } else {
@@ -308,6 +314,11 @@ public final class Resources {
     if (late) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Whether [#close] would wait for the calling thread.
+  boolean awaitsCaller() {
+    return runs.runsCaller();
   }
 
   /// Resources answer requests until their next owners are prepared. Half of the time is kept for

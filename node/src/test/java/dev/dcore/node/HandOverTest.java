@@ -16,6 +16,9 @@ import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Resources and shares whose handlers are slow when they have to leave a node.
 class HandOverTest {
@@ -91,7 +96,7 @@ class HandOverTest {
 
   @Test
   void aRequestThatOutlastsAMoveEndsBeforeTheStopAndIsIndeterminate() throws Exception {
-    try (LocalCluster cluster = start(Duration.ofMillis(1_500))) {
+    try (LocalCluster cluster = start(Duration.ZERO)) {
       Resources resources = counterOnSecond(cluster);
       CompletableFuture<Integer> slow = ask(resources, "hang");
       assertEquals("hangs", said.take());
@@ -204,34 +209,56 @@ class HandOverTest {
     }
   }
 
-  /// Has a thread that goes on after its interrupt until the test lets it end.
+  /// Has work that goes on after its interrupt until the test lets it end.
   private final class Lingering implements Application {
+    /// Whether the work is a request over HTTP, and not a thread.
+    private final boolean served;
+
+    Lingering(boolean served) {
+      this.served = served;
+    }
+
     @Override
     public ApplicationSpec spec() {
       return ApplicationSpec.of("one").onOneNode();
     }
 
     @Override
-    public ApplicationRun start(ApplicationContext context) {
-      context.thread(
-          () -> {
-            said.add("begins");
-            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
-            said.add("interrupted");
-            mayStop.acquireUninterruptibly();
-            said.add("ends, held " + context.held());
+    public ApplicationRun start(ApplicationContext context) throws IOException {
+      if (!served) {
+        context.thread(() -> linger(context));
+        return () -> {};
+      }
+      context.serve(
+          18_180,
+          _ -> {
+            linger(context);
+            throw new InterruptedException();
           });
-      return () -> {};
+      URI own = URI.create("http://" + context.address());
+      Socket client = new Socket(own.getHost(), own.getPort());
+      client.getOutputStream().write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+      return client::close;
+    }
+
+    private void linger(ApplicationContext context) {
+      said.add("begins");
+      assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+      said.add("interrupted");
+      mayStop.acquireUninterruptibly();
+      said.add("ends, held " + context.held());
     }
   }
 
-  @Test
-  void aShareStartsElsewhereOnlyWhenItsThreadsHaveEnded() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aShareStartsElsewhereOnlyWhenItsWorkHasEnded(boolean served) throws Exception {
+    Lingering application = new Lingering(served);
     try (LocalCluster cluster =
         LocalCluster.start(
-            2, node -> node.transport(TransportKind.IN_PROCESS).application(new Lingering()))) {
+            2, node -> node.transport(TransportKind.IN_PROCESS).application(application))) {
       Resources resources = cluster.node(1).resources();
-      String share = new Lingering().spec().resource(0);
+      String share = application.spec().resource(0);
       try {
         resources.create(share, ResourceSpec.of("one")); // Sooner than the nodes would.
       } catch (KvStoreFailed made) {
