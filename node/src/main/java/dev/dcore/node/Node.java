@@ -73,8 +73,9 @@ public final class Node implements AutoCloseable {
   /// A step takes microseconds; a loop that has not answered by then hangs.
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Time that [#close] waits for the others to be told; the protocol's own limit is a second.
-  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+  /// Time that [#close] waits for the node to leave. The protocols' own limits are three seconds to
+  /// give up a vote, and one to tell the others.
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -101,9 +102,6 @@ public final class Node implements AutoCloseable {
   private final Object tagsLock = new Object();
   private volatile List<Member> lastMembers = List.of();
   private final AtomicBoolean leaving = new AtomicBoolean();
-
-  /// Done when the stages of the orderly stop are over.
-  private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
 
   /// Done when the node holds no locks and leases any more.
   private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -771,7 +769,6 @@ public final class Node implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    handedOver.complete(null);
     try {
       if (ended) {
         coordination.close();
@@ -818,12 +815,13 @@ public final class Node implements AutoCloseable {
       chaos.healAlone(); // A paused node cannot leave.
     }
     CompletableFuture<Void> down = leave();
-    if (orderlyStop().awaitsCaller()) {
+    Resources own = resources;
+    if (orderlyStop().awaitsCaller() || (own != null && own.awaitsCaller())) {
       Deliveries.CALLBACKS.execute(this::close);
       return;
     }
     try {
-      handedOver.get();
+      released.get();
       down.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("stopped without telling all members", e);

@@ -12,6 +12,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.store.KvMachine;
@@ -160,6 +161,32 @@ class HandOverTest {
       var saved = ResourceKeys.state("r");
       KvStore store = cluster.node(1).sharedKeyValues().store();
       assertEquals("1", new String(StoreCalls.get(store, saved).orElseThrow().value(), UTF_8));
+    }
+  }
+
+  @Test
+  void aHandlerThatClosesItsNodeDoesNotWaitForItself() throws Exception {
+    try (LocalCluster cluster = start(Duration.ofDays(1))) {
+      Node second = cluster.node(2);
+      second
+          .resources()
+          .type(
+              "t",
+              new ResourceHandler() {
+                @Override
+                public void start(OwnedResource resource, byte[] state) {}
+
+                @Override
+                public byte[] stop(OwnedResource resource) {
+                  second.close();
+                  return new byte[0];
+                }
+              });
+      second.resources().create("r", ResourceSpec.of("t"));
+
+      second.close();
+
+      assertEquals(Phase.DOWN, second.phase());
     }
   }
 

@@ -8,15 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.Lock;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.OrderlyStop.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,6 +151,31 @@ class NodeStopTest {
       assertEquals(Phase.LEAVING, node.phase());
     }
     node.whenDown().get();
+  }
+
+  @Test
+  @Tag("soak")
+  void aNodeWithoutAMajorityStillTellsTheOthersThatItLeaves() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4)) {
+      // Each of these two sessions waits for the store when it ends.
+      Node node = cluster.node(1);
+      var _ = node.coordination(Coordinators.raft()).lock("held").acquire(PATIENCE);
+      var _ = node.configuration().setting("k", Integer.class, 0);
+      cluster.node(2).halt();
+      cluster.node(3).halt();
+
+      node.close();
+
+      Supplier<MemberState> seen =
+          () ->
+              cluster.node(4).members().stream()
+                  .filter(each -> each.name().equals("n1"))
+                  .findFirst()
+                  .orElseThrow()
+                  .state();
+      Set<MemberState> gone = Set.of(MemberState.LEFT, MemberState.DEAD);
+      assertEquals(MemberState.LEFT, Awaited.value(seen::get, gone::contains));
+    }
   }
 
   /// A program that asks for an orderly stop on a signal.

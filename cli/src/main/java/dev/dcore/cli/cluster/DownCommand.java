@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 /// `dcore down`: ends agents, first by asking them, then by force.
 @Command(name = "down", description = "Stops all agents of the cluster; their data stays.")
 public final class DownCommand implements Callable<Integer> {
-  /// An agent takes up to 18 seconds for running work, 18 for its handover, and 3 to leave.
+  /// An agent takes up to 18 seconds for running work, 18 for its handover, and 9 to leave.
   private static final Duration GRACE = Duration.ofSeconds(45);
 
   private static final Duration KILL_WAIT = Duration.ofSeconds(3);
