@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,10 +61,12 @@ final class Expiry implements AutoCloseable {
   // The fields below are guarded by this object.
   private final Set<String> changed = new LinkedHashSet<>();
   private boolean missed;
-  private long lingerUntilNanos;
 
   /// Leases that were overdue when they were read, and the time by which they have ended.
   private final Map<String, Long> abandoned = new HashMap<>();
+
+  /// Those of them that [#close] waits for.
+  private final Set<String> blocking = new HashSet<>();
 
   /// @param calls gives a new call
   Expiry(Space space, Leases leases, Supplier<Call> calls) {
@@ -100,8 +103,18 @@ final class Expiry implements AutoCloseable {
 
   /// Takes the lease of a key that may be ahead of this program in a queue of contenders.
   synchronized void onBlockedBy(long lease) {
-    lingerUntilNanos =
-        Math.max(lingerUntilNanos, abandoned.getOrDefault(space.leaseNode(lease), 0L));
+    String path = space.leaseNode(lease);
+    if (abandoned.containsKey(path)) {
+      blocking.add(path);
+    }
+  }
+
+  /// Takes a lease that has ended, or was kept alive.
+  private synchronized void onSettled(String path) {
+    abandoned.remove(path);
+    if (blocking.remove(path)) {
+      notifyAll();
+    }
   }
 
   private long now() {
@@ -176,14 +189,15 @@ final class Expiry implements AutoCloseable {
     long ttl = lease == null ? 0 : Leases.ttlNanos(lease);
     if (lease == null || ttl <= 0) {
       remove(path);
-      synchronized (this) {
-        abandoned.remove(path);
-      }
+      onSettled(path);
     } else if (known == null || known.version != lease.stat().getVersion()) {
-      set(new Timer(path, lease.stat().getVersion(), ttl, now() + ttl));
+      long now = now();
+      long due = now + Math.min(ttl, Long.MAX_VALUE - now); // A key's time has no limit.
+      set(new Timer(path, lease.stat().getVersion(), ttl, due));
+      onSettled(path);
       if (clock != null && isAbandoned(lease.stat(), ttl, clock.stat())) {
         synchronized (this) {
-          abandoned.put(path, now() + ttl + RETRY.toNanos());
+          abandoned.put(path, due + RETRY.toNanos());
         }
       }
     }
@@ -244,17 +258,19 @@ final class Expiry implements AutoCloseable {
   /// run for a moment, with no other one connected, would never free the lock of one that crashed.
   @Override
   public void close() {
-    long waitNanos;
-    synchronized (this) {
-      waitNanos = lingerUntilNanos - now();
-    }
     try {
-      if (thread.isAlive()) {
-        TimeUnit.NANOSECONDS.sleep(waitNanos);
-      }
+      awaitBlocking();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     thread.interrupt();
+  }
+
+  private synchronized void awaitBlocking() throws InterruptedException {
+    long until =
+        blocking.stream().mapToLong(path -> abandoned.getOrDefault(path, 0L)).max().orElse(0);
+    while (!blocking.isEmpty() && thread.isAlive() && now() < until) {
+      TimeUnit.NANOSECONDS.timedWait(this, until - now());
+    }
   }
 }

@@ -19,6 +19,7 @@ import dev.dcore.kernel.testing.Needs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,20 @@ class ZooKeeperLeasesIT {
 
     var _ = Recovery.await("the key expires", this::items, List::isEmpty);
     assertNothingIsLeft();
+  }
+
+  @Test
+  void aKeyWithTheLongestTimeOutlastsAShortOne() throws Exception {
+    execute(new KvMutation.PutForTime(KEY, KEY, Long.MAX_VALUE));
+    execute(new KvMutation.PutForTime(utf8("short"), KEY, 200_000_000));
+
+    var left =
+        Recovery.await(
+            "the short one expires",
+            this::items,
+            items -> items.stream().allMatch(item -> Arrays.equals(KEY, item.key())));
+    assertEquals(1, left.size());
+    assertInstanceOf(KvAnswer.Granted.class, get(store.keepAlive(left.getFirst().lease())));
   }
 
   /// The test shortens the lease and then renews it by hand, so no other timer ends it.
