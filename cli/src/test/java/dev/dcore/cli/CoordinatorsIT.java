@@ -43,6 +43,8 @@ class CoordinatorsIT {
   @Needs("etcd")
   void aCommandIsStoppedWhenEtcdDiesAndUpRestartsIt() throws Exception {
     killServerUnderALock("etcd");
+    String note = dcore.run("backup", "queues.backup").succeeded().err();
+    assertTrue(note.contains("the keys are at etcd and not in this backup"), note);
   }
 
   @Test

@@ -189,8 +189,8 @@ public final class AgentOptions {
                 each ->
                     "the keys are at "
                         + each.coordinator()
-                        + " (`dcore coordinator export` saves them), and the agents share no queues"
-                        + " and topics, which need the coordinator raft")
+                        + " (`dcore coordinator export` saves them), and each agent has only its"
+                        + " own queues and topics")
             .orElse("each agent has a store of its own"));
   }
 

@@ -4,12 +4,15 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.persistence.log.LogConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes that `up` is to have, and those of them that do not run.
@@ -81,8 +84,11 @@ public record ClusterPlan(
         nodes.stream().filter(node -> node.running(dataDirectory).isEmpty()).toList();
     List<String> options = options(dataDirectory, recorded, wish, anyRuns, count);
     String coordinator = coordinator(dataDirectory, recorded, wish);
-    List<String> voters =
-        !coordinator.equals("raft") ? List.of() : voters(dataDirectory, recorded, nodes);
+    boolean grouped =
+        ClusterFile.isElsewhere(coordinator)
+            ? sharesQueues(dataDirectory, recorded, nodes, anyRuns)
+            : coordinator.equals("raft");
+    List<String> voters = grouped ? voters(dataDirectory, recorded, nodes) : List.of();
     String transport = transport(dataDirectory, recorded, wish, anyRuns);
     long memory = recorded.map(ClusterFile::memory).orElse(0L);
     boolean guarded = guarded(dataDirectory, recorded, wish);
@@ -162,6 +168,23 @@ public record ClusterPlan(
               + " use other servers: to change that, run `dcore down` first");
     }
     return wished;
+  }
+
+  /// Whether agents with etcd or ZooKeeper replicate a store for their queues and topics. Those of
+  /// release 0.2 did not. They begin to when all start together, unless one has used its own store,
+  /// whose jobs have to stay reachable.
+  private static boolean sharesQueues(
+      Path dataDirectory,
+      Optional<ClusterFile> recorded,
+      List<RecordedNode> nodes,
+      boolean anyRuns) {
+    if (recorded.filter(each -> !each.voters().isEmpty()).isPresent()) {
+      return true;
+    }
+    return !anyRuns
+        && Stream.concat(nodes.stream(), recorded.stream().flatMap(each -> each.nodes().stream()))
+            .map(node -> node.directory(dataDirectory).resolve(LogConfig.DEFAULT.directory()))
+            .noneMatch(Files::exists);
   }
 
   private static List<String> voters(

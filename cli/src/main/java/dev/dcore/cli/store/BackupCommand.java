@@ -2,6 +2,7 @@ package dev.dcore.cli.store;
 
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
@@ -9,6 +10,7 @@ import dev.dcore.cli.command.Terminal;
 import dev.dcore.io.runtime.OfflineGroup;
 import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.Group;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +19,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,6 +36,8 @@ import picocli.CommandLine.Parameters;
           + "of a running agent with --read local, of a stopped one with its data directory."
     })
 public final class BackupCommand extends AskingCommand {
+  private static final Duration NOTE_TIMEOUT = Duration.ofSeconds(2);
+
   @Parameters(
       index = "0",
       paramLabel = "FILE",
@@ -121,13 +126,31 @@ public final class BackupCommand extends AskingCommand {
     try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
       OutputStream out = Channels.newOutputStream(channel);
       boolean local = level == KvCommand.Read.Level.LOCAL;
+      AdminClient asked = local ? agents.one("each replica has its own state") : agents.withState();
       AgentOptions.askStore(
-          local ? agents.one("each replica has its own state") : agents.withState(),
+          asked,
           agent -> {
             agent.copy("/v1/store/backup" + (local ? "?read=local" : ""), out);
             return agent.name();
           });
       channel.force(true);
+      noteKeysElsewhere(asked);
+    }
+  }
+
+  private void noteKeysElsewhere(AdminClient agent) {
+    try {
+      String coordinator = agent.within(NOTE_TIMEOUT).get("/v1/coordinator").text("coordinator");
+      if (ClusterFile.isElsewhere(coordinator)) {
+        System.err.println(
+            DataDirectory.inCommands(
+                agents.directory(),
+                "dcore: the keys are at "
+                    + coordinator
+                    + " and not in this backup: save them with `dcore coordinator export FILE`"));
+      }
+    } catch (IOException _) {
+      // The backup is whole all the same.
     }
   }
 }

@@ -145,6 +145,44 @@ class ClusterPlanTest {
     assertEquals(List.of(ids.get(2), ids.get(4), ids.get(0)), changed.nextVoters(directory));
   }
 
+  @Test
+  void agentsWithEtcdShareAStoreForQueues() throws Exception {
+    ClusterFile cluster = withEtcd();
+    assertEquals(3, cluster.voters().size());
+
+    runFirst(cluster);
+    useStore(cluster);
+    assertEquals(cluster.voters(), withEtcd().voters());
+  }
+
+  @Test
+  void agentsWithEtcdThatSharedNoStoreBeginOneWhenNoneRuns() throws Exception {
+    ClusterFile earlier = withEtcd().withVoters(List.of());
+    earlier.write(directory);
+    assertEquals(3, withEtcd().voters().size());
+
+    runFirst(earlier);
+    assertEquals(List.of(), withEtcd().voters());
+  }
+
+  @Test
+  void agentsWithEtcdKeepTheJobsInTheirOwnStores() throws Exception {
+    ClusterFile earlier = withEtcd().withVoters(List.of());
+    earlier.write(directory);
+    useStore(earlier);
+
+    assertEquals(List.of(), withEtcd().voters());
+  }
+
+  private ClusterFile withEtcd() throws CommandFailed {
+    return ClusterPlan.make(directory, new ClusterPlan.Wish(3, null, "etcd", null, true, List.of()))
+        .cluster();
+  }
+
+  private void useStore(ClusterFile cluster) throws IOException {
+    Files.createDirectories(cluster.nodes().getLast().directory(directory).resolve("wal"));
+  }
+
   /// This process is the first node's, since it has a file of its directory open.
   private void runFirst(ClusterFile cluster) throws Exception {
     RecordedNode first = cluster.nodes().getFirst();
