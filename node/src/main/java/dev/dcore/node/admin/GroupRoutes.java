@@ -8,12 +8,12 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftStatus;
-import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
+import dev.dcore.node.monitoring.Health;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,7 @@ final class GroupRoutes {
         .with("heldBytes", usage.heldBytes())
         .with("heldBytesMax", usage.heldBytesMax())
         .withText("notes", status.notes())
-        .withText("conflict", node.ask(new Founding.AskConflict()).exceptionally(_ -> "").join())
+        .withText("conflict", String.join("; ", Health.oneStore(node).reasons()))
         .withText("failing", status.failing())
         .withText("stopped", status.stopped());
   }

@@ -90,13 +90,9 @@ public record Health(List<String> reasons) {
           ? no(node.name() + " is " + Readings.label(node.phase()) + " and takes no new work")
           : started;
     }
-    String conflict =
-        node.ask(new Founding.AskConflict())
-            .completeOnTimeout("", PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(_ -> "")
-            .join();
-    if (!conflict.isEmpty()) {
-      return no(conflict);
+    Health one = oneStore(node);
+    if (!one.ok()) {
+      return one;
     }
     Health replica = node.replica().map(Health::caughtUp).orElseGet(() -> new Health(List.of()));
     Health stores = replica.ok() ? coordinator(node, PATIENCE) : replica;
@@ -124,6 +120,16 @@ public record Health(List<String> reasons) {
                   .formatted(node.coordinator(), node.name(), TypedSpan.text(patience.toMillis()))
               : "%s takes no writes from %s: %s"
                   .formatted(node.coordinator(), node.name(), reason(e)));
+    }
+  }
+
+  /// Whether the node knows of no replicated store in its cluster beside its own.
+  public static Health oneStore(Node node) {
+    try {
+      String conflict = await(node.ask(new Founding.AskConflict()));
+      return conflict.isEmpty() ? new Health(List.of()) : no(conflict);
+    } catch (CompletionException _) {
+      return new Health(List.of()); // It has no replica, or is not live.
     }
   }
 
