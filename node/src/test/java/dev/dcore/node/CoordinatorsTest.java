@@ -63,19 +63,23 @@ class CoordinatorsTest {
   }
 
   @Test
-  void theSharedStoreStaysOpenUntilItsLastUserClosesIt() throws Exception {
+  void closingEndsTheLocksOfASoleUserAndNeverThoseOfAnother() throws Exception {
     Coordinator<LinearizableStore> raft = Coordinators.raft();
     var coordinator =
         new Coordinator<>("raft", "unused by other tests", raft.type(), raft.opening());
-    LinearizableStore here = cluster.node(1).coordination(coordinator);
-    Grant grant = here.lock("shared").acquire(LONG);
+    LinearizableStore sole = cluster.node(1).coordination(coordinator);
+    Grant ended = sole.lock("shared").acquire(LONG);
+    sole.close();
+    assertFalse(ended.held());
 
-    cluster.node(1).coordination(coordinator).close();
-    assertTrue(grant.held());
+    try (Grant grant = cluster.node(1).coordination(coordinator).lock("shared").acquire(LONG)) {
+      sole.close();
+      LinearizableStore another = cluster.node(1).coordination(coordinator);
+      another.close();
+      another.close();
 
-    here.close();
-    assertFalse(grant.held());
-    cluster.node(1).coordination(coordinator).lock("shared").acquire(LONG).close();
+      assertTrue(grant.held());
+    }
   }
 
   /// With compare-and-set, two programs would overtake each other and write more often.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// Locks, elections and the like, on any store of keys and values that is linearizable.
@@ -32,8 +32,13 @@ public final class LinearizableStore implements Registry, AutoCloseable {
   private final Map<String, StoreRegistry> announcers = new ConcurrentHashMap<>();
   private final Registry programs;
 
-  /// Users that have not closed it yet.
-  private final AtomicLong users = new AtomicLong(1);
+  private enum Use {
+    SOLE,
+    SHARED,
+    ENDED
+  }
+
+  private final AtomicReference<Use> use = new AtomicReference<>(Use.SOLE);
 
   /// @param store closed by its owner, after this
   /// @param name of this program, which others see; unlike that of any other
@@ -151,17 +156,18 @@ public final class LinearizableStore implements Registry, AutoCloseable {
     loop.abandon();
   }
 
-  /// Adds a user, who closes it once. It stays open until its last user has done so.
+  /// Adds a user. From then on only [#closeForAll] ends it: calls of [#close] cannot be counted,
+  /// since one user that closes twice looks like two users.
   ///
   /// @return false when it is closed already
   public boolean share() {
-    return !isClosed() && users.getAndUpdate(count -> count > 0 ? count + 1 : 0) > 0;
+    return !isClosed() && use.compareAndExchange(Use.SOLE, Use.SHARED) != Use.ENDED;
   }
 
-  /// Lets go of all that this program holds, unless it is [shared][#share] with another user.
+  /// Lets go of all that this program holds, unless it has been [shared][#share].
   @Override
   public void close() {
-    if (users.decrementAndGet() <= 0) {
+    if (use.compareAndExchange(Use.SOLE, Use.ENDED) != Use.SHARED) {
       closeForAll();
     }
   }
