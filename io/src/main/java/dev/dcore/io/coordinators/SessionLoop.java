@@ -108,7 +108,8 @@ final class SessionLoop implements AutoCloseable {
                 opened.complete(openNow());
               }
             });
-    if (!runs) {
+    // An executor that stops at this moment may drop the step without a word.
+    if (!runs || isClosed()) {
       opened.completeExceptionally(closed());
     }
     return opened;
