@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// arrival. Each passes on what the key holds, so the next one needs a single command. Thread-safe.
 ///
 /// Turns only save work: the store still checks each transaction. So a transaction runs without its
-/// turns when their queue stalls.
+/// turns when their queue stalls, and when it is nested in one that has turns.
 final class HotKeys {
   /// After this many commits in a row on one key, the program pauses. Otherwise a program that is
   /// farther from the leader would lose every race for that key.
@@ -29,6 +29,9 @@ final class HotKeys {
   private static final int PAUSE_COMMITS = 3;
 
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
+
+  /// The turns that this thread has, in any store.
+  private static final ThreadLocal<Turns> HELD = new ThreadLocal<>();
 
   private final Duration stall;
   private final Map<String, Line> lines = new HashMap<>();
@@ -74,10 +77,14 @@ final class HotKeys {
     /// Gives up all turns, and waits for these. Their order prevents deadlocks.
     ///
     /// @param known what keys hold; it is replaced by what others pass on, if there was a wait
-    /// @return false, with no turn, when a queue has stalled
+    /// @return false, with no turn, when a queue has stalled, or an outer transaction of this
+    ///   thread has turns: it might wait for those, or for a thread that does
     boolean await(SortedSet<String> keys, Map<String, Optional<KvItem>> known)
         throws InterruptedException {
       close();
+      if (HELD.get() != null) {
+        return false;
+      }
       for (String key : keys) {
         Place place = join(key);
         if (place.turn.getCount() > 0) {
@@ -88,6 +95,7 @@ final class HotKeys {
           }
         }
       }
+      HELD.set(this);
       Duration pause = begin(known);
       if (pause.isPositive()) {
         Thread.sleep(pause);
@@ -173,6 +181,7 @@ final class HotKeys {
             });
       }
       places.clear();
+      HELD.remove();
     }
   }
 }

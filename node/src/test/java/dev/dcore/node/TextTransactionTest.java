@@ -112,11 +112,29 @@ class TextTransactionTest {
     HotKeys hot = new HotKeys(Duration.ofMillis(1));
     SortedSet<String> keys = new TreeSet<>(List.of("k"));
     try (HotKeys.Turns stuck = hot.new Turns();
-        HotKeys.Turns next = hot.new Turns()) {
+        HotKeys.Turns next = hot.new Turns();
+        ExecutorService other = Executors.newVirtualThreadPerTaskExecutor()) {
       assertTrue(stuck.await(keys, new TreeMap<>()));
-      assertFalse(next.await(keys, new TreeMap<>()));
+      assertFalse(other.submit(() -> next.await(keys, new TreeMap<>())).get());
     }
     assertEquals(List.of(), hot.among(keys));
+  }
+
+  @Test
+  void aNestedTransactionWaitsForNoTurnWhileTheOuterOneHasSome() throws Exception {
+    HotKeys hot = new HotKeys(Duration.ofDays(1));
+    SortedSet<String> keys = new TreeSet<>(List.of("k"));
+    try (HotKeys.Turns outer = hot.new Turns()) {
+      assertTrue(outer.await(keys, new TreeMap<>()));
+      for (String key : List.of("a", "k")) {
+        try (HotKeys.Turns nested = hot.new Turns()) {
+          assertFalse(nested.await(new TreeSet<>(List.of(key)), new TreeMap<>()));
+        }
+      }
+    }
+    try (HotKeys.Turns later = hot.new Turns()) {
+      assertTrue(later.await(keys, new TreeMap<>()));
+    }
   }
 
   @Test
