@@ -18,6 +18,10 @@ run_application() {
     2:--data-dir=?*) data=${2#*=} ;;
     *) usage_error "the example $1 takes only --data-dir DIR, not '${*:2}'" ;;
   esac
+  # The example would replace their applications, and stop them at its end.
+  if [[ -f $data/cluster.json ]] && "$root/dcore" members --data-dir "$data" &>/dev/null; then
+    fail "agents are running in $data: stop them with \`dcore down\`, or choose another --data-dir"
+  fi
   # shellcheck disable=SC2064 # the directories of this call
   trap "trap - EXIT INT TERM
     DCORE_NO_BUILD=1 $(printf '%q ' "$root/dcore" down --data-dir "$data") >&2

@@ -63,6 +63,31 @@ class LauncherTest {
   }
 
   @Test
+  void aLockThatCannotBeWrittenIsAnErrorAndNoWait() throws Exception {
+    String said = run("sleep() { exit 9; }; (wait_for_lock missing/file) || echo $?");
+
+    assertTrue(said.startsWith("dcore: cannot write missing/file") && said.endsWith("\n1"), said);
+  }
+
+  @Test
+  void anExampleLeavesARunningClusterAlone() throws Exception {
+    String said =
+        run(
+            """
+            source "$2/cli/src/build/examples.sh"
+            root=$PWD
+            printf '#!/bin/sh\\necho "$1" >>calls; [ "$1" = members ]\\n' >dcore
+            chmod +x dcore
+            touch cluster.json
+            (set -e; run_application redis --data-dir .) 2>&1 | cut -d: -f2 &
+            wait
+            cat calls
+            """);
+
+    assertEquals("agents are running in .\nmembers", said);
+  }
+
+  @Test
   void aTiedProcessEndsWhenItsShellIsKilled() throws Exception {
     String said =
         run(
