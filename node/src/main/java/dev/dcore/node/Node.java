@@ -365,8 +365,9 @@ public final class Node implements AutoCloseable {
       return "";
     }
     return ("%s keeps no queues and topics, so other members would never get this from %s: let"
-            + " workers and subscribers finish, then start all agents with empty directories and"
-            + " --expect beside --coordinator (NodeBuilder.expect), or use the coordinator raft")
+                + " workers and subscribers finish, then start all agents with empty directories"
+                + " and --expect beside --coordinator (NodeBuilder.expect); for `dcore up`, delete"
+                + " the folders n1, n2, … after `dcore down`")
         .formatted(coordinatorName, name);
   }
 
