@@ -235,7 +235,7 @@ public final class Node implements AutoCloseable {
   }
 
   /// Locks, elections and the like by a coordinator, or by [Coordinators#gossip] the members. The
-  /// same object each time; it ends with this node, or when it was closed once for each call.
+  /// same object each time; it ends with this node, or when its only user closes it.
   ///
   /// @throws KvStoreFailed in one sentence, when it cannot be reached
   public <T extends Registry> T coordination(Coordinator<T> coordinator)
@@ -365,9 +365,9 @@ public final class Node implements AutoCloseable {
       return "";
     }
     return ("%s keeps no queues and topics, so other members would never get this from %s: let"
-                + " workers and subscribers finish, then start all agents with empty directories"
-                + " and --expect beside --coordinator (NodeBuilder.expect); for `dcore up`, delete"
-                + " the folders n1, n2, … after `dcore down`")
+            + " workers and subscribers finish, then start all agents with empty directories"
+            + " and --expect beside --coordinator (NodeBuilder.expect); for `dcore up`, delete"
+            + " the folders n1, n2, … after `dcore down`")
         .formatted(coordinatorName, name);
   }
 
