@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -61,6 +60,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final HttpPort port;
   private final Channel channel;
   private final Deque<HttpObject> unread = new ArrayDeque<>();
+  private final ProbingEncoder encoder = new ProbingEncoder();
   private State state = State.WAITING;
   private long begunBytes;
   private boolean used;
@@ -69,6 +69,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable Wanted wanted;
   private @Nullable Thread streamer;
   private @Nullable Runnable watcher;
+  private boolean withdraws;
   private boolean clientEnded;
   private @Nullable Future<?> limit;
 
@@ -102,7 +103,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 super.channelRead(ctx, message);
               }
             })
-        .addLast(new HttpResponseEncoder())
+        .addLast(encoder)
         .addLast(this);
     port.onIdle(this);
     if (room) {
@@ -174,12 +175,28 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /// Reads on while the request is served, to learn of the client's end. That stops when the client
   /// sends more: it is still there, and nothing is read that is not wanted yet.
-  void watch(Runnable onEnd) {
-    if (state != State.SERVING || clientEnded) {
+  ///
+  /// @param withdraws whether the client counts as gone as soon as it closes its sending side
+  void watch(boolean withdraws, Runnable onEnd) {
+    if (state != State.SERVING) {
       onEnd.run();
-    } else if (unread.size() <= 1) {
+    } else if (clientEnded || unread.size() <= 1) {
+      this.withdraws = withdraws;
       watcher = onEnd;
-      advance();
+      if (clientEnded) {
+        checkOnClient();
+      } else {
+        advance();
+      }
+    }
+  }
+
+  /// The client has closed its sending side, and maybe both.
+  private void checkOnClient() {
+    if (withdraws) {
+      tellWatcher();
+    } else if (watcher != null) {
+      encoder.probe(channel.pipeline().context(encoder));
     }
   }
 
@@ -280,6 +297,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     dropBegun();
     state = State.SERVING;
     used = true;
+    encoder.expectAnswer();
     bodyEnded = head instanceof LastHttpContent;
     port.onBusy(this);
     stopLimit();
@@ -328,7 +346,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       clientEnded = true;
-      tellWatcher();
+      checkOnClient();
       if (state != State.SERVING || wanted != null) {
         close();
       }

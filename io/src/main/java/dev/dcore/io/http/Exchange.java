@@ -205,7 +205,8 @@ final class Exchange implements Runnable {
   void onAbandoned(boolean waits, Runnable action) {
     abandoned.set(action);
     if (waits) {
-      port.later(() -> connection.watch(this::onClientEnded));
+      boolean withdraws = head.headers().contains("Dcore-Withdraw", "on-close", true);
+      port.later(() -> connection.watch(withdraws, this::onClientEnded));
     }
   }
 

@@ -66,7 +66,8 @@ public final class Request {
   /// Runs an action, once, if the client will not get the answer: to end a wait, or to take back
   /// what the answer hands out. The answer is not sent after that.
   ///
-  /// @param waits whether a client that closes its sending side before the answer counts as gone
+  /// @param waits whether to watch for the client's end before the answer. One that closes only its
+  ///   sending side still gets the answer, unless it has sent `Dcore-Withdraw: on-close`
   /// @param action must not block, and runs on any thread
   public void onAbandoned(boolean waits, Runnable action) {
     exchange.onAbandoned(waits, action);

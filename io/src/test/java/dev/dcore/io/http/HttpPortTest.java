@@ -34,6 +34,7 @@ class HttpPortTest {
   private static final String LAST = "Connection: close\r\n\r\n";
 
   private final CountDownLatch streamEnded = new CountDownLatch(1);
+  private final CountDownLatch waitEnded = new CountDownLatch(1);
   private HttpPort port;
 
   @BeforeEach
@@ -91,6 +92,11 @@ class HttpPortTest {
                 out.flush();
                 throw new IllegalStateException("a bug");
               });
+      case "/wait" -> {
+        request.onAbandoned(true, waitEnded::countDown);
+        waitEnded.await();
+        yield text(200, "waited");
+      }
       case "/huge" -> Answer.of(200, "text/plain", new byte[HUGE_BYTES]);
       case "/metrics" -> Answer.of(200, "text/plain", new byte[100 << 10]);
       case "/read-only" -> throw RequestRefused.methodNotAllowed("it", List.of("GET", "HEAD"));
@@ -136,6 +142,24 @@ class HttpPortTest {
     RawClient client = ask("PUT /half HTTP/1.0\r\nContent-Length: 2\r\n\r\nab");
     client.socket().shutdownOutput();
     assertTrue(client.rest().endsWith("PUT /half <ab>"));
+  }
+
+  @Test
+  void aClientThatHasClosedItsSideMayWaitForItsAnswer() throws Exception {
+    RawClient client = ask("GET /wait HTTP/1.0\r\n\r\n");
+    client.socket().shutdownOutput();
+    assertEquals("HTT", client.until("HTT"));
+
+    waitEnded.countDown();
+
+    String rest = client.rest();
+    assertTrue(rest.startsWith("P/1.1 200 OK\r\n") && rest.endsWith("\r\n\r\nwaited"), rest);
+  }
+
+  @Test
+  void aWaitEndsWhenItsClientIsGone() throws Exception {
+    ask("GET /wait" + HEAD + "\r\n").close();
+    waitEnded.await();
   }
 
   @Test

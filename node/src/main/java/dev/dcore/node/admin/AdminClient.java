@@ -242,7 +242,9 @@ public record AdminClient(
     Socket socket = connections == null ? connect() : connect(connections);
     boolean kept = false;
     try {
-      write(socket, method, target, sent, connections != null);
+      String keep = connections == null ? "" : "\r\nConnection: keep-alive";
+      write(
+          socket, method, target, sent, withdrawn == null ? keep : "\r\nDcore-Withdraw: on-close");
       if (withdrawn != null) {
         var _ = withdrawn.thenRun(() -> endOutput(socket));
       }
@@ -361,7 +363,7 @@ public record AdminClient(
   /// @return the body, after the header
   private InputStream exchange(Socket socket, String method, String target, byte[] sent)
       throws IOException {
-    write(socket, method, target, sent, false);
+    write(socket, method, target, sent, "");
     InputStream in = new BufferedInputStream(socket.getInputStream());
     Head head = head(in);
     if (!head.isOk()) {
@@ -370,7 +372,8 @@ public record AdminClient(
     return in;
   }
 
-  private void write(Socket socket, String method, String target, byte[] sent, boolean keep)
+  /// @param header one more, after a line break, or empty
+  private void write(Socket socket, String method, String target, byte[] sent, String header)
       throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
     String head =
@@ -381,7 +384,7 @@ public record AdminClient(
             + address
             + "\r\nAuthorization: Bearer "
             + token
-            + (keep ? "\r\nConnection: keep-alive" : "")
+            + header
             + "\r\nContent-Length: "
             + sent.length
             + "\r\n\r\n";
