@@ -81,7 +81,8 @@ public final class JobQueue<T> {
   /// delay ([Job#delayAfter]). Call it once for each worker that there shall be.
   ///
   /// Closing the worker lets a running job finish, and [Node#close] waits for that. A job that the
-  /// node's stop interrupts is given back, and the attempt is not counted.
+  /// node's stop interrupts is given back, and the attempt is not counted. A handler is also
+  /// interrupted when its worker learns that the job was deleted or went to another worker.
   ///
   /// @throws IllegalStateException when the node is stopping or stopped
   public Subscription work(JobHandler<T> handler) {
@@ -96,7 +97,8 @@ public final class JobQueue<T> {
     if (time.toMillis() < TIME_MILLIS_MIN) {
       throw new IllegalArgumentException("a worker needs at least a second, not " + time);
     }
-    return new JobWorker<>(this, handler, time, calls.group().orderlyStop()).start();
+    return new JobWorker<>(this, handler, time, waiters.handled, calls.group().orderlyStop())
+        .start();
   }
 
   /// Takes jobs, those first that have waited for the longest.
@@ -141,8 +143,7 @@ public final class JobQueue<T> {
   /// @param receipt of the attempt ([Job#receipt])
   /// @return false when another worker has the job since, or it is gone
   public CompletableFuture<Boolean> ack(String receipt) {
-    return ofReceipt(
-        receipt, (number, taken) -> changed(new QueueCommand.Ack(name, number, taken)));
+    return end(receipt, (number, taken) -> changed(new QueueCommand.Ack(name, number, taken)));
   }
 
   /// Gives a job back, for its next attempt.
@@ -150,19 +151,19 @@ public final class JobQueue<T> {
   /// @param delay time before a worker may take it
   /// @return as for [#ack]
   public CompletableFuture<Boolean> release(String receipt, Duration delay) {
-    return ofReceipt(
+    return end(
         receipt,
         (number, taken) -> changed(new QueueCommand.Release(name, number, taken, nanos(delay))));
   }
 
   /// Gives a job back without counting the attempt, for a reason of the worker: it stops, or cannot
-  /// run any job. While replicas of release 0.2 remain, the attempt does count, and a job that
-  /// would be dead gets all its attempts again.
+  /// run any job. While replicas of release 0.2 remain, the attempt does count. If it was the last,
+  /// the job gets all its attempts again, or with a delay is dead after that.
   ///
   /// @param delay time before a worker may take it
   /// @return as for [#ack]
   public CompletableFuture<Boolean> giveBack(String receipt, Duration delay) {
-    return ofReceipt(
+    return end(
         receipt,
         (number, taken) ->
             cancel(new QueueCancellation.GiveBack(name, number, taken, nanos(delay)))
@@ -293,6 +294,13 @@ public final class JobQueue<T> {
 
   T decode(byte[] body) throws IOException {
     return messages.decode(body, type);
+  }
+
+  /// Ends an attempt. A handler that does so has not lost its job.
+  private CompletableFuture<Boolean> end(
+      String receipt, BiFunction<Long, Long, CompletableFuture<Integer>> change) {
+    waiters.handled.remove(receipt);
+    return ofReceipt(receipt, change);
   }
 
   private CompletableFuture<Boolean> ofReceipt(

@@ -7,6 +7,7 @@ import dev.dcore.kernel.queue.QueuedJob;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,9 @@ final class JobWaiters {
 
   private final MachineCalls<?, QueueQuestion, QueueAnswer> calls;
   private final Map<String, Turn> turns = new ConcurrentHashMap<>();
+
+  /// Receipts of the jobs whose handlers run, until this node ends the attempt itself.
+  final Set<String> handled = ConcurrentHashMap.newKeySet();
 
   JobWaiters(MachineCalls<?, QueueQuestion, QueueAnswer> calls) {
     this.calls = calls;

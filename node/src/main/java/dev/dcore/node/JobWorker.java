@@ -4,6 +4,7 @@ import dev.dcore.node.work.Worker;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,25 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
   private final JobQueue<T> queue;
   private final JobHandler<T> handler;
   private final Duration time;
+  private final Set<String> handled;
   private final OrderlyStop stop;
   private final Worker<Job<T>, RuntimeException> worker;
 
   /// Confined to the worker's thread.
   private OrderlyStop.@Nullable Work work;
 
+  /// Guarded by this.
+  private @Nullable Thread handling;
+
   /// @param time after which others get a job of a worker that says nothing any more
-  JobWorker(JobQueue<T> queue, JobHandler<T> handler, Duration time, OrderlyStop stop) {
+  /// @param handled [JobWaiters#handled]
+  JobWorker(
+      JobQueue<T> queue,
+      JobHandler<T> handler,
+      Duration time,
+      Set<String> handled,
+      OrderlyStop stop) {
+    this.handled = handled;
     this.queue = queue;
     this.handler = handler;
     this.time = time;
@@ -87,6 +99,10 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
 
   @Override
   public Worker.Outcome run(Job<T> job) {
+    synchronized (this) {
+      handling = Thread.currentThread();
+      handled.add(job.receipt());
+    }
     try {
       handler.handle(job.body(), job);
       return Worker.Outcome.DONE;
@@ -98,13 +114,25 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
       LOG.warn("{} failed", job, e);
       return Worker.Outcome.FAILED;
     } finally {
+      synchronized (this) {
+        handled.remove(job.receipt());
+      }
       boolean _ = Thread.interrupted(); // It was meant for the handler.
     }
   }
 
   @Override
   public boolean extend(Job<T> job) throws InterruptedException {
-    return Boolean.TRUE.equals(Insistence.insist(() -> job.extend(time).join()));
+    if (Boolean.TRUE.equals(Insistence.insist(() -> job.extend(time).join()))) {
+      return true;
+    }
+    synchronized (this) {
+      if (handling != null && handled.contains(job.receipt())) {
+        LOG.warn("{} is not this worker's any more: its handler is interrupted", job);
+        handling.interrupt();
+      }
+    }
+    return false;
   }
 
   // A job that the handler has ended itself is not this worker's any more, and stays as it is.

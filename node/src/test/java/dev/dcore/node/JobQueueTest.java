@@ -172,6 +172,40 @@ class JobQueueTest {
     assertEquals(List.of(), List.copyOf(handled));
   }
 
+  @Test
+  void aHandlerIsInterruptedWhenItsJobIsLostButNotWhenItHasEndedItItself() throws Exception {
+    JobQueue<String> queue = cluster.node(1).queue("lost", String.class);
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    CountDownLatch over = new CountDownLatch(1);
+    JobHandler<String> handler =
+        (text, job) -> {
+          if (text.equals("acked")) {
+            assertTrue(queue.ack(job.receipt()).get());
+          }
+          said.add(text);
+          try {
+            over.await();
+            said.add(text + " ends");
+          } catch (InterruptedException _) {
+            said.add(text + " is interrupted");
+          }
+        };
+    Duration time = Duration.ofSeconds(1);
+    var _ = queue.put("acked").get();
+    try (Subscription _ = queue.work(handler, time)) {
+      assertEquals("acked", said.take());
+    }
+    long number = queue.put("deleted").get();
+    try (Subscription _ = queue.work(handler, time)) {
+      assertEquals("deleted", said.take());
+      assertTrue(queue.delete(number).get());
+      assertEquals("deleted is interrupted", said.poll(30, TimeUnit.SECONDS));
+    } finally {
+      over.countDown();
+    }
+    assertEquals("acked ends", said.take());
+  }
+
   private static boolean isEmpty(JobQueue<?> queue) {
     return queue.list(false, new byte[0], 1).join().jobs().isEmpty();
   }
