@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -83,6 +84,18 @@ class CoordinationCommandsTest {
       }
     }
     assertEquals("it is free\n", run("lock", "k", "--show").out());
+  }
+
+  @Test
+  void aCommandThatFailsByItselfMayLeaveADaemon() throws Exception {
+    Path pid = directory.resolve("daemon");
+    String script = "sleep 60 >/dev/null 2>&1 & echo $! >$0; exit 255";
+    assertEquals(255, run("lock", "d", "--", "sh", "-c", script, pid.toString()).exitCode());
+
+    ProcessHandle daemon =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    assertFalse(AgentProcess.isZombie(daemon.pid()));
+    assertTrue(daemon.destroy());
   }
 
   @Test

@@ -28,6 +28,9 @@ abstract class HoldingCommand extends AskingCommand {
   /// Exit codes above it name a signal.
   private static final int SIGNALLED = 128;
 
+  /// Higher codes are the command's own, such as the 255 of `ssh`.
+  private static final int SIGNALLED_MAX = SIGNALLED + 64;
+
   private static final int INTERRUPTED = SIGNALLED + 2;
   private static final Duration FOREVER = Duration.ofDays(10_000);
 
@@ -148,7 +151,7 @@ abstract class HoldingCommand extends AskingCommand {
   /// this program learns of it, leaves nothing.
   private static int await(GuardedProcess started) throws InterruptedException {
     int exitCode = started.process().waitFor();
-    if (exitCode > SIGNALLED) {
+    if (exitCode > SIGNALLED && exitCode <= SIGNALLED_MAX) {
       return started.stop(END_ON_INTERRUPT);
     }
     started.detach();

@@ -137,6 +137,7 @@ final class WorkCommand extends QueueCommand.OfQueue
         return List.of();
       }
       withdrawn = unwanted;
+      running = null;
     }
     List<Taken> taken = new ArrayList<>();
     try {

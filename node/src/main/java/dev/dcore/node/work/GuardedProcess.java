@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 /// kill               the time is over: send KILL
 /// ```
 ///
-/// The guard finds the command's descendants and, on Linux, all processes that have inherited its
-/// id in `DCORE_COMMANDS`: that includes those whose parent has ended.
+/// The guard finds the command's descendants, the process groups that they lead and, on Linux, all
+/// processes that have inherited its id in `DCORE_COMMANDS`, also when their parent has ended.
 public final class GuardedProcess {
   private static final String IDS = "DCORE_COMMANDS";
 
@@ -44,14 +44,15 @@ public final class GuardedProcess {
       { read -r || sleep 1.5; kill -USR1 $$; } <&0 &
       timer=$!
 
-      # Lists PID:PARENT:STATE.
+      # Lists PID:PARENT:GROUP:STATE.
       processes() {
         if [[ -r /proc/self/stat ]]; then
           for file in /proc/[0-9]*/stat; do
-            read -r line <"$file" && set -- ${line##*) } && echo "${line%% *}:$2:$1"
+            read -r line <"$file" && set -- ${line##*) } && echo "${line%% *}:$2:$3:$1"
           done
         else
-          ps -A -o pid= -o ppid= -o state= | while read -r a b c; do echo "$a:$b:$c"; done
+          ps -A -o pid= -o ppid= -o pgid= -o state= |
+            while read -r a b c d; do echo "$a:$b:$c:$d"; done
         fi
       }
 
@@ -63,8 +64,9 @@ public final class GuardedProcess {
         while [[ $living != "$before" ]]; do
           before=$living
           for row in $table; do
-            pid=${row%%:*} parent=${row#*:} parent=${parent%:*}
+            pid=${row%%:*} parent=${row#*:} group=${row#*:*:} parent=${parent%%:*}
             [[ $row != *:Z* && $living != *" $pid "* ]] || continue
+            [[ $living != *" ${group%:*} "* ]] || known+="$pid "
             if [[ $living == *" $parent "* || ($known == *" $pid "* && $known != *" $parent "*) ]]
             then living+="$pid "; fi
           done

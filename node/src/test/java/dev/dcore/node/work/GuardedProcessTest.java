@@ -44,6 +44,19 @@ class GuardedProcessTest {
   }
 
   @Test
+  void anOrphanWithoutTheEnvironmentIsFoundByItsProcessGroup() throws Exception {
+    String leader =
+        "(env -i PATH=\"$PATH\" sh -c \"$1\" $0.own &); until [ -s $0.own ]; do sleep 0.05; done;"
+            + " echo started >$0; sleep 60";
+    String script =
+        "exec bash -c 'set -m; sh -c \"$2\" $0 \"$1\" & wait' $0 \"$1\" '" + leader + "'";
+    GuardedProcess command = start(script, CLEANS_UP);
+
+    assertEquals(128 + 15, command.stop(PATIENCE));
+    assertEquals(List.of("started", "cleaned"), Files.readAllLines(directory.resolve("said.own")));
+  }
+
+  @Test
   void whatIgnoresTermIsKilled() throws Exception {
     GuardedProcess command = start("trap '' TERM; echo started >$0; sleep 60", "");
 
