@@ -5,6 +5,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.MemorySize;
 import dev.dcore.cli.command.Output;
+import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
 import dev.dcore.cli.logging.Logging;
 import dev.dcore.io.dns.DnsPort;
@@ -279,6 +280,15 @@ public final class AgentCommand implements Callable<Integer> {
   private List<Path> applications = List.of();
 
   @Option(
+      names = "--stop-timeout",
+      paramLabel = "TIME",
+      converter = SpanConverter.class,
+      description =
+          "Time that running handlers get to end when the agent stops, and its handover again"
+              + " (default: 15s).")
+  private @Nullable Duration stopTimeout;
+
+  @Option(
       names = "--chaos",
       description =
           "Lets `dcore chaos` make faults of this agent's network, disk and process (default: it"
@@ -397,6 +407,9 @@ public final class AgentCommand implements Callable<Integer> {
       String kind = coordinator;
       if (kind != null) {
         builder.coordinator(Coordinators.servers(kind, servers.servers(cluster)));
+      }
+      if (stopTimeout != null) {
+        builder.stopTimeout(stopTimeout);
       }
       joinFiles.forEach(builder::seedFile);
       joinNames.forEach(builder::seedName);
