@@ -169,11 +169,15 @@ public final class JobQueue<T> {
             cancel(new QueueCancellation.GiveBack(name, number, taken, nanos(delay)))
                 .exceptionallyCompose(
                     failure ->
-                        Deliveries.causeOf(failure) instanceof GroupFailed refused
-                                && QueueMachine.isUnsupported(String.valueOf(refused.getMessage()))
+                        isUnsupported(failure)
                             ? releaseAlive(
                                 new QueueCommand.Release(name, number, taken, nanos(delay)))
                             : CompletableFuture.failedFuture(failure)));
+  }
+
+  private static boolean isUnsupported(Throwable failure) {
+    return Deliveries.causeOf(failure) instanceof GroupFailed refused
+        && QueueMachine.isUnsupported(String.valueOf(refused.getMessage()));
   }
 
   private CompletableFuture<Integer> releaseAlive(QueueCommand.Release release) {
@@ -238,7 +242,13 @@ public final class JobQueue<T> {
   ///
   /// @return how many there were
   public CompletableFuture<Long> deleteAll() {
-    return now().thenCompose(now -> all(() -> cancel(new QueueCancellation.Clear(name, now)), 0));
+    String tooNew = "a queue can be emptied only when all agents of the store are upgraded";
+    return now()
+        .thenCompose(now -> all(() -> cancel(new QueueCancellation.Clear(name, now)), 0))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    isUnsupported(failure) ? new GroupFailed(tooNew, false) : failure));
   }
 
   /// The time of the log.
