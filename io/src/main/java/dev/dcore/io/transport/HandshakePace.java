@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// delay probes and heartbeats. After each step of a handshake, all handshakes pause for as long as
 /// the step took. A connection that waits is not read, so its bytes stay in the socket. At most
 /// [NettyTransport#HANDSHAKES_MAX] wait. Confined to the loop.
+///
+/// Handshakes that have begun take turns with new ones, of which the newest is first. In one queue,
+/// a crowd that comes faster than it is served would let none finish: each would get its first step
+/// when it is the oldest, and be closed for a newer one before its second.
 final class HandshakePace {
   /// A step takes milliseconds. One that took longer was loading classes or waiting for a
   /// processor, and the loop has caught up after this time.
@@ -26,8 +30,10 @@ final class HandshakePace {
 
   private final LongSupplier nanos;
   private final BiConsumer<Duration, Runnable> timer;
-  private final SequencedSet<Gate> waiting = new LinkedHashSet<>();
+  private final SequencedSet<Gate> fresh = new LinkedHashSet<>();
+  private final SequencedSet<Gate> continuing = new LinkedHashSet<>();
   private boolean pausing;
+  private boolean lastWasFresh;
 
   /// @param timer runs a task on the loop after some time
   HandshakePace(LongSupplier nanos, BiConsumer<Duration, Runnable> timer) {
@@ -41,11 +47,12 @@ final class HandshakePace {
   }
 
   private void step() {
-    pausing = !waiting.isEmpty();
+    pausing = !fresh.isEmpty() || !continuing.isEmpty();
     if (pausing) {
+      lastWasFresh = continuing.isEmpty() || (!lastWasFresh && !fresh.isEmpty());
       long began = nanos.getAsLong();
       try {
-        waiting.removeFirst().pass();
+        (lastWasFresh ? fresh.removeLast() : continuing.removeFirst()).pass();
       } finally {
         long took = nanos.getAsLong() - began;
         timer.accept(Duration.ofNanos(Math.min(took, PAUSE_NANOS_MAX)), this::step);
@@ -68,7 +75,7 @@ final class HandshakePace {
       context = ctx;
       held.add(message);
       ctx.channel().config().setAutoRead(false);
-      waiting.add(this);
+      (begun ? continuing : fresh).add(this);
       if (!pausing) {
         step();
       }
@@ -95,7 +102,8 @@ final class HandshakePace {
     /// A peer may send its last frames with the end of its handshake, and close.
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-      if (waiting.remove(this) && begun) {
+      fresh.remove(this);
+      if (continuing.remove(this)) {
         pass();
       }
       while (!held.isEmpty()) {

@@ -42,11 +42,38 @@ final class HandshakePaceTest {
     assertEquals(List.of(0), computed);
     assertFalse(crowd.getLast().config().isAutoRead());
     timers.remove().run();
-    assertEquals(List.of(0, 1), computed);
+    assertEquals(List.of(0, 2), computed);
     timers.remove().run();
-    assertEquals(List.of(0, 1, 2), computed);
+    assertEquals(List.of(0, 2, 1), computed);
     assertEquals(List.of(STEP, STEP, STEP), pauses);
     assertTrue(crowd.getLast().config().isAutoRead());
+  }
+
+  /// Three callers come for each step, and the oldest are closed as the transport closes them.
+  @Test
+  void handshakesFinishWhileMoreCallersComeThanAreServed() {
+    Queue<EmbeddedChannel> open = new ArrayDeque<>();
+    int steps = 1_000;
+    int finished = 0;
+    for (int step = 0; step < steps; step++) {
+      for (int i = 0; i < 3; i++) {
+        if (open.size() == NettyTransport.HANDSHAKES_MAX) {
+          assertFalse(open.remove().finish());
+        }
+        EmbeddedChannel caller = caller();
+        open.add(caller);
+        caller.writeInbound(caller);
+      }
+      computed.clear();
+      timers.remove().run();
+      if (computed.getFirst() instanceof EmbeddedChannel answered) {
+        answered.writeInbound(LAST);
+      } else {
+        finished++;
+      }
+    }
+
+    assertEquals(steps / 2, finished);
   }
 
   @Test
