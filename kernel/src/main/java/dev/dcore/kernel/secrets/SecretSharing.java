@@ -336,6 +336,7 @@ public final class SecretSharing implements Service {
           if (theirs != null && theirs != secrets) {
             use(secrets.merge(theirs));
             tell(with, secrets.since(theirs));
+            tell(with, secrets.removalsFor(theirs));
           }
           had.accept(theirs);
         });

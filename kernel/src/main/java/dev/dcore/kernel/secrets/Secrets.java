@@ -277,6 +277,19 @@ public final class Secrets {
     return new Secrets(kept, Math.max(horizon, upTo));
   }
 
+  /// Tombstones for what others still have although it was removed and compacted here. A member of
+  /// 0.2 knows no horizon, and would otherwise honour a revoked token for good.
+  Secrets removalsFor(Secrets others) {
+    SortedMap<String, Entry> removals = new TreeMap<>();
+    for (Entry entry : others.entries.values()) {
+      if (hasCompacted(entry) && !entry.isCompactable()) {
+        long version = Math.max(horizon, entry.version() + 1);
+        removals.put(entry.name(), new Entry(entry.name(), new byte[0], version, entry.writer()));
+      }
+    }
+    return removals.isEmpty() ? NONE : new Secrets(removals, 0);
+  }
+
   private boolean hasCompacted(Entry entry) {
     return entry.version() <= horizon && entry.isTransient() && !entries.containsKey(entry.name());
   }

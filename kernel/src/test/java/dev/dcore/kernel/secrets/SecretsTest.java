@@ -256,6 +256,20 @@ class SecretsTest {
     }
   }
 
+  /// A merge with a part of the entries knows no horizon, as a member of 0.2 does not.
+  @Test
+  void memberWithoutHorizonsLosesWhatWasRemovedAndCompacted() {
+    Secrets away = with(with(Secrets.NONE, "access/gone", "1", N1), "access/kept", "1", N2);
+    Secrets removed = with(away, "access/gone", "", N1);
+    Secrets now = removed.compacted(removed.clock());
+
+    Secrets back = away.merge(now.removalsFor(away));
+
+    assertEquals(Set.of("kept"), back.all("access/").keySet());
+    assertEquals(now.digest(), now.merge(back).digest());
+    assertEquals(0, now.removalsFor(back).tombstones());
+  }
+
   @Test
   void changesBesideACompactionSurviveIt() {
     Secrets all =
