@@ -320,7 +320,9 @@ public final class Security {
               + " shares the name in its certificate with "
               + String.join(", ", sharing)
               + ", which would be shut out too: first give these certificates with their own"
-              + " names");
+              + " names. If it has a certificate to itself, `dcore certs revoke "
+              + revoked.serial()
+              + "` revokes that one now, though not a renewal");
     }
   }
 
@@ -349,7 +351,7 @@ public final class Security {
   }
 
   private void admitWith(String name, String serial) throws NodeFailed {
-    SortedMap<String, byte[]> changes = admission(name, serial);
+    SortedMap<String, byte[]> changes = admission(name, serial, secrets());
     if (changes.isEmpty()) {
       throw new NodeFailed(
           "the name \"" + name + "\" is not revoked, so any good certificate lets it in");
@@ -357,8 +359,7 @@ public final class Security {
     change(changes);
   }
 
-  private SortedMap<String, byte[]> admission(String name, String serial) throws NodeFailed {
-    Secrets secrets = secrets();
+  private static SortedMap<String, byte[]> admission(String name, String serial, Secrets secrets) {
     Revocations revocations = new Revocations(secrets);
     SortedMap<String, byte[]> changes = revocations.admission(name, now(), serial);
     Announced.in(secrets).stream()
@@ -510,18 +511,19 @@ public final class Security {
         return tooEarly();
       }
       Enrolment.Request request = Enrolment.Request.CODEC.decode(bytes);
+      Secrets secrets = secrets();
       boolean own =
           from != null
               && from.id().equals(request.id())
               && from.name().equals(request.name())
-              && Enrolment.isOfMember(request, secrets());
-      String refusal = own ? "" : refusal(request);
+              && Enrolment.isOfMember(request, secrets);
+      String refusal = own ? "" : refusal(request, secrets);
       if (!refusal.isEmpty()) {
         return Enrolment.Reply.refused(refusal);
       }
       if (Authority.isIn(directory)) {
-        Enrolment.Reply reply = Enrolment.issue(directory, request, secrets());
-        return own ? reply : admitted(request.name(), reply);
+        Enrolment.Reply reply = Enrolment.issue(directory, request, secrets);
+        return own ? reply : admitted(request.name(), reply, secrets);
       }
       return from == null
           ? forwarded(request, issuers())
@@ -534,17 +536,19 @@ public final class Security {
   }
 
   /// A revocation ends all join tokens, so an administrator has made this machine's token since.
-  private Enrolment.Reply admitted(String name, Enrolment.Reply reply)
+  ///
+  /// @param secrets those in which the token was good, so that a later revocation stays
+  private Enrolment.Reply admitted(String name, Enrolment.Reply reply, Secrets secrets)
       throws IOException, NodeFailed {
-    SortedMap<String, byte[]> changes = admission(name, reply.serial());
+    SortedMap<String, byte[]> changes = admission(name, reply.serial(), secrets);
     if (!changes.isEmpty()) {
       change(changes);
     }
     return reply.with(secrets());
   }
 
-  private String refusal(Enrolment.Request request) throws NodeFailed {
-    String refusal = Enrolment.refusal(request, secrets());
+  private String refusal(Enrolment.Request request, Secrets secrets) {
+    String refusal = Enrolment.refusal(request, secrets);
     if (!refusal.isEmpty()) {
       return refusal;
     }
