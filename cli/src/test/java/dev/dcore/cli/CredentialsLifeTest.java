@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Enrolment;
+import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.PrivateFiles;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -100,7 +103,7 @@ class CredentialsLifeTest {
 
     start("b", builder -> builder.seedFile(seedFile()).joinToken(token)).awaitUp(SOON);
 
-    await("b is listed", () -> listed("b").equals(serial("b")));
+    awaitListed("b");
   }
 
   /// Such an authority renews unattended, names the agent as it likes, and backdates.
@@ -117,7 +120,7 @@ class CredentialsLifeTest {
     run("a", "certs", "admit", "b", "--serial", "00:" + serial("b")).succeeded();
 
     b.awaitUp(SOON);
-    await("b is back", () -> isAlive("b") && listed("b").equals(serial("b")));
+    awaitListed("b");
   }
 
   @Test
@@ -125,15 +128,26 @@ class CredentialsLifeTest {
     issueOutside("b", "a");
     joined("b");
 
-    run("a", "certs", "revoke", "b").says(1, "b shares the name in its certificate with a");
+    Dcore.Ended refused = run("a", "certs", "revoke", "b");
+
+    refused.says(1, "b shares the name in its certificate with a");
+    refused.says(1, "`dcore certs revoke " + serial("b"));
   }
 
+  /// It begins where an earlier replacement stopped: both are trusted, and only a is renewed.
   @Test
   void replacedAuthorityIsTrustedNoMore() throws Exception {
+    Authority unfinished = Authority.generate("dcore");
     issue("b");
+    Credentials.trustAlso(credentials("b"), unfinished.pem());
+    Credentials.trustAlso(credentials("a"), unfinished.pem());
+    unfinished.copyTo(credentials("a"));
+    a.security().renew();
     Node b = joined("b");
     await("b sees a", () -> b.members().stream().filter(Member::alive).count() == 2);
     String token = a.security().createToken(SOON);
+    // Programs may use this name for messages of their own.
+    a.messages().on("authority", String.class, (_, _) -> "mine").close();
 
     String said = run("b", "certs", "replace-authority").succeeded().out();
 
@@ -144,12 +158,34 @@ class CredentialsLifeTest {
           List.of(Authority.load(credentials("b")).certificate()),
           Credentials.load(credentials(name)).trusted());
     }
-    issue("c");
-    awaitRefused(start("c", this::seeded));
     assertThrows(NodeFailed.class, () -> start("d", builder -> seeded(builder).joinToken(token)));
     a.security().renew();
-    await(
-        "b hears of it", () -> b.security().certificates().getFirst().serial().equals(serial("a")));
+    String renewed = serial("a");
+    await("b hears of it", () -> b.security().certificates().getFirst().serial().equals(renewed));
+  }
+
+  @Test
+  void agentThatMissedAReplacementFollowsANewTokenAndNeverAnOldOne() throws Exception {
+    Authority old = Authority.load(authority);
+    issue("b");
+    old.copyTo(credentials("b"));
+    // Certificates count in seconds.
+    await("a second", () -> beginning(Authority.generate("x")).isAfter(beginning(old)));
+    a.security().replaceAuthority();
+    Node away = awaitRefused(start("b", this::seeded));
+    JoinToken oldToken = JoinToken.parse(away.security().createToken(SOON));
+    String replaced = serial("a");
+
+    Enrolment.followAuthority(() -> List.of(away.address()), oldToken, List.of(), credentials("a"));
+    assertEquals(replaced, serial("a"));
+
+    away.halt();
+    String token = a.security().createToken(SOON);
+    start("b", builder -> seeded(builder).joinToken(token));
+    assertEquals(
+        Credentials.load(credentials("a")).trusted(), Credentials.load(credentials("b")).trusted());
+    assertFalse(Authority.isIn(credentials("b")));
+    awaitListed("b");
   }
 
   /// A directory in the file's place stops root too.
@@ -213,8 +249,13 @@ class CredentialsLifeTest {
 
   private Node joined(String name) throws Exception {
     Node node = start(name, this::seeded).awaitUp(SOON);
-    await(name + " is listed", () -> isAlive(name) && listed(name).equals(serial(name)));
+    awaitListed(name);
     return node;
+  }
+
+  private void awaitListed(String name) throws Exception {
+    String serial = serial(name);
+    await(name + " is listed", () -> isAlive(name) && listed(name).equals(serial));
   }
 
   private static Node awaitRefused(Node node) throws Exception {
@@ -231,6 +272,10 @@ class CredentialsLifeTest {
   /// Bound to no cluster and no id.
   private void issueOutside(String name, String subject) throws IOException {
     Credentials.issue(authority, new Peer("", subject, NodeId.NONE), List.of(), credentials(name));
+  }
+
+  private static Instant beginning(Authority of) {
+    return of.certificate().getNotBefore().toInstant();
   }
 
   private Path credentials(String name) {

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 /// wherever the change stops, and another change can begin there. A member follows only the change
 /// that reached it last, so two at once cannot divide the cluster.
 final class AuthorityChange {
-  private static final String SUBJECT = "authority";
+  private static final String SUBJECT = "dcore-authority";
 
   /// A member asks this node for its certificate meanwhile.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -52,6 +52,9 @@ final class AuthorityChange {
   private final Security security;
   private final Path directory;
 
+  /// Held during a change that this node runs: a second one would overwrite its key.
+  private final Object running = new Object();
+
   /// The authority of the change that this node follows.
   private String pending = "";
 
@@ -69,6 +72,12 @@ final class AuthorityChange {
 
   /// @return the names of the members that have a certificate of the new authority
   List<String> run() throws NodeFailed {
+    synchronized (running) {
+      return replace();
+    }
+  }
+
+  private List<String> replace() throws NodeFailed {
     List<String> members = living();
     try {
       Authority next = Authority.generate(node.cluster().label());
@@ -158,6 +167,10 @@ final class AuthorityChange {
         }
         security.renewAt(List.of(issuer));
       } else if (step.action().equals(TRUST_NEW)) {
+        // A renewal at a member that still had the old key may have come in between.
+        if (!Credentials.load(directory).isSignedBy(pending)) {
+          return "its certificate is not of the new authority";
+        }
         Credentials.trustOnly(directory, pending);
       } else {
         return "it does not know the step " + step.action();

@@ -447,7 +447,7 @@ public final class NodeBuilder {
   }
 
   /// A token of `dcore token create`, with which a node without credentials, or with a certificate
-  /// that has ended, gets them from its seeds.
+  /// that has ended or whose authority was replaced, gets them from its seeds.
   public NodeBuilder joinToken(String value) {
     joinToken = JoinToken.parse(value);
     return this;
@@ -470,6 +470,9 @@ public final class NodeBuilder {
       // After a long time away it has one that has ended, and a token for another.
       if (Credentials.areIn(own)
           && (token == null || Tls.distrust(Credentials.load(own), cluster).isEmpty())) {
+        if (token != null) {
+          Enrolment.followAuthority(() -> seedSources(socket).current(), token, hosts(), own);
+        }
         return own;
       }
       List<Address> members = seedSources(socket).current();

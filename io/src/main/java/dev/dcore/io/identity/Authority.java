@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -154,6 +155,17 @@ public final class Authority {
   /// Takes the key of an authority from a directory, if it has one.
   public static void removeFrom(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(KEY));
+  }
+
+  /// Sets the key of an authority aside that is none of these, so that its node signs no more.
+  static void retireUnless(List<X509Certificate> trusted, Path directory) throws IOException {
+    if (isIn(directory)) {
+      Path file = directory.resolve(KEY);
+      PrivateKey key = Pem.privateKeys(file).getFirst();
+      if (trusted.stream().noneMatch(each -> isPair(each.getPublicKey(), key))) {
+        Files.move(file, directory.resolve("replaced-" + KEY), StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
   }
 
   /// The authority's certificate as PEM.

@@ -60,6 +60,13 @@ public record Credentials(
     return Peer.hosts(chain.getFirst());
   }
 
+  /// Whether the node's chain ends with this authority.
+  ///
+  /// @param authority its certificate as PEM
+  public boolean isSignedBy(String authority) throws IOException {
+    return Pem.certificates(authority).contains(chain.getLast());
+  }
+
   /// Whether a directory has the certificate of a node.
   public static boolean areIn(Path directory) {
     return CERTIFICATES.stream().anyMatch(name -> Files.exists(directory.resolve(name)));

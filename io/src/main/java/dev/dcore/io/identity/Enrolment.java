@@ -27,14 +27,18 @@ import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The way of a machine into a cluster: with a [JoinToken] it asks any member for a certificate,
 /// and gets it with all else that its directory needs.
@@ -47,6 +51,7 @@ public final class Enrolment {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String PROOF = "HmacSHA256";
+  private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
 
   /// @param token its id and secret, with a space between them; from a member what [#proved] adds
   /// @param key in the X.509 form
@@ -89,6 +94,37 @@ public final class Enrolment {
   /// @throws IOException in one sentence
   public static void enrol(Address member, JoinToken token, Peer node, List<String> hosts, Path to)
       throws IOException {
+    enrol(member, token, node, hosts, to, Instant.MIN);
+  }
+
+  /// Gets credentials in place of those whose authority was replaced while the node was away. It
+  /// keeps its own unless the token names a later authority: the token of its first start must not
+  /// lead it back to one that was taken over.
+  ///
+  /// @param members where to ask; called only when the token names another authority
+  public static void followAuthority(
+      Supplier<List<Address>> members, JoinToken token, List<String> hosts, Path directory)
+      throws IOException {
+    Credentials own = Credentials.load(directory);
+    X509Certificate authority = own.chain().getLast();
+    if (own.node().cluster().isEmpty()
+        || JoinToken.fingerprint(authority).equals(token.authority())) {
+      return;
+    }
+    for (Address member : members.get()) {
+      try {
+        enrol(member, token, own.node(), hosts, directory, authority.getNotBefore().toInstant());
+        return;
+      } catch (IOException e) {
+        LOG.info("The join token does not replace this node's certificate: {}", e.getMessage());
+      }
+    }
+  }
+
+  /// @param earliest the earliest start of an authority that is accepted
+  private static void enrol(
+      Address member, JoinToken token, Peer node, List<String> hosts, Path to, Instant earliest)
+      throws IOException {
     KeyPair keys = Authority.newKeys();
     Request request =
         new Request(
@@ -98,7 +134,10 @@ public final class Enrolment {
             node.id(),
             keys.getPublic().getEncoded(),
             String.join(" ", hosts));
-    Reply reply = ask(member, token, request);
+    Reply reply = ask(member, new OneAuthority(token.authority(), earliest), request);
+    if (reply.refusal().isEmpty()) {
+      Authority.retireUnless(Pem.certificates(reply.trusted()), to);
+    }
     accept(reply, keys, to);
   }
 
@@ -119,12 +158,13 @@ public final class Enrolment {
     }
   }
 
-  private static Reply ask(Address member, JoinToken token, Request request) throws IOException {
+  private static Reply ask(Address member, OneAuthority trusted, Request request)
+      throws IOException {
     int timeout = (int) TIMEOUT.toMillis();
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(member.host(), member.port()), timeout);
       plain.setSoTimeout(timeout);
-      SSLContext context = Tls.client(new OneAuthority(token.authority()));
+      SSLContext context = Tls.client(trusted);
       try (SSLSocket socket =
           (SSLSocket)
               context.getSocketFactory().createSocket(plain, member.host(), member.port(), false)) {
@@ -159,13 +199,16 @@ public final class Enrolment {
   }
 
   /// Trusts the authority that a token names.
-  private record OneAuthority(String fingerprint) implements X509TrustManager {
+  private record OneAuthority(String fingerprint, Instant earliest) implements X509TrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       X509Certificate authority = chain[chain.length - 1];
       if (!JoinToken.fingerprint(authority).equals(fingerprint)) {
         throw new CertificateException("the join token is for another cluster");
+      }
+      if (authority.getNotBefore().toInstant().isBefore(earliest)) {
+        throw new CertificateException("the join token is of an earlier authority");
       }
       try {
         Tls.authorities(List.of(authority)).checkServerTrusted(chain, type);
