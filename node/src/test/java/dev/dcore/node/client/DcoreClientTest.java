@@ -35,6 +35,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -272,7 +273,7 @@ class DcoreClientTest {
           _ -> {
             called.release();
             while (!closes.get() || closer.getState() != Thread.State.TIMED_WAITING) {
-              Thread.yield();
+              LockSupport.parkNanos(1_000_000);
             }
             interrupted.add(Thread.currentThread().isInterrupted());
           };
