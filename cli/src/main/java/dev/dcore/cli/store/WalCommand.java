@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "wal",
     description = {
-      "Inspects, verifies or salvages a write-ahead log; never changes it.",
+      "Inspects, verifies or salvages a log without changing it.",
       "Stop the agent or program that writes the log first: a log in use cannot be "
           + "told from a damaged one."
     },
