@@ -132,27 +132,34 @@ record RecordedContents(Calls calls, JsonObject facts) {
   private void topicWorks(String topic, boolean fromBackup) throws IOException {
     long number =
         calls.send("POST", "/v1/topic/publish", "fourth", "topic", topic).number("number");
+    assertFourth(number, fromBackup);
+    List<String> all = List.of("first", "second", "third", "fourth");
+    for (int handled : List.of(0, 1, 3)) {
+      // After a restore a new reader waits for as long as its own lease would last.
+      long millis = fromBackup ? 1 : Calls.MONTH_MILLIS;
+      List<JsonObject> unread = calls.read(topic, "after" + handled, millis).list("messages");
+      assertEquals(all.subList(handled, all.size()), values(unread, "body"));
+    }
+  }
+
+  /// After a restore it is higher than all that the store may have given since the backup.
+  private static void assertFourth(long number, boolean fromBackup) {
     if (fromBackup) {
       assertTrue(number > 1L << 32, "a restore lets numbers jump, but this is " + number);
     } else {
       assertEquals(4, number);
     }
-    List<String> all = List.of("first", "second", "third", "fourth");
-    for (int handled : List.of(0, 1, 3)) {
-      List<JsonObject> unread = calls.read(topic, "after" + handled).list("messages");
-      assertEquals(all.subList(handled, all.size()), values(unread, "body"));
-    }
   }
 
   /// The state machine, locks, configuration and resources, which only a shared store has.
-  void coordinationWorks() throws Exception {
+  void coordinationWorks(boolean fromBackup) throws Exception {
     calls.awaitShop("n1", "holding", "false");
     assertEquals("early;late;new;", calls.shop("n1", "journal new"));
     assertTrue(calls.lock("lock") > facts.number("lockToken"), "the fencing token rises");
     for (String key : AGES) {
       assertEquals("{\"rps\": 100}", calls.get("/v1/config", "key", key).text("value"));
       JsonObject back = calls.post("/v1/config/rollback", "key", key, "to", 2, "by", "ann");
-      assertEquals(4, back.number("number"));
+      assertFourth(back.number("number"), fromBackup);
       assertEquals("{\"rps\": 200}", calls.get("/v1/config", "key", key).text("value"));
     }
     for (JsonObject recorded : answer("/v1/resources?type=room").list("resources")) {

@@ -55,7 +55,7 @@ class ReleasedDataIT {
     contents.sameHistory();
     contents.storeWorks(/* fromBackup= */ false);
     contents.messagesArriveOnce();
-    contents.coordinationWorks();
+    contents.coordinationWorks(/* fromBackup= */ false);
     contents.servicesBecomeHealthy();
     contents.tokensKeepTheirRoles();
 
@@ -74,7 +74,7 @@ class ReleasedDataIT {
       RecordedContents contents = new RecordedContents(recording.calls(), Recording.facts(name));
       contents.sameAnswers(/* fromBackup= */ true);
       contents.storeWorks(/* fromBackup= */ true);
-      contents.coordinationWorks();
+      contents.coordinationWorks(/* fromBackup= */ true);
     }
   }
 
