@@ -37,7 +37,6 @@ final class DeadMessages {
       long number = OutboxKeys.number(entry);
       Route route = Invariant.present(all.get(number), "it was given up").route;
       route.unsure.add(number);
-      route.unsettled = true;
     }
   }
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One shipment of a route is under way at a time. When it has no answer, the next one is empty:
 /// its answer says what was handled, so nothing is sent twice to a receiver that runs. After a
-/// start the first one is empty too, since messages that were saved together are deleted together.
+/// start the first one is empty too, since messages that were saved together are deleted together,
+/// and since its answer shows when the receiver knows numbers that these files never gave.
 final class Outbox {
   private static final byte[] NOTHING = {};
 
@@ -58,6 +59,10 @@ final class Outbox {
 
   /// With the rests in between they last for about 20 seconds.
   private static final int FAILURES_MAX = 10;
+
+  private static final String REUSED =
+      "the receiver has handled a message with its number, so the sender's files are an older"
+          + " copy: retry it unless it is from before that copy";
 
   private final Host host;
   private final OutboxKeys keys;
@@ -105,7 +110,6 @@ final class Outbox {
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
       Kept kept = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
       kept.route.sent = kept.last;
-      kept.route.unsettled = true;
     }
     dead.load(this::route);
     List.copyOf(routes.values()).forEach(this::advance);
@@ -169,6 +173,7 @@ final class Outbox {
 
   private void onSaved(List<KeptMessages> lists) {
     lists.forEach(each -> add(each.items().getFirst().number(), each));
+    lists.forEach(each -> giveUpReused(route(each)));
     lists.forEach(each -> advance(route(each)));
   }
 
@@ -261,7 +266,7 @@ final class Outbox {
   // --------------------------------------------------------------------------------- the receivers
 
   private void advance(Route route) {
-    boolean idle = route.waiting.isEmpty() && !route.unsettled;
+    boolean idle = route.waiting.isEmpty() && route.unsure.isEmpty();
     boolean busy = route.underWay || route.rests || route.savings > 0;
     Member to = idle || busy ? null : member(route.name.to());
     if (to == null) {
@@ -291,6 +296,7 @@ final class Outbox {
       lists.add(saved);
       size += saved.length;
       route.sent = kept.last;
+      route.highest = Math.max(route.highest, kept.last);
     }
     return Bytes.joined(lists.toArray(byte[][]::new));
   }
@@ -305,6 +311,11 @@ final class Outbox {
       return;
     }
     route.trouble = receipt.reason();
+    if (receipt.handled() > Math.max(keys.loaded(), Math.max(route.highest, route.reused))) {
+      route.reused = receipt.handled();
+      keys.skipThrough(route.reused);
+      giveUpReused(route);
+    }
     settle(route, receipt);
     route.unsettled = receipt.busy();
     if (receipt.failed() > 0 && receipt.failed() == route.next()) {
@@ -380,6 +391,15 @@ final class Outbox {
             advance(route);
           }
         });
+  }
+
+  /// The receiver would drop these as duplicates, and they would pass for handled.
+  private void giveUpReused(Route route) {
+    for (Kept kept : List.copyOf(route.waiting.headMap(route.reused, true).values())) {
+      if (kept.next <= route.reused) {
+        giveUp(kept, Math.min(kept.last, route.reused), REUSED, false);
+      }
+    }
   }
 
   private void onDeadline() {

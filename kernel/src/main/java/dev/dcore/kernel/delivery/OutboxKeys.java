@@ -94,6 +94,7 @@ final class OutboxKeys {
   private boolean saving;
   private long epoch;
   private long last;
+  private long loaded;
 
   /// @param added gets messages that are saved, in the order of their numbers, before their senders
   ///   hear of it
@@ -115,6 +116,17 @@ final class OutboxKeys {
       epoch = begun == null ? 0 : Bytes.getLong(begun, 0);
       last = Bytes.getLong(number, 0);
     }
+    loaded = last;
+  }
+
+  /// The last number that these files had given before this start.
+  long loaded() {
+    return loaded;
+  }
+
+  /// Gives only higher numbers from now on.
+  void skipThrough(long number) {
+    last = Math.max(last, number);
   }
 
   /// Whether a message of these files has or had this number.

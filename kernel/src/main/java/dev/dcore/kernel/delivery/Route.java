@@ -54,10 +54,16 @@ final class Route {
   /// The last number that was sent.
   long sent;
 
+  /// The highest number that was sent since the start.
+  long highest;
+
+  /// The receiver takes all numbers up to this one for handled, though this sender has not sent it.
+  long reused;
+
   boolean underWay;
 
-  /// Whether what was sent may have been handled, or may still be.
-  boolean unsettled;
+  /// Whether what was sent may have been handled, or may still be; also before the first receipt.
+  boolean unsettled = true;
 
   boolean rests;
   int troubles;

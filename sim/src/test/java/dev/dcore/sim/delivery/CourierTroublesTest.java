@@ -154,6 +154,27 @@ class CourierTroublesTest {
   }
 
   @Test
+  void aSenderWithAnOlderCopyOfItsFilesReportsNothingAsHandledThatWasNot() {
+    long _ = sendAndRun(value("a", 1));
+    SortedMap<String, byte[]> copy = new TreeMap<>(sender.disk().image());
+    copy.keySet().removeIf(name -> !name.startsWith("messages-"));
+    long _ = sendAndRun(value("a", 1), value("a", 1));
+    sender.kill();
+    SortedMap<String, byte[]> files = new TreeMap<>(sender.disk().image());
+    files.keySet().removeIf(name -> name.startsWith("messages-"));
+    files.putAll(copy);
+    sender.disk().wipe();
+    sender.disk().load(files);
+    sender.start();
+
+    assertEquals(2, sendAndRun(value("b", 1)));
+    assertTrue(fateOf(2).contains("older copy"), fateOf(2));
+    assertEquals(4, cluster.ask(sender, new Courier.Revive(2, true)).orElseThrow());
+    assertEquals("", fateOf(sendAndRun(value("b", 1))));
+    assertEquals(List.of(1L, 2L, 3L, 4L, 5L), received);
+  }
+
+  @Test
   void aReceiverThatLostItsFilesGetsOnlyWhatWaits() {
     long first = sendAndRun(value("a", 1));
     receiver.kill();
