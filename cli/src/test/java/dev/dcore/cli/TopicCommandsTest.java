@@ -64,6 +64,31 @@ class TopicCommandsTest {
   }
 
   @Test
+  void topicThatIsMadeAnewIsReadFromItsBeginning() {
+    KeptTopic<byte[]> topic = agent.node().topic("anew", byte[].class);
+    topic.publish(new byte[] {'a'}).join();
+    Lines out =
+        new Lines(3) {
+          @Override
+          public void write(int b) throws IOException {
+            super.write(b);
+            if (b == 'a') {
+              topic.delete().join();
+              topic.publish(new byte[] {'b'}).join();
+              topic.publish(new byte[] {'c'}).join();
+            }
+          }
+        };
+    try (StandardStreams _ =
+        StandardStreams.redirect(
+            InputStream.nullInputStream(), out, OutputStream.nullOutputStream())) {
+      String[] read = inDirectory("subscribe", "anew", "--from", "start", "--idle", "100ms");
+      assertEquals(0, Main.execute(Map.of(), read));
+    }
+    assertEquals("1: a\n1: b\n2: c\n", out.text.toString());
+  }
+
+  @Test
   void messageThatCannotBePrintedComesAgain() {
     succeeds("publish", "closed", "one", "--keep");
     succeeds("publish", "closed", "two", "--keep");
@@ -94,7 +119,7 @@ class TopicCommandsTest {
   }
 
   /// As of `head`.
-  private static final class Lines extends OutputStream {
+  private static class Lines extends OutputStream {
     final StringBuilder text = new StringBuilder();
     private int left;
 

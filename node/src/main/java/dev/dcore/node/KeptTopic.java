@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /// A topic in the replicated store that keeps its messages: subscribers go on where they stopped,
 /// on any node, also after crashes. Thread-safe.
@@ -160,18 +161,18 @@ public final class KeptTopic<T> {
   public CompletableFuture<KeptPage> read(
       String subscriber, long reader, long handled, Duration time, Duration wait) {
     TopicReader its = reader(named(subscriber), time, reader, handled + 1);
-    return read(its, wait, reader == 0);
+    return read(its, wait, reader == 0, page -> page);
   }
 
   /// @param begins whether only the page tells the caller what its reader is called
   private static CompletableFuture<KeptPage> read(
-      TopicReader reader, Duration wait, boolean begins) {
+      TopicReader reader, Duration wait, boolean begins, UnaryOperator<KeptPage> told) {
     CompletableFuture<KeptPage> page = new CompletableFuture<>();
     Thread waiter =
         Thread.startVirtualThread(
             () -> {
               try {
-                if (!page.complete(reader.read(wait)) && begins) {
+                if (!page.complete(told.apply(reader.read(wait))) && begins) {
                   var _ = reader.end();
                 }
               } catch (Throwable e) {
@@ -200,7 +201,16 @@ public final class KeptTopic<T> {
   ///
   /// @param wait as for the other
   public CompletableFuture<KeptPage> read(long from, Duration wait) {
-    return read(reader("", Duration.ZERO, 0, from), wait, false);
+    return read(reader("", Duration.ZERO, 0, from), wait, false, page -> page);
+  }
+
+  /// As [#read(long, Duration)], for a caller that must notice when the topic is deleted and made
+  /// anew, since its numbers then begin again.
+  ///
+  /// @return a page whose [KeptPage#reader] is another one for each such topic, and 0 for none
+  public CompletableFuture<KeptPage> readIdentified(long from, Duration wait) {
+    TopicReader its = reader("", Duration.ZERO, 0, from);
+    return read(its, wait, false, page -> new KeptPage(its.born(), page.messages()));
   }
 
   /// The number of the first message that was published at this time or later.

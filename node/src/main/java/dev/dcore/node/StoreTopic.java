@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A kept topic in this node's store, as one subscription reads it.
@@ -33,11 +34,12 @@ final class StoreTopic implements TopicSource<KeptMessage> {
   }
 
   @Override
-  public @Nullable Page<KeptMessage> read(long reader, long handled) throws InterruptedException {
+  public @Nullable Page<KeptMessage> read(long reader, long handled, BooleanSupplier lapsed)
+      throws InterruptedException {
     return Insistence.insist(
         () -> {
           TopicReader its = subscriber.isEmpty() ? nameless(handled) : named(reader, handled);
-          KeptPage page = its.read(WAIT);
+          KeptPage page = its.read(lapsed.getAsBoolean() ? Duration.ZERO : WAIT);
           return new Page<>(page.reader(), its.savedNanos(), page.messages());
         });
   }
@@ -59,7 +61,9 @@ final class StoreTopic implements TopicSource<KeptMessage> {
   @Override
   public boolean renew(long reader, long handled) {
     try {
-      return named(reader, handled).save().join().reader() == reader;
+      var saved = named(reader, handled).save();
+      return saved.orTimeout(RENEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join().reader()
+          == reader;
     } catch (CompletionException e) {
       if (e.getCause() instanceof IllegalStateException why && !(why instanceof TooManyRequests)) {
         return false; // The node is stopped.

@@ -35,6 +35,9 @@ final class TopicReader {
 
   private long savedNanos;
 
+  /// Before the store last confirmed this reader, or when this was made.
+  private long heldNanos = System.nanoTime();
+
   /// The position at which the topic began, for a reader without a subscriber.
   private long born;
 
@@ -65,6 +68,11 @@ final class TopicReader {
     return savedNanos;
   }
 
+  /// The position at which the topic of the last page began, or 0; only without a subscriber.
+  synchronized long born() {
+    return born;
+  }
+
   private synchronized long reader() {
     return reader;
   }
@@ -80,10 +88,15 @@ final class TopicReader {
       return await(subscriber, () -> false, wait);
     }
     KeptPage page = await("", this::hasNews, wait);
-    if (page.reader() != as && wait.isPositive()) {
+    if (page.reader() != as && wait.isPositive() && !hasLapsed()) {
       var _ = follow(as, 0).join(); // It was dismissed, and handles nothing any more.
     }
     return page;
+  }
+
+  /// Whether another reader may have replaced this one.
+  private synchronized boolean hasLapsed() {
+    return System.nanoTime() - heldNanos >= nanos;
   }
 
   /// @param after the subscriber whose other reader is waited for, or empty
@@ -149,6 +162,7 @@ final class TopicReader {
   private synchronized TopicAnswer.Place placed(long asked, TopicAnswer.Place place) {
     savedNext = place.next();
     savedNanos = asked;
+    heldNanos = place.reader() == 0 ? heldNanos : asked;
     next = place.next();
     reader = place.reader();
     return place;

@@ -11,6 +11,7 @@ import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the messages that a topic keeps, as one of its subscribers or for itself.
@@ -78,7 +79,8 @@ final class KeptMessages extends AgentTopic {
   }
 
   @Override
-  public @Nullable Page<Message> read(long reader, long handled) throws InterruptedException {
+  public @Nullable Page<Message> read(long reader, long handled, BooleanSupplier lapsed)
+      throws InterruptedException {
     boolean begins = subscriber != null && reader == 0;
     long left =
         idle == null || begins
@@ -87,7 +89,10 @@ final class KeptMessages extends AgentTopic {
     long wait = Math.clamp(left, 1, waitMillisMax());
     Page<Message> page;
     try {
-      page = agents.insist(agent -> pageUnlessStopped(agent, reader, handled, wait), idle);
+      page =
+          agents.insist(
+              agent -> pageUnlessStopped(agent, reader, handled, lapsed.getAsBoolean() ? 0 : wait),
+              idle);
     } catch (CommandFailed e) {
       failure = Thread.currentThread().isInterrupted() ? null : e;
       return null;

@@ -53,6 +53,7 @@ public final class ReplicatedState {
 
   private static final String VERSION = "version";
   private static final String ERA = "era";
+  private static final String ERA_TIME = "era-time";
 
   private final StateStore store;
   private final StateMachine machine;
@@ -196,6 +197,7 @@ public final class ReplicatedState {
   public void beginEra(long position, SortedMap<String, byte[]> records) {
     List<Change> changes = systemChanges(records);
     changes.add(new Change.Overwrite(systemKey(ERA), Bytes.ofLong(position)));
+    changes.add(new Change.Overwrite(systemKey(ERA_TIME), Bytes.ofLong(store.nowNanos())));
     write(position, store.nowNanos(), position, changes);
   }
 
@@ -207,6 +209,11 @@ public final class ReplicatedState {
   static long era(StateView state) {
     byte[] era = system(state, ERA);
     return era == null ? 0 : Bytes.getLong(era, 0);
+  }
+
+  static long eraNanos(StateView state) {
+    byte[] time = system(state, ERA_TIME);
+    return time == null ? 0 : Bytes.getLong(time, 0);
   }
 
   private static List<Change> systemChanges(SortedMap<String, byte[]> records) {

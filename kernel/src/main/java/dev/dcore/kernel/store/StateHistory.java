@@ -74,6 +74,11 @@ public final class StateHistory implements StateReader {
   }
 
   @Override
+  public long eraNanos() {
+    return ReplicatedState.eraNanos(view);
+  }
+
+  @Override
   public long heldBytes() {
     return view.keyAndValueBytes() + view.keys() * StoreLimits.KEY_OVERHEAD_BYTES + bytesBeside;
   }

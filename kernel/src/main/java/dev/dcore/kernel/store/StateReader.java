@@ -22,6 +22,12 @@ public interface StateReader {
     return 0;
   }
 
+  /// The logical time at which the [#era] began. Leases that were granted after the backup are
+  /// unknown here, and may last for their whole time from then on.
+  default long eraNanos() {
+    return 0;
+  }
+
   /// Bytes of all keys and values together, without those of clients' sessions, and each key
   /// counted with [StoreLimits#KEY_OVERHEAD_BYTES]. For [StateMachine#refusal] commands that are
   /// not applied yet count as if they only added to that.

@@ -62,6 +62,11 @@ public final class StateWriter implements StateReader {
     return base.era();
   }
 
+  @Override
+  public long eraNanos() {
+    return base.eraNanos();
+  }
+
   /// Before this command.
   @Override
   public long heldBytes() {

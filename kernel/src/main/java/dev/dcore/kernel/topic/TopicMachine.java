@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Commands are [TopicCommand]s, questions [TopicQuestion]s, and the bytes that come back
 /// [TopicAnswer]s ([TopicMessages]).
 ///
-/// In version 2 numbers jump after a restore, so that none is given twice, and a reader that a move
-/// or a restore has dismissed keeps others away until it has stopped. A store changes to it by
-/// [#upgrade] only when it needs it, since replicas that know only version 1 stop there.
+/// In version 2 numbers jump after a restore, so that none is given twice, and a reader that a
+/// move, a deletion or a restore has dismissed keeps others away until it has stopped. A store
+/// changes to it by [#upgrade] only when it needs it, since replicas that know only version 1 stop
+/// there.
 public final class TopicMachine implements StateMachine {
   /// No user's state machine has it, since names of those do not begin with a dot.
   public static final String NAME = ".topic";
@@ -42,9 +43,10 @@ public final class TopicMachine implements StateMachine {
 
   /// The refusal of a command that is to be submitted again after [#upgrade].
   public static final String NEEDS_UPGRADE =
-      "after a restore or for a move, topics need a command of a newer release: use such an agent";
+      "after a restore, or to dismiss a reader, topics need a command of a newer release: use such"
+          + " an agent";
 
-  /// Came with version 2 of topics. A move is not worth stopping a learner that lacks it.
+  /// Came with version 2 of topics. A dismissal is not worth stopping a learner that lacks it.
   private static final int STORE_VERSION = 3;
 
   /// A type that [TopicMessages#COMMANDS] leaves free.
@@ -252,19 +254,20 @@ public final class TopicMachine implements StateMachine {
 
   /// While a voter knows only version 1, all commands are executed by that.
   private static boolean needsUpgrade(TopicCommand command, StateReader state) {
-    boolean differs =
-        switch (command) {
-          case TopicCommand.Publish _, TopicCommand.Follow _ -> state.era() > 0;
-          case TopicCommand.Move move ->
-              isRead(move, state) && NamedMachines.storeVersion(state) >= STORE_VERSION;
-          case TopicCommand.Keep _, TopicCommand.Trim _, TopicCommand.Delete _ -> false;
-        };
-    return differs && !TopicState.isUpgraded(state) && NamedMachines.votersKnow(state, NAME, 2);
+    if (TopicState.isUpgraded(state) || !NamedMachines.votersKnow(state, NAME, 2)) {
+      return false;
+    }
+    return switch (command) {
+      case TopicCommand.Publish _, TopicCommand.Follow _ -> state.era() > 0;
+      case TopicCommand.Move move -> dismisses(move.topic(), move.subscriber(), state);
+      case TopicCommand.Delete delete -> dismisses(delete.topic(), delete.subscriber(), state);
+      case TopicCommand.Keep _, TopicCommand.Trim _ -> false;
+    };
   }
 
-  private static boolean isRead(TopicCommand.Move move, StateReader state) {
-    TopicSubscriber subscriber = TopicState.find(state, move.topic(), move.subscriber());
-    return subscriber != null && subscriber.untilNanos() > state.nowNanos();
+  private static boolean dismisses(String topic, String subscriber, StateReader state) {
+    return NamedMachines.storeVersion(state) >= STORE_VERSION
+        && TopicState.isRead(state, topic, subscriber);
   }
 
   private static String refusal(TopicCommand.Publish publish, StateReader state) {

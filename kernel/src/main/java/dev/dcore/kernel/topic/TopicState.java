@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// g topic 00 to:8               the first of the numbers below `to` that were skipped
 /// m topic 00 next:8             messages that were published together, by the number after the
 ///                               last of them                                  (TopicBatch)
+/// r topic 00 subscriber         a deleted subscriber whose reader may run     (TopicSubscriber)
 /// t topic 00                    the topic                                     (TopicRecord)
 /// t topic 00 subscriber         how far a subscriber is                       (TopicSubscriber)
 /// u                             version 2 is in use
@@ -32,6 +33,9 @@ final class TopicState {
 
   /// Bytes after which it removes no further ones, likewise.
   static final long REMOVED_BYTES_MAX = 8L << 20;
+
+  /// The longest wait after a restore, likewise: the lease of a subscription.
+  private static final long UNKNOWN_LEASE_NANOS_MAX = 30_000_000_000L;
 
   static final byte BATCH = 'm';
   static final byte TOPIC = 't';
@@ -93,6 +97,21 @@ final class TopicState {
   static @Nullable TopicSubscriber find(StateReader state, String topic, String subscriber) {
     byte[] found = state.get(subscriber(topic, subscriber));
     return found == null ? null : read(TopicMessages.SUBSCRIBER, found);
+  }
+
+  /// Whether a reader has a lease.
+  ///
+  /// @param subscriber empty for any of the topic
+  static boolean isRead(StateReader state, String topic, String subscriber) {
+    if (!subscriber.isEmpty()) {
+      TopicSubscriber found = find(state, topic, subscriber);
+      return found != null && found.untilNanos() > state.nowNanos();
+    }
+    KeyRange all = KeyRange.ofPrefix(NamedRules.keys(TOPIC, topic));
+    return state.list(all, REMOVED_MAX, Order.DESCENDING).stream()
+        .filter(each -> !isTopic(each.key()))
+        .anyMatch(
+            each -> read(TopicMessages.SUBSCRIBER, each.value()).untilNanos() > state.nowNanos());
   }
 
   static boolean isUpgraded(StateReader state) {
@@ -181,6 +200,32 @@ final class TopicState {
       topic = begun(name);
       write(name, topic);
     }
+    TopicSubscriber before = followed(follow, topic);
+    boolean same = before.reader() != 0 && before.reader() == follow.reader();
+    long busyUntil = Math.max(before.untilNanos(), unknownReaderUntil(before, follow.nanos()));
+    // One that was replaced or has ended may be a request that nothing waits for any more.
+    if (!same && (busyUntil > now || follow.reader() != 0)) {
+      return new TopicAnswer.Place(0, before.next(), now, busyUntil);
+    }
+    long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
+    boolean ends = follow.nanos() == 0;
+    long reader = same ? before.reader() : state.position();
+    long until = ends ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
+    write(
+        name,
+        new TopicSubscriber(follow.subscriber(), next, ends ? 0 : reader, ends ? -era() : until));
+    return new TopicAnswer.Place(reader, next, now, until);
+  }
+
+  /// The subscriber, after a dismissed reader of it has said that it has stopped.
+  private TopicSubscriber followed(TopicCommand.Follow follow, TopicRecord topic) {
+    String name = follow.topic();
+    boolean stops = follow.reader() > 0 && follow.nanos() == 0;
+    if (follow.reader() == 0) {
+      inheritReader(name, follow.subscriber(), topic.first());
+    } else if (stops) {
+      OrphanedReaders.stopped(state, name, follow.subscriber(), follow.reader());
+    }
     TopicSubscriber found = find(state, name, follow.subscriber());
     TopicSubscriber before =
         found == null ? new TopicSubscriber(follow.subscriber(), topic.first(), 0, 0) : found;
@@ -188,28 +233,36 @@ final class TopicState {
       // What its reader has handled may not be in the backup.
       before = before.dismissed(before.next());
     }
-    if (before.reader() < 0 && before.reader() == -follow.reader() && follow.nanos() == 0) {
-      before = new TopicSubscriber(before.name(), before.next(), 0, 0);
+    boolean afterBackup = -before.reader() < follow.reader() && follow.reader() < era();
+    if (stops && before.reader() <= 0 && (before.reader() == -follow.reader() || afterBackup)) {
+      before = new TopicSubscriber(before.name(), before.next(), 0, -era());
       write(name, before);
     }
-    boolean same = before.reader() != 0 && before.reader() == follow.reader();
-    boolean others = before.reader() != 0 && before.untilNanos() > now;
-    // One that was replaced or has ended may be a request that nothing waits for any more.
-    if (!same && (others || follow.reader() != 0)) {
-      return new TopicAnswer.Place(0, before.next(), now, before.untilNanos());
+    return before;
+  }
+
+  /// Until when a reader that began after the backup may run, unless one of that era has stopped.
+  ///
+  /// @param nanos the lease of a new reader, which is taken for the unknown one's too
+  /// @return 0 when there can be none
+  private long unknownReaderUntil(TopicSubscriber subscriber, long nanos) {
+    boolean known = Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
+    return known ? 0 : state.eraNanos() + Math.min(nanos, UNKNOWN_LEASE_NANOS_MAX);
+  }
+
+  /// A subscriber that is made anew waits for the reader of the deleted one.
+  private void inheritReader(String name, String subscriber, long first) {
+    TopicSubscriber deleted = OrphanedReaders.take(state, name, subscriber);
+    if (deleted != null) {
+      write(name, deleted.dismissed(first));
     }
-    long next = same ? Math.clamp(follow.next(), before.next(), topic.next()) : before.next();
-    boolean ends = follow.nanos() == 0;
-    long reader = same ? before.reader() : state.position();
-    long until = ends ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
-    write(name, new TopicSubscriber(follow.subscriber(), next, ends ? 0 : reader, until));
-    return new TopicAnswer.Place(reader, next, now, until);
   }
 
   TopicAnswer move(TopicCommand.Move move) {
     TopicRecord topic = begun(move.topic());
     long next = Math.clamp(move.next(), topic.first(), topic.next());
     write(move.topic(), topic);
+    inheritReader(move.topic(), move.subscriber(), next);
     TopicSubscriber before = find(state, move.topic(), move.subscriber());
     write(
         move.topic(),
@@ -221,7 +274,12 @@ final class TopicState {
 
   TopicAnswer delete(TopicCommand.Delete delete) {
     String name = delete.topic();
+    OrphanedReaders.forgetExpired(state);
     if (!delete.subscriber().isEmpty()) {
+      TopicSubscriber found = find(state, name, delete.subscriber());
+      if (found != null) {
+        OrphanedReaders.keep(state, name, found);
+      }
       return new TopicAnswer.Changed(state.erase(subscriber(name, delete.subscriber())), false);
     }
     TopicRecord topic = find(state, name);
@@ -234,7 +292,12 @@ final class TopicState {
       List<Entry> rest =
           state.list(
               KeyRange.ofPrefix(NamedRules.keys(TOPIC, name)), REMOVED_MAX, Order.DESCENDING);
-      rest.forEach(each -> Invariant.check(state.erase(each.key()), "what was read is there"));
+      for (Entry each : rest) {
+        Invariant.check(state.erase(each.key()), "what was read is there");
+        if (!isTopic(each.key())) {
+          OrphanedReaders.keep(state, name, read(TopicMessages.SUBSCRIBER, each.value()));
+        }
+      }
       if (isTopic(rest.getLast().key())) {
         TopicGaps.of(state, name).erase(state);
         return new TopicAnswer.Changed(true, false);

@@ -259,6 +259,58 @@ class TopicMachineTest {
     assertTrue(follow(12, 0, 1, 10).reader() > 0, "the time of the dismissed one is over");
   }
 
+  @Test
+  void readerThatBeganAfterTheBackupKeepsOthersAwayUntilItHasStopped() throws UnknownCommand {
+    upgrade();
+    long _ = publish(100, "a");
+    restore(ERA);
+    long unknown = ERA - 1;
+    assertEquals(new TopicAnswer.Place(0, 1, 101 * SECOND, 110 * SECOND), follow(101, 0, 1, 10));
+    assertEquals(130 * SECOND, follow(101, 0, 1, 3_600).untilNanos());
+    assertEquals(0, follow(102, unknown, 2, 10).reader());
+    assertEquals(0, follow(102, 0, 1, 10).reader(), "its handler may still run");
+
+    var _ = follow(103, unknown, 2, 0);
+    TopicAnswer.Place next = follow(103, 0, 1, 10);
+    assertEquals(List.of(true, 1L), List.of(next.reader() > ERA, next.next()));
+    var _ = follow(104, unknown, 2, 0);
+    assertEquals(0, follow(104, 0, 1, 10).reader(), "a late request frees nothing");
+    var _ = follow(105, next.reader(), 1, 0);
+    var _ = follow(105, follow(105, 0, 1, 10).reader(), 1, 0);
+
+    restore(2 * ERA);
+    assertEquals(0, follow(114, 0, 1, 10).reader());
+    assertTrue(follow(115, 0, 1, 10).reader() > 0, "each lease from before is over");
+  }
+
+  @Test
+  void readerOfADeletedSubscriberKeepsOthersAwayUntilItHasStopped() throws UnknownCommand {
+    apply(new Operation.AllowVersion(3));
+    long reader = follow(1, 0, 1, 10).reader();
+    List<TopicCommand> deletions =
+        List.of(new TopicCommand.Delete("t", "s"), new TopicCommand.Delete("t", ""));
+    deletions.forEach(each -> assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(each, ".topic/2")));
+    upgrade();
+    for (TopicCommand delete : deletions) {
+      var _ = topics.apply(2, delete);
+      assertEquals(0, follow(2, reader, 1, 10).reader());
+      assertEquals(0, follow(2, 0, 1, 10).reader());
+      var _ = follow(2, reader, 1, 0);
+      reader = follow(2, 0, 1, 10).reader();
+      assertTrue(reader > 0);
+    }
+
+    var _ = topics.apply(3, deletions.getFirst());
+    var _ = follow(3, reader, 1, 0);
+    assertEquals(List.of(), listed().getFirst().subscribers(), "it stays deleted");
+    assertTrue(follow(3, 0, 1, 10).reader() > 0);
+
+    var _ = topics.apply(4, deletions.getLast());
+    var _ = topics.apply(4, new TopicCommand.Move("t", "s", 1));
+    assertEquals(0, follow(12, 0, 1, 10).reader());
+    assertTrue(follow(13, 0, 1, 10).reader() > 0, "its time is over");
+  }
+
   private void assertRefused(String why, TopicCommand command, long heldBytesMax) {
     String refusal = topics.refusal(command, heldBytesMax);
     assertTrue(refusal.contains(why), refusal);

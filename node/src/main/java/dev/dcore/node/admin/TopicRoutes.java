@@ -152,9 +152,10 @@ final class TopicRoutes {
             ? await(topic.find(from(request)))
             : number(request, "number");
     Duration wait = QueueRoutes.waiting(request);
-    CompletableFuture<KeptPage> wanted = topic.read(first, wait);
+    CompletableFuture<KeptPage> wanted = topic.readIdentified(first, wait);
     request.onAbandoned(wait.isPositive(), () -> wanted.complete(NO_PAGE));
-    return json(page(request, await(wanted)));
+    KeptPage page = await(wanted);
+    return json(page(request, page).with("born", page.reader()));
   }
 
   private Answer keep(Request request) throws RequestRefused {

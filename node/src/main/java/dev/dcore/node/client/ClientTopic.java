@@ -2,6 +2,7 @@ package dev.dcore.node.client;
 
 import dev.dcore.node.topics.remote.AgentTopic;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +28,12 @@ final class ClientTopic extends AgentTopic {
   }
 
   @Override
-  public Page<Message> read(long reader, long handled) throws InterruptedException {
+  public Page<Message> read(long reader, long handled, BooleanSupplier lapsed)
+      throws InterruptedException {
     for (boolean first = true; ; first = false) {
       try {
-        return ask(agent -> page(agent, reader, handled, waitMillisMax()));
+        return ask(
+            agent -> page(agent, reader, handled, lapsed.getAsBoolean() ? 0 : waitMillisMax()));
       } catch (ClientFailed e) {
         if (first && !Thread.currentThread().isInterrupted()) {
           LOG.warn("A subscriber of \"{}\" tries again: {}", this, e.getMessage());

@@ -152,7 +152,7 @@ public final class TopicFollower<M> {
       through = handled;
     }
     try {
-      Page<M> page = source.read(as, through);
+      Page<M> page = source.read(as, through, this::hasLapsed);
       if (page != null) {
         onPage(page);
       }
@@ -273,8 +273,11 @@ public final class TopicFollower<M> {
   // ------------------------------------------------------------------------------------- the lease
 
   private synchronized boolean holds() {
-    return reader == 0
-        || (!dismissed && System.nanoTime() - askedNanos < DEADLINE_TICK * tickNanos);
+    return reader == 0 || (!dismissed && !hasLapsed());
+  }
+
+  private synchronized boolean hasLapsed() {
+    return reader != 0 && System.nanoTime() - askedNanos >= DEADLINE_TICK * tickNanos;
   }
 
   /// Runs while a page is handled. It never waits for the store, which may be out of reach.
@@ -343,7 +346,8 @@ public final class TopicFollower<M> {
       through = handled;
     }
     try {
-      if (as != 0) {
+      // One that may have been replaced must not say that the subscriber is free.
+      if (as != 0 && (!hasLapsed() || source.renew(as, through))) {
         source.release(as, through);
       }
     } catch (IOException | InterruptedException | RuntimeException e) {

@@ -3,6 +3,7 @@ package dev.dcore.node.topics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A kept topic as one [TopicFollower] reaches it: in its node's store, or through agents. Its text
@@ -13,14 +14,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <M> a message
 public interface TopicSource<M> {
+  /// A renewal that hangs must leave time for another one, and must not delay a stop for long.
+  Duration RENEW_TIMEOUT = Duration.ofSeconds(5);
+
   /// @param reader 0 without a subscriber, and while this reader does not have the subscriber
   /// @param askedNanos `System.nanoTime()` before the store last confirmed this reader
   record Page<M>(long reader, long askedNanos, List<M> messages) {}
 
   /// Saves the progress, and waits for messages. It retries by itself. No handler runs meanwhile.
   ///
+  /// @param lapsed whether the lease may be over. An attempt then does not wait: one that waits
+  ///   lets a successor begin at once if this reader is dismissed, and after a restore the store
+  ///   cannot know that another reader had replaced this one
   /// @return null when there will be no more
-  @Nullable Page<M> read(long reader, long handled) throws InterruptedException;
+  @Nullable Page<M> read(long reader, long handled, BooleanSupplier lapsed)
+      throws InterruptedException;
 
   /// Saves the progress, and keeps other readers away for another [#time]. Called concurrently with
   /// the other methods.

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// A reader whose store is out of reach, or has given the subscriber to another one.
@@ -13,10 +14,12 @@ class TopicFollowerTest {
   private final List<String> seen = new CopyOnWriteArrayList<>();
   private final CountDownLatch over = new CountDownLatch(1);
 
+  private final Thread reads = Thread.currentThread();
+
   /// Has pages of three messages until a handler was called.
   private class Source implements TopicSource<Long> {
     @Override
-    public Page<Long> read(long reader, long handled) {
+    public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
       if (seen.isEmpty()) {
         return new Page<>(7, System.nanoTime(), List.of(1L, 2L, 3L));
       }
@@ -26,7 +29,9 @@ class TopicFollowerTest {
 
     @Override
     public boolean renew(long reader, long handled) throws InterruptedException {
-      over.await();
+      if (!reads.equals(Thread.currentThread())) {
+        over.await();
+      }
       return true;
     }
 
@@ -83,13 +88,34 @@ class TopicFollowerTest {
   }
 
   @Test
+  void readerThatMayHaveBeenReplacedDoesNotFreeTheSubscriber() {
+    follow(
+        new Source() {
+          @Override
+          public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
+            seen.add("lapsed: " + lapsed.getAsBoolean());
+            return reader == 0
+                ? new Page<>(7, System.nanoTime() - time().toNanos(), List.of())
+                : null;
+          }
+
+          @Override
+          public boolean renew(long reader, long handled) {
+            return false;
+          }
+        });
+    assertEquals(List.of("lapsed: false", "lapsed: true"), seen);
+    assertEquals(1, over.getCount(), "it has released nothing");
+  }
+
+  @Test
   void pageThatComesAfterItsLeaseIsNotHandled() {
     follow(
         new Source() {
           private boolean asked;
 
           @Override
-          public Page<Long> read(long reader, long handled) {
+          public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
             asked = !asked;
             return asked ? new Page<>(7, System.nanoTime() - time().toNanos(), List.of(1L)) : null;
           }

@@ -17,9 +17,6 @@ public abstract class AgentTopic implements TopicSource<AgentTopic.Message> {
   /// Each save brings a page of messages with it.
   private static final Duration SAVE_PERIOD = Duration.ofSeconds(1);
 
-  /// An agent that hangs must leave time for asking another one.
-  private static final Duration RENEW_TIMEOUT = Duration.ofSeconds(5);
-
   /// @param json as the admin API has it
   public record Message(long number, JsonObject json) {}
 
@@ -36,6 +33,11 @@ public abstract class AgentTopic implements TopicSource<AgentTopic.Message> {
 
   /// The number of the next message without a subscriber; null until one was handled.
   private @Nullable Long next;
+
+  /// Names the topic that the agents have now, and that of the last page; 0 when it is unknown.
+  private long born;
+
+  private long bornOfPage;
 
   /// @param subscriber null for none
   /// @param fromMillis time of the first message, without a subscriber
@@ -56,7 +58,7 @@ public abstract class AgentTopic implements TopicSource<AgentTopic.Message> {
 
   /// The request of [#read].
   ///
-  /// @param waitMillis 0 only while a handler may run
+  /// @param waitMillis 0 only while a handler may run, or when the lease may be over
   protected final Page<Message> page(AdminClient agent, long reader, long handled, long waitMillis)
       throws IOException {
     long asked = System.nanoTime();
@@ -72,9 +74,28 @@ public abstract class AgentTopic implements TopicSource<AgentTopic.Message> {
   }
 
   private JsonObject after(AdminClient agent, long handled, long waitMillis) throws IOException {
-    if (handled != 0) {
+    if (handled != 0 && bornOfPage == born) {
       next = handled + 1;
     }
+    JsonObject page = numbered(agent, waitMillis);
+    while (isAnother(page.numberOrNull("born")) && next != null) {
+      next = null;
+      page = numbered(agent, 0);
+    }
+    bornOfPage = born;
+    return page;
+  }
+
+  /// Whether the topic was made anew since the page before, so that its numbers begin again.
+  ///
+  /// @param found null from an agent of release 0.2, and 0 while there is no topic
+  private boolean isAnother(@Nullable Long found) {
+    long before = born;
+    born = found == null || found == 0 ? born : found;
+    return before != 0 && born != before;
+  }
+
+  private JsonObject numbered(AdminClient agent, long waitMillis) throws IOException {
     return agent.get(
         "/v1/topic/messages",
         "topic",
