@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.agents.AgentProcess;
+import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.resources.Resource;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.JsonObject;
@@ -21,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -219,11 +224,45 @@ class CoordinationCommandsTest {
       }
     }
     run("resource", "create", "moved", "--type", "t").succeeded();
-    String resource = run("resource", "explain", "moved", "--json").succeeded().out();
-    assertTrue(JsonObject.parse(resource).number("fencingToken") > old, resource);
+    assertTrue(tokenOf("moved") > old);
     run("resource", "delete", "moved").succeeded();
     run("coordinator", "export", file.toString()).succeeded();
     assertTrue(JsonObject.parse(Files.readAllLines(file).getLast()).number("fencingToken") > token);
+  }
+
+  /// This store has revisions already, and they are added to the epoch that the resource brings.
+  @Test
+  void aResourceThatIsImportedAndMadeAgainGetsAHigherToken() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      run("kv", "put", "earlier", "1").succeeded();
+    }
+    Path file = directory.resolve("resource.export");
+    run("coordinator", "export", file.toString()).succeeded();
+    long epoch = JsonObject.parse(Files.readAllLines(file).getLast()).number("fencingToken");
+    Resource old =
+        new Resource(ResourceSpec.of("t"), "", epoch, "", false, false, false, "", List.of());
+    JsonObject line =
+        new JsonObject()
+            .with("key", "dcore/resource/at/old")
+            .with("keyEncoding", "utf-8")
+            .with("value", Base64.getEncoder().encodeToString(ResourceKeys.RESOURCES.encode(old)))
+            .with("encoding", "base64");
+    String end = "{\"keys\": 1, \"fencingToken\": " + (epoch + 1) + "}";
+    Files.write(file, List.of("{\"format\": 1}", Output.json(line), end));
+
+    run("coordinator", "import", file.toString()).succeeded();
+    long imported = tokenOf("old");
+    run("resource", "delete", "old").succeeded();
+    run("resource", "create", "old", "--type", "t").succeeded();
+    long again = tokenOf("old");
+    run("resource", "delete", "old").succeeded();
+
+    assertTrue(imported > epoch && again > imported, imported + ", then " + again);
+  }
+
+  private long tokenOf(String resource) throws Exception {
+    String said = run("resource", "explain", resource, "--json").succeeded().out();
+    return JsonObject.parse(said).number("fencingToken");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.coordinators.TokenBase;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
@@ -15,6 +16,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.admin.JsonObject;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Keys and values as text, a line each.
@@ -123,17 +126,38 @@ final class ExportFile {
     return TokenBase.of(base.items()) + base.revision();
   }
 
-  private static void raiseTokens(KvStore store, long token)
+  /// @param needed the least base, given the store's revision
+  private static void raiseBase(KvStore store, LongUnaryOperator needed)
       throws KvStoreFailed, InterruptedException {
-    for (KvAnswer.Found base = base(store); token(base) < token; base = base(store)) {
+    while (true) {
+      KvAnswer.Found base = base(store);
+      long least = needed.applyAsLong(base.revision());
+      if (TokenBase.of(base.items()) >= least) {
+        return;
+      }
       long known = base.items().isEmpty() ? 0 : base.items().getFirst().revision();
-      byte[] raised = Long.toString(token - base.revision()).getBytes(StandardCharsets.US_ASCII);
+      byte[] raised = Long.toString(least).getBytes(StandardCharsets.US_ASCII);
       KvMutation raise =
           new KvMutation.Txn(
               List.of(KvCompare.revisionIs(TokenBase.key(), known)),
               List.of(new KvOp.Put(TokenBase.key(), raised)),
               List.of());
       KvAnswer _ = StoreCalls.await(store.execute(raise), KvAnswer.Decided.class);
+    }
+  }
+
+  /// A resource's token is its epoch plus the revision that created its key. The base has to cover
+  /// the epoch of one that is created here, or later tokens could be lower than that.
+  ///
+  /// @return 0 for other keys
+  private static long epoch(KvOp.Put put) {
+    if (!KeyRange.ofPrefix(ResourceKeys.resource("")).contains(put.key())) {
+      return 0;
+    }
+    try {
+      return Math.min(ResourceKeys.RESOURCES.decode(put.value()).epoch(), TOKEN_MAX);
+    } catch (MalformedFrame _) {
+      return 0; // It gets no owner.
     }
   }
 
@@ -147,13 +171,20 @@ final class ExportFile {
     requireNoPipe(file);
     long token = requireWhole(file);
     // First, since an imported resource gets an owner at once.
-    raiseTokens(store, token);
+    raiseBase(store, revision -> token - revision);
+    long covered = 0;
     long keys = 0;
     long different = 0;
     try (LineNumberReader in = reader(file)) {
       JsonObject _ = next(in);
       for (JsonObject item = next(in); item.textOrNull("key") != null; item = next(in)) {
-        if (put(store, putting(item), replace)) {
+        KvOp.Put put = putting(item);
+        long epoch = epoch(put);
+        if (epoch > covered && StoreCalls.get(store, put.key()).isEmpty()) {
+          raiseBase(store, _ -> epoch);
+          covered = epoch;
+        }
+        if (put(store, put, replace)) {
           keys++;
         } else {
           different++;
