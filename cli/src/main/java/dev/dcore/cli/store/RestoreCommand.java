@@ -32,7 +32,9 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = {
       "Replaces the store by a backup, while no agent runs.",
-      "Checks the whole backup first and changes nothing if it is damaged."
+      "Checks the whole backup first and changes nothing if it is damaged.",
+      "Locks taken since the backup are free at once. If their holders still run, keep the agents"
+          + " stopped for the longest lease (by default 10 s)."
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final long MEMORY_DEFAULT = 1L << 30;

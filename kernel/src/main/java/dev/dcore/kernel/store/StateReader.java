@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A state machine's keys as they are. An array that was handed over is never modified.
 public interface StateReader {
-  /// The position of the last entry that is in it.
+  /// The position of the last entry that is in it. After a restore positions take up to 53 bits: do
+  /// not shift, multiply or narrow them.
   long position();
 
   /// The logical time: what the latest entry brought. Of no relation to any clock of this node.
