@@ -27,6 +27,25 @@ final class SeedCheck {
 
   private static final long REPEAT_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /// Kinds of hosts; a node listens at an address of one of them.
+  private enum Reach {
+    IPV4,
+    IPV4_LOOPBACK,
+    IPV6,
+    NAME;
+
+    static Reach of(Address address) {
+      String host = address.host();
+      if (host.contains(":")) {
+        return IPV6;
+      }
+      if (!host.chars().allMatch(c -> c == '.' || Character.isDigit(c))) {
+        return NAME;
+      }
+      return host.startsWith("127.") ? IPV4_LOOPBACK : IPV4;
+    }
+  }
+
   private final Loop loop;
   private final Swim swim;
   private final Wire wire;
@@ -59,6 +78,11 @@ final class SeedCheck {
     identified.keySet().retainAll(seeds);
     seeds.removeIf(seed -> listed.contains(seed) || isIdentified(seed));
     ask(seeds);
+    List<Address> reached = new ArrayList<>(swim.seeds());
+    reached.removeAll(seeds);
+    reached.add(own);
+    reached.removeIf(each -> Reach.of(each) == Reach.NAME);
+    seeds.removeIf(seed -> wire.hasCluster() && isAlias(seed, reached));
     remembered.removeIf(
         each ->
             swim.member(each.id()) != null
@@ -99,6 +123,19 @@ final class SeedCheck {
             identified.put(seed, node);
           }
         });
+  }
+
+  /// Whether it is a further address of a name, at which this cluster does not listen: a name often
+  /// has addresses of both IP versions, and a machine's own name may stand for its loopback.
+  private boolean isAlias(Address seed, List<Address> reached) {
+    Reach reach = Reach.of(seed);
+    if (reach == Reach.NAME || reached.stream().anyMatch(each -> Reach.of(each) == reach)) {
+      return false;
+    }
+    boolean ipv6 = reach == Reach.IPV6;
+    return (reach == Reach.IPV4_LOOPBACK && seed.port() == own.port())
+        || reached.stream()
+            .anyMatch(each -> each.port() == seed.port() && ipv6 != (Reach.of(each) == Reach.IPV6));
   }
 
   private boolean isIdentified(Address seed) {
