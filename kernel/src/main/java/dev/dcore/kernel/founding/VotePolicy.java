@@ -16,12 +16,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Choice of the voters of a store that began by itself: up to five, spread over the zones, and
-/// none that is gone for long. It never has fewer than it began with, and a later voter keeps its
-/// vote only while it is a member. Asked on every replica, now and then; only a leader gets
-/// changes.
+/// none that is gone for long. It never has fewer than it began with, and later voters that leave
+/// lose their votes two at a time. One alone keeps it: an even number survives no more losses than
+/// one more with an absent voter, and that voter may come back when others are lost. Asked on every
+/// replica, now and then; only a leader gets changes.
 public final class VotePolicy {
   /// Voters that are added, replaced or removed.
   public record Change(List<NodeId> add, List<NodeId> remove) {
@@ -77,6 +79,7 @@ public final class VotePolicy {
     List<NodeId> gone = new ArrayList<>();
     List<NodeId> ready = new ArrayList<>();
     boolean shrinks = spare(raft.configuration().voters()) > 0;
+    boolean overdue = false;
     Set<NodeId> seen = new LinkedHashSet<>();
     for (Follower follower : raft.followers()) {
       boolean there = alive.containsKey(follower.id()) && follower.heardAgoNanos() < HEARD_NANOS;
@@ -91,29 +94,40 @@ public final class VotePolicy {
             follower.votes()
                 ? lasted >= GONE_NANOS || (shrinks && hasLeftLater(follower.id(), members))
                 : lasted >= STEADY_NANOS || isBack(alive.get(follower.id()));
+        overdue |= follower.votes() && lasted >= GONE_NANOS;
         if (due) {
           (follower.votes() ? gone : ready).add(follower.id());
         }
       }
     }
     since.keySet().retainAll(seen);
-    return raft.configuration().joint() ? null : change(raft, gone, ready, alive);
+    return raft.configuration().joint() ? null : change(raft, gone, overdue, ready, alive);
   }
 
-  /// The votes to remove before this node leaves: its own, and those of absent voters if the rest
-  /// would have no majority otherwise. Empty when it keeps its vote.
-  public List<NodeId> resigning(NodeId self, Configuration voters, List<Member> members) {
-    Set<NodeId> alive = new LinkedHashSet<>();
-    members.stream().filter(Member::alive).forEach(member -> alive.add(member.id()));
-    if (first.contains(self) || !voters.votes(self) || !voters.decides(alive::contains)) {
+  /// Whether a node that leaves has to ask the leader first, which may remove its vote.
+  public boolean mayResign(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
+    return !first.contains(leaving)
+        && voters.votes(leaving)
+        && spare(voters.all()) > 0
+        && voters.decides(present);
+  }
+
+  /// The votes to remove before that node leaves: its own and those of absent voters, so that an
+  /// odd number with a majority remains. Empty when it keeps its vote.
+  ///
+  /// @param voters as the leader has them, not joint
+  public List<NodeId> resigning(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
+    if (!mayResign(leaving, voters, present)) {
       return List.of();
     }
     List<NodeId> rest = new ArrayList<>(voters.all());
-    List<NodeId> removed = new ArrayList<>(List.of(self));
-    rest.stream().filter(id -> !alive.contains(id) && !first.contains(id)).forEach(removed::add);
+    List<NodeId> removed = new ArrayList<>(List.of(leaving));
+    rest.stream()
+        .filter(id -> !id.equals(leaving) && !present.test(id) && !first.contains(id))
+        .forEach(removed::add);
     for (int count = 1; count <= Math.min(removed.size(), spare(voters.all())); count++) {
       rest.remove(removed.get(count - 1));
-      if (2 * rest.stream().filter(alive::contains).count() > rest.size()) {
+      if (rest.size() % 2 == 1 && 2 * rest.stream().filter(present).count() > rest.size()) {
         return List.copyOf(removed.subList(0, count));
       }
     }
@@ -150,10 +164,18 @@ public final class VotePolicy {
             .anyMatch(each -> each.id().equals(voter) && each.state() == MemberState.LEFT);
   }
 
+  /// @param overdue whether one of those that are gone has been so for long
   private @Nullable Change change(
-      RaftStatus raft, List<NodeId> gone, List<NodeId> ready, Map<NodeId, Member> alive) {
+      RaftStatus raft,
+      List<NodeId> gone,
+      boolean overdue,
+      List<NodeId> ready,
+      Map<NodeId, Member> alive) {
     List<NodeId> voters = new ArrayList<>(raft.configuration().voters());
     int spare = Math.min(gone.size(), spare(voters));
+    if (!overdue && (voters.size() - spare) % 2 == 0) {
+      spare--;
+    }
     if (ready.isEmpty() && spare > 0) {
       return new Change(List.of(), gone.subList(0, spare));
     }

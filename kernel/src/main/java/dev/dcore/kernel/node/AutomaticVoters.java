@@ -1,9 +1,12 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.founding.VotePolicy;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.RuntimeTrace;
@@ -11,21 +14,30 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the [VotePolicy] of a store whose first voters were found and not typed: a leader
-/// gives and takes votes, and a node that leaves gives its own back first.
+/// gives and takes votes, and a node that leaves offers its own first. The leader decides on that,
+/// since only it sees the offers of nodes that leave together in one order.
 final class AutomaticVoters {
+  /// A request to the leader, which is refused until the node may leave.
+  private static final String RESIGN = "resign";
+
+  /// A notice to the voters that the sender leaves and keeps its vote.
+  private static final String LEAVES = "resign-kept";
+
   /// A node that leaves waits so long for its vote to be removed: an election, and the changes of
   /// others that leave with it.
   private static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
 
-  /// After a voter's restart the policy is asked at this pace, for [#EAGER_NANOS]: in a rolling
-  /// restart it needs its vote back before the next one stops.
+  /// After a former voter's restart the policy is asked at this pace, for [#EAGER_NANOS]: it should
+  /// have its vote back before the next one stops.
   private static final long EAGER_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final long EAGER_NANOS = Duration.ofSeconds(30).toNanos();
@@ -38,19 +50,22 @@ final class AutomaticVoters {
 
   private final Host host;
   private final BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica;
-  private final GroupChanges changes;
   private final Timers<Timer> timers;
+
+  /// Members that are about to leave with their votes.
+  private final Set<NodeId> leaving = new TreeSet<>();
+
   private @Nullable VotePolicy policy;
   private NodeId self = NodeId.NONE;
   private long eagerUntilNanos = Long.MIN_VALUE;
   private boolean resigning;
 
-  AutomaticVoters(
-      Host host, BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica, GroupChanges changes) {
+  AutomaticVoters(Host host, BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica) {
     this.host = host;
     this.replica = replica;
-    this.changes = changes;
     this.timers = host.timers(this::onTimer);
+    host.serve(RESIGN, (from, _, answer) -> onOffer(from, answer));
+    host.serve(LEAVES, (from, _, _) -> onLeaves(from));
   }
 
   void start(NodeId own, List<NodeId> first) {
@@ -60,6 +75,10 @@ final class AutomaticVoters {
   }
 
   void onMember(MemberEvent event) {
+    switch (event.kind()) {
+      case JOINED, DIED, LEFT, RESTARTED -> leaving.remove(event.member().id());
+      case SUSPECTED, REFUTED, REVIVED, UPDATED, REAPED, REPLACED -> {}
+    }
     if (policy != null && policy.isBack(event.member())) {
       if (host.nowNanos() >= eagerUntilNanos) {
         timers.set(Timer.CHOOSE, EAGER_PERIOD_NANOS);
@@ -112,12 +131,66 @@ final class AutomaticVoters {
   }
 
   private void resign(VotePolicy votes, RaftStatus raft) {
-    List<NodeId> removed = votes.resigning(self, raft.configuration(), host.members());
-    resigning = !removed.isEmpty();
-    if (resigning) {
-      changes.submit(
-          new GroupRequest.ChangeVoters(List.of(), removed),
-          _ -> timers.set(Timer.RESIGN, RETRY_NANOS));
+    NodeId leader = raft.leader();
+    if (!votes.mayResign(self, raft.configuration(), this::isPresent)) {
+      resigning = false;
+    } else if (leader == null) {
+      timers.set(Timer.RESIGN, RETRY_NANOS);
+    } else {
+      host.call(leader, RESIGN, new byte[0], RESIGN_NANOS, outcome -> onDecided(raft, outcome));
     }
+  }
+
+  private void onDecided(RaftStatus raft, Outcome outcome) {
+    if (outcome instanceof Outcome.Ok) {
+      // The next leader may have to decide on another offer before it hears that this node has
+      // left.
+      raft.configuration().all().forEach(voter -> host.tell(voter, LEAVES, new byte[0]));
+      resigning = false;
+    } else if (outcome instanceof Outcome.Rejected(String why) && why.startsWith("no handler")) {
+      resigning = false; // A leader of release 0.2.
+    } else {
+      timers.set(Timer.RESIGN, RETRY_NANOS);
+    }
+  }
+
+  private void onOffer(NodeId from, Consumer<Outcome> answer) {
+    Consumer<Boolean> mayLeave =
+        may -> answer.accept(may ? new Outcome.Ok(new byte[0]) : new Outcome.Rejected("ask again"));
+    replica.accept(
+        new GroupRequest.AskStatus(),
+        own -> {
+          if (own instanceof GroupAnswer.Status status
+              && status.raft().role() == Role.LEADER
+              && !status.raft().configuration().joint()) {
+            decide(from, status.raft(), mayLeave);
+          } else {
+            mayLeave.accept(false);
+          }
+        });
+  }
+
+  private void decide(NodeId from, RaftStatus raft, Consumer<Boolean> mayLeave) {
+    List<NodeId> removed =
+        policy == null ? List.of() : policy.resigning(from, raft.configuration(), this::isPresent);
+    if (removed.isEmpty()) {
+      onLeaves(from);
+      mayLeave.accept(true);
+    } else {
+      replica.accept(
+          new GroupRequest.ChangeVoters(List.of(), removed),
+          answer -> mayLeave.accept(answer instanceof GroupAnswer.Done));
+    }
+  }
+
+  private void onLeaves(NodeId member) {
+    if (isPresent(member)) {
+      leaving.add(member);
+    }
+  }
+
+  private boolean isPresent(NodeId id) {
+    Member member = host.member(id);
+    return member != null && member.alive() && !leaving.contains(id);
   }
 }

@@ -149,7 +149,7 @@ public final class NodeRuntime implements Loop {
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes = new GroupChanges(services.host("changes"), group::toReplica);
-    this.voters = new AutomaticVoters(services.host("voters"), group::toReplica, changes);
+    this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
     services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     services.add(factories);
     this.parts = List.of(requests, remembering, events, group, services);

@@ -10,6 +10,7 @@ import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -88,16 +89,47 @@ final class VotePolicyTest {
     small.put(small.node(1), "key", "value");
   }
 
+  /// With four voters the loss of two for good would be the loss of the majority.
   @Test
-  void aVoterThatRestartsHasItsVoteBackAtOnce() {
+  void aVoterThatRestartsCountsWhenTwoOthersAreLostMeanwhile() {
     SimProcess restarted = growTo(5, group).getFirst();
     restarted.command(new Command.Leave());
-    group.runFor(10);
-    assertEquals(4, voters().size());
+    group.runFor(20);
+    group.node(1).kill();
+    group.node(2).kill();
     restarted.start();
+    group.runFor(10);
+
+    group.put(group.node(3), "key", "value");
+  }
+
+  @Test
+  void votersThatReturnHaveTheirVotesBackAtOnce() {
+    List<SimProcess> later = growTo(5, group);
+    for (SimProcess each : later) {
+      each.command(new Command.Leave());
+      group.runFor(3);
+    }
+    assertEquals(3, voters().size());
+    later.forEach(SimProcess::start);
     group.runFor(3);
 
     assertEquals(5, voters().size());
+  }
+
+  @Seeds(3)
+  void aStoreThatBeganAloneOutlivesFourVotersThatLeaveTogether(long seed) {
+    SimulatedGroup small = new SimulatedGroup(seed, 1, 1);
+    List<SimProcess> later = new ArrayList<>(growTo(3, small));
+    later.addAll(List.of(small.learner(), small.learner()));
+    small.runFor(50);
+    small.request(
+        small.node(1), new GroupRequest.TransferLeadership(SimulatedGroup.id(2 - (int) seed % 2)));
+    small.runFor(2);
+    later.forEach(each -> each.command(new Command.Leave()));
+    small.runFor(5);
+
+    small.put(small.node(1), "key", "value");
   }
 
   @Test
