@@ -215,8 +215,8 @@ public final class NodeBuilder {
   /// in place of [#voters]: the same number on every node. Each of these has a vote then. Where a
   /// group is already, the node gets a replica of that; so none begins before all seeds and members
   /// have answered. Such a group has up to five voters: later nodes that keep up get a vote after
-  /// half a minute and give it back when they close, and one that is gone for five minutes is
-  /// replaced.
+  /// half a minute and give it back when two of them have closed, and one that is gone for five
+  /// minutes is replaced.
   ///
   /// @throws IllegalArgumentException when the number is not between 1 and 15
   public NodeBuilder expect(int nodes) {
@@ -330,6 +330,8 @@ public final class NodeBuilder {
       all.add(Founding.of(expected));
     } else if (group != null && group.replica() && !group.voters().isEmpty()) {
       all.add(Founding.of(group.voters(), expected > 0));
+    } else {
+      all.add(Founding.withoutReplica());
     }
     all.add(host -> new Messenger(host, messages.application()));
     all.add(host -> new Courier(host, messages::receive, waitingBytesMax()));

@@ -2,37 +2,48 @@ package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.founding.StoreMemory.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The answers to one [Proposal]. An answer is the node's [Standing], followed by a field with the
-/// digest of the members that it knows.
+/// The answers to one [Proposal]. An answer is the node's [Standing], followed by fields with the
+/// digest of the members that it knows, and with its [StoreMemory].
 final class Census {
   /// The digest of a node that has not heard from all its seeds; it equals no other.
   static final long INCOMPLETE = 1;
 
-  /// Nodes of release 0.2 send no digest.
+  /// Nodes of release 0.2 send no digest, nor do those that wait for no store.
   private static final long ABSENT = 0;
 
-  private record View(long digest) {}
+  private record View(long digest, List<Holder> holders) {}
 
   private static final RecordCodec<View> VIEW =
-      RecordCodec.<View>of("view").number(9, View::digest).build(in -> new View(in.number(9)));
+      RecordCodec.<View>of("view")
+          .number(9, View::digest)
+          .list(10, Holder.CODEC, View::holders)
+          .build(in -> new View(in.number(9), in.list(10, Holder.CODEC)));
 
   private final Map<NodeId, Standing> standings = new LinkedHashMap<>();
   private final Map<NodeId, Long> digests = new LinkedHashMap<>();
   private final Set<NodeId> answered = new TreeSet<>();
+  private final Set<Holder> holders = new LinkedHashSet<>();
 
-  static byte[] answer(Standing standing, long digest) {
-    return Bytes.joined(Standing.CODEC.encode(standing), VIEW.encode(new View(digest)));
+  /// Of a node that has no replica and wants none.
+  static byte[] answer(List<Holder> holders) {
+    return answer(Standing.waiting(0), ABSENT, holders);
+  }
+
+  static byte[] answer(Standing standing, long digest, List<Holder> holders) {
+    return Bytes.joined(Standing.CODEC.encode(standing), VIEW.encode(new View(digest, holders)));
   }
 
   static long digest(Set<NodeId> members) {
@@ -51,8 +62,13 @@ final class Census {
   void add(NodeId node, Outcome outcome) {
     if (outcome instanceof Outcome.Ok(byte[] answer)) {
       try {
-        digests.put(node, VIEW.decode(answer).digest());
-        standings.put(node, Standing.CODEC.decode(answer));
+        View view = VIEW.decode(answer);
+        Standing standing = Standing.CODEC.decode(answer);
+        digests.put(node, view.digest());
+        holders.addAll(view.holders());
+        if (standing.expected() > 0 || standing.begun()) {
+          standings.put(node, standing);
+        }
         answered.add(node);
       } catch (MalformedFrame _) {
         // As no answer: a later release may say more than this one knows.
@@ -64,6 +80,11 @@ final class Census {
 
   Map<NodeId, Standing> standings() {
     return standings;
+  }
+
+  /// The nodes that any of them remembers to hold a store.
+  Set<Holder> holders() {
+    return holders;
   }
 
   boolean hasAnswered(NodeId node) {

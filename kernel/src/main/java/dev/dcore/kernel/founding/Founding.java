@@ -6,6 +6,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.founding.Proposal.Step;
+import dev.dcore.kernel.founding.StoreMemory.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// Silence is never taken for absence: a node that does not answer may hold a store. So a proposal
 /// needs the promise of *every* member that has not left, and each node that waits must know the
 /// same members, with all its seeds among them. Two proposals in one cluster therefore always meet.
-/// An operator gives up a member that is lost for good ([Surroundings#isDismissed]).
+/// Nor does a store begin while a member remembers a holder that has left ([StoreMemory]). An
+/// operator gives up a member that is lost for good ([Surroundings#isDismissed]).
 ///
 /// What a node says of itself is on its disk before.
 public final class Founding implements Service {
@@ -75,6 +77,7 @@ public final class Founding implements Service {
   private final Host host;
   private final Timers<Step> timers;
   private final @Nullable DurableValue disk;
+  private final @Nullable StoreMemory memory;
   private final Choice pace;
   private final Choice leftOut;
   private final List<Consumer<List<NodeId>>> waiting = new ArrayList<>();
@@ -107,6 +110,7 @@ public final class Founding implements Service {
     this.own = own;
     this.saved = own;
     this.disk = keeps ? host.value(SUBJECT) : null;
+    this.memory = keeps ? new StoreMemory(host) : null;
     this.timers = host.timers(_ -> look());
     this.pace = host.choices().choice("pace");
     this.leftOut = host.choices().choice("left-out");
@@ -132,9 +136,37 @@ public final class Founding implements Service {
     return host -> new Founding(host, Standing.in(voters), false, found);
   }
 
+  /// The service of a member without a replica: it tells nodes that wait who holds the store.
+  public static Service.Factory withoutReplica() {
+    return host -> {
+      StoreMemory memory = new StoreMemory(host);
+      OtherStores.listen(host, memory);
+      host.serve(SUBJECT, (from, body, answer) -> witness(host.member(from), body, memory, answer));
+      return memory;
+    };
+  }
+
+  /// A store may begin and its holders leave before its leader has told this member of it.
+  private static void witness(
+      @Nullable Member asker, byte[] body, StoreMemory memory, Consumer<Outcome> answer) {
+    Runnable tell = () -> answer.accept(new Outcome.Ok(Census.answer(memory.holders())));
+    try {
+      if (Proposal.CODEC.decode(body).step() == Step.PREPARE && asker != null) {
+        memory.add(Holder.of(asker), tell);
+      } else {
+        tell.run();
+      }
+    } catch (MalformedFrame e) {
+      answer.accept(new Outcome.Rejected(e.reason()));
+    }
+  }
+
   @Override
   public void start(NodeIdentity identity) {
     self = identity.id();
+    if (memory != null) {
+      memory.start(identity);
+    }
     if (disk != null && disk.get().length > 0) {
       own = Standing.CODEC.decodeOwn(disk.get(), "service-founding").expecting(own.expected());
       saved = own;
@@ -147,6 +179,9 @@ public final class Founding implements Service {
   public void onMember(MemberEvent event) {
     if (otherStores != null) {
       otherStores.onMember(event);
+    }
+    if (memory != null && !saved.settled()) {
+      memory.onMember(event);
     }
   }
 
@@ -181,7 +216,10 @@ public final class Founding implements Service {
       if (proposal.step() == Step.PREPARE && !saved.settled()) {
         digest = digestNow();
       }
-      become(own.on(proposal), () -> answer.accept(new Outcome.Ok(Census.answer(saved, digest))));
+      List<Holder> holders = memory == null ? List.of() : memory.holders();
+      become(
+          own.on(proposal),
+          () -> answer.accept(new Outcome.Ok(Census.answer(saved, digest, holders))));
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(e.reason()));
     }
@@ -322,12 +360,30 @@ public final class Founding implements Service {
           + ", which may hold one: start each, or run `dcore force-leave NODE` if it is lost for"
           + " good";
     }
+    List<String> away = holdersAway(census);
+    if (!away.isEmpty()) {
+      return "members remember one on "
+          + some(away)
+          + ": start each; if it is lost for good, run `dcore force-leave NODE` or start a new node"
+          + " under its name";
+    }
     List<NodeId> others = census.differingFrom(digest);
     return others.isEmpty()
         ? ""
         : "not all seeds and members are known to "
             + some(others.stream().map(this::name).toList())
             + ": if this lasts, see the log there";
+  }
+
+  /// The names of remembered holders that are no members now, and that no operator has given up.
+  private List<String> holdersAway(Census census) {
+    Set<NodeId> members = members();
+    List<String> names = host.members().stream().filter(Member::alive).map(Member::name).toList();
+    return census.holders().stream()
+        .filter(each -> !members.contains(each.id()) && !node().isDismissed(each.id()))
+        .map(Holder::name)
+        .filter(name -> !names.contains(name))
+        .toList();
   }
 
   /// A proposal that this node has agreed to may have begun among voters that are no members now.
@@ -434,6 +490,7 @@ public final class Founding implements Service {
     long now = digestNow();
     return now != Census.INCOMPLETE
         && members().stream().allMatch(census::hasAnswered)
+        && holdersAway(census).isEmpty()
         && census.differingFrom(now).isEmpty();
   }
 

@@ -3,12 +3,15 @@ package dev.dcore.kernel.founding;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.founding.StoreMemory.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,12 +19,13 @@ import java.util.function.Consumer;
 
 /// Notices that a cluster has more than one replicated store, as after two clusters were joined.
 ///
-/// A leader tells each member the number of its store, and repeats that until the member answers
-/// with the same number or has no replica. So a cluster with one store sends nothing while it is
-/// idle, and a stray replica that cannot elect a leader alarms no node but its own.
+/// A leader tells each member the number and the voters of its store, and repeats that until the
+/// member answers with the same number or has no replica. So a cluster with one store sends nothing
+/// while it is idle, and a stray replica that cannot elect a leader alarms no node but its own.
 ///
 /// ```text
-///   question and answer: the sender's store, 8 bytes; 0 when it is not known
+///   question: the sender's store, 8 bytes, 0 when it is not known; then its voters
+///   answer:   the receiver's store likewise; nothing from a member without a replica
 /// ```
 final class OtherStores {
   private static final String SUBJECT = "store-number";
@@ -43,6 +47,7 @@ final class OtherStores {
   private final Set<NodeId> agreeing = new TreeSet<>();
 
   private final Set<NodeId> asked = new TreeSet<>();
+  private List<Holder> told = List.of();
   private int turn;
 
   OtherStores(Host host, Surroundings node) {
@@ -50,6 +55,20 @@ final class OtherStores {
     this.node = node;
     host.serve(SUBJECT, this::onTold);
     host.every(PERIOD, this::tell);
+  }
+
+  /// Lets a member without a replica remember the voters that a leader names.
+  static void listen(Host host, StoreMemory memory) {
+    host.serve(
+        SUBJECT,
+        (_, body, answer) -> {
+          int from = Math.min(Long.BYTES, body.length);
+          List<Holder> voters = StoreMemory.decode(Arrays.copyOfRange(body, from, body.length));
+          if (!voters.isEmpty()) {
+            memory.replace(voters);
+          }
+          answer.accept(new Outcome.Ok(new byte[0]));
+        });
   }
 
   /// What is wrong and what to do, in one sentence; empty when no other store is known.
@@ -91,7 +110,17 @@ final class OtherStores {
   }
 
   private void tell() {
-    if (!node.leads()) {
+    List<Holder> voters =
+        node.ledVoters().stream()
+            .map(host::member)
+            .filter(Objects::nonNull)
+            .map(Holder::of)
+            .toList();
+    if (!voters.equals(told)) {
+      told = voters;
+      agreeing.clear();
+    }
+    if (voters.isEmpty()) {
       return;
     }
     List<NodeId> open =
@@ -108,18 +137,24 @@ final class OtherStores {
 
   private void tell(NodeId member) {
     asked.add(member);
+    List<Holder> voters = told;
     host.call(
         member,
         SUBJECT,
-        Bytes.ofLong(node.store()),
+        Bytes.joined(Bytes.ofLong(node.store()), StoreMemory.encode(voters)),
         PERIOD.toNanos(),
         outcome -> {
           asked.remove(member);
-          if (Census.hasNoReplica(outcome)
-              || (outcome instanceof Outcome.Ok(byte[] body) && read(body) == node.store())) {
+          if (voters.equals(told) && agrees(outcome)) {
             agreeing.add(member);
           }
         });
+  }
+
+  private boolean agrees(Outcome outcome) {
+    return outcome instanceof Outcome.Ok(byte[] body)
+        ? body.length == 0 || read(body) == node.store()
+        : Census.hasNoReplica(outcome);
   }
 
   private static long read(byte[] body) {

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.founding;
 
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Question;
 import java.util.List;
@@ -9,6 +10,11 @@ import java.util.List;
 public interface Surroundings {
   /// Starts the founding; never answered.
   record Attach(Surroundings surroundings) implements Question<Void> {}
+
+  /// An operator has forced that member to leave, at this node; never answered.
+  ///
+  /// @param member as it was before
+  record GiveUp(Member member) implements Question<Void> {}
 
   /// The seeds and remembered members that this node has not heard from, as people name them.
   List<String> unheard();
@@ -25,6 +31,6 @@ public interface Surroundings {
   /// The number that identifies the store of this node's replica; 0 while it is not known.
   long store();
 
-  /// Whether this node leads its store.
-  boolean leads();
+  /// The voters of the store while this node leads it; else none.
+  List<NodeId> ledVoters();
 }

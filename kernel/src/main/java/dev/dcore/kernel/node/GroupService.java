@@ -181,8 +181,8 @@ final class GroupService implements Part, GroupReplica.Outputs {
       }
 
       @Override
-      public boolean leads() {
-        return leads;
+      public List<NodeId> ledVoters() {
+        return leads && replica != null ? replica.voters() : List.of();
       }
     };
   }

@@ -266,6 +266,7 @@ public final class NodeRuntime implements Loop {
         Member before = swim.member(name);
         if (before != null) {
           membership.toSwim(new SwimInput.ForceLeave(before.id()));
+          services.ask(new Surroundings.GiveUp(before), _ -> {});
         }
         deliver(new Delivery.ForcedToLeave(ticket, before));
       }

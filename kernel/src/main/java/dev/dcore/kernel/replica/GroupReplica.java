@@ -268,6 +268,11 @@ public final class GroupReplica {
         : Client.WRITES_WAIT + obstacle + (odd.isEmpty() ? "" : "; " + odd);
   }
 
+  /// The nodes that have a vote, or are getting one.
+  public List<NodeId> voters() {
+    return raft.configuration().all();
+  }
+
   /// The state machine's keys to read, until the next entry.
   public StateReader reader() {
     return state.replicated().reader();

@@ -11,6 +11,7 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;
@@ -93,6 +94,71 @@ final class OneStoreTest {
   }
 
   @Seeds(SEEDS)
+  void membersWithoutAReplicaRememberAHolderThatHasLeft(long seed) {
+    Nodes nodes = new Nodes(seed);
+    SimProcess holder = nodes.start(1);
+    SimProcess witness = nodes.startPlain("n1");
+    nodes.runFor(5);
+    holder.command(new Command.Leave());
+    nodes.runFor(5);
+    witness.losePower();
+    witness.start();
+    nodes.startPlain("n2");
+    nodes.runFor(5);
+    witness.command(new Command.Leave());
+    SimProcess later = nodes.start(1, "n3");
+    nodes.runFor(10);
+    assertEquals(List.of(), nodes.askAll(new Founding.AskVoters()));
+    nodes.assertRefuses(later, "members remember one on n1");
+
+    holder.start();
+    nodes.runFor(2);
+    holder.command(new Command.Join(later.address()));
+    nodes.runFor(10);
+    nodes.assertOneStore(2);
+  }
+
+  @Test
+  void aStoreBeginsAnewWhenAnOperatorGivesUpTheHolderThatHasLeft() {
+    Nodes nodes = new Nodes(1);
+    SimProcess plain = nodes.startPlain();
+    SimProcess holder = nodes.start(1, "n1");
+    nodes.runFor(5);
+    holder.command(new Command.Leave());
+    nodes.runFor(5);
+    SimProcess later = nodes.start(1, "n1");
+    nodes.runFor(5);
+    nodes.assertRefuses(later, "members remember one on n2");
+
+    plain.ask(ticket -> new Command.ForceLeave(ticket, "n2"), _ -> {});
+    nodes.runFor(5);
+    nodes.assertOneStore(1);
+  }
+
+  /// As names with an IPv6 address do, and a machine's own name that stands for its loopback.
+  @Test
+  void addressesOfSeedsAtWhichNoMemberListensHoldNothingUp() {
+    Nodes nodes = new Nodes(1);
+    List<SimProcess> all =
+        List.of(
+            nodes.simulation.add("simulated", "10.0.0.1", List.of()),
+            nodes.simulation.add("simulated", "10.0.0.2", List.of("10.0.0.1")));
+    for (SimProcess node : all) {
+      nodes.expect(node, 2).start();
+      List<Address> seeds = new ArrayList<>();
+      for (SimProcess seed : all) {
+        seeds.add(seed.address());
+        seeds.add(new Address("fd00::" + (seed.index() + 1), seed.address().port()));
+      }
+      seeds.add(new Address("127.0.1.1", node.address().port()));
+      node.command(new Command.UseSeeds(seeds, ""));
+    }
+    nodes.runFor(10);
+
+    nodes.assertOneStore(2);
+  }
+
+  @Seeds(SEEDS)
   void sixThatExpectThreeAndAreCutInHalfBeginOneStore(long seed) {
     Nodes nodes = new Nodes(seed);
     nodes.startInHalves();
@@ -151,6 +217,14 @@ final class OneStoreTest {
 
     SimProcess start(int expected, String... seeds) {
       SimProcess node = add(expected, seeds);
+      node.start();
+      return node;
+    }
+
+    SimProcess startPlain(String... seeds) {
+      String name = "n" + (simulation.processes().size() + 1);
+      SimProcess node = simulation.add("simulated", name, List.of(seeds));
+      node.services(List.of(Founding.withoutReplica()));
       node.start();
       return node;
     }
