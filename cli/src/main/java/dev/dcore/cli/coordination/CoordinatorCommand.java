@@ -165,7 +165,7 @@ public final class CoordinatorCommand extends CommandGroup {
                         + (taken.tokensRise()
                             ? ""
                             : "; the file has no fencing token, so new tokens may be lower than old"
-                                  + " ones: export it again with this release"));
+                                + " ones: export it again with this release"));
         if (taken.different() > 0) {
           throw new CommandFailed(
               Output.count(taken.different(), "key")

@@ -346,7 +346,9 @@ final class Hosting {
       return stay(resource, kept, tenancy, writes);
     }
     if (same && now.prepared()) {
-      Resource next = kept.ownedBy(now.target(), true, reason(now, tenancy), inventory.tokenAt(writes.revision()));
+      Resource next =
+          kept.ownedBy(
+              now.target(), true, reason(now, tenancy), inventory.tokenAt(writes.revision()));
       return write(resource, kept, next, state, writes);
     }
     if (same && !tenancy.givenUp.isEmpty()) {
@@ -358,7 +360,8 @@ final class Hosting {
     } else if (state == null) {
       release(resource, tenancy);
     } else {
-      Resource next = kept.ownedBy("", false, name + " was stopped", inventory.tokenAt(writes.revision()));
+      Resource next =
+          kept.ownedBy("", false, name + " was stopped", inventory.tokenAt(writes.revision()));
       return write(resource, kept, next, state, writes);
     }
     return true;

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.resources;
 
-import java.util.ArrayList;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import java.util.ArrayList;
 import java.util.List;
 
 /// What people and programs order of resources, each as one transaction. It has no effect when the

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// their constraints. It serves creation, crashes, joins, draining and balancing alike.
 ///
 /// No member gets a resource against its tags or capacity; when these change, a resource stays only
-/// while no other member can have it. Spreading comes next: a resource gets to
-/// the value of its tag that has fewest, of those that have room. The strategy chooses between the
-/// members that are left.
+/// while no other member can have it. Spreading comes next: a resource gets to the value of its tag
+/// that has fewest, of those that have room. The strategy chooses between the members that are
+/// left.
 public final class Planner {
   /// A change of places.
   ///
@@ -112,7 +112,9 @@ public final class Planner {
         .sorted(
             Comparator.comparing((Load each) -> each != next)
                 .thenComparing(each -> each.host().name()))
-        .map(each -> new Option(each.host(), each == now ? here : refusal(each, resource), each.weight))
+        .map(
+            each ->
+                new Option(each.host(), each == now ? here : refusal(each, resource), each.weight))
         .toList();
   }
 

@@ -144,7 +144,8 @@ class PlannerTest {
   private void apply(List<Planner.Move> moves) {
     for (Planner.Move move : moves) {
       resources.computeIfPresent(
-          move.resource(), (_, now) -> now.ownedBy(move.to(), false, move.reason(), now.epoch() + 1));
+          move.resource(),
+          (_, now) -> now.ownedBy(move.to(), false, move.reason(), now.epoch() + 1));
     }
   }
 
