@@ -158,6 +158,23 @@ public record StoreView(
       }
       votes = new Votes(leader.texts("voters").size(), heard);
     }
+    Map<String, Replica> replicas = replicas(groups, lags);
+    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.noting(note)));
+    return new StoreView(
+        leader == null ? followed : leader.text("name"),
+        term,
+        commit,
+        leader == null ? null : leader.numberOrNull("keys"),
+        leader == null ? null : leader.numberOrNull("heldBytes"),
+        leader == null ? null : leader.numberOrNull("heldBytesMax"),
+        List.copyOf(replicas.values()),
+        votes,
+        conflict(groups));
+  }
+
+  /// Those that answered, and those that only the leader knows of.
+  private static Map<String, Replica> replicas(
+      List<JsonObject> groups, Map<String, @Nullable Long> lags) throws IOException {
     Map<String, Replica> replicas = new TreeMap<>(NaturalOrder.BY_NAME);
     lags.forEach((name, lag) -> replicas.put(name, Replica.silent(name, lag)));
     for (JsonObject group : groups) {
@@ -173,17 +190,7 @@ public record StoreView(
               group.textOrNull("notes"),
               group.textOrNull("stopped")));
     }
-    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.noting(note)));
-    return new StoreView(
-        leader == null ? followed : leader.text("name"),
-        term,
-        commit,
-        leader == null ? null : leader.numberOrNull("keys"),
-        leader == null ? null : leader.numberOrNull("heldBytes"),
-        leader == null ? null : leader.numberOrNull("heldBytesMax"),
-        List.copyOf(replicas.values()),
-        votes,
-        conflict(groups));
+    return replicas;
   }
 
   /// How far a follower has received the leader's state.
