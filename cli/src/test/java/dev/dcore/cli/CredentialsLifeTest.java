@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.cluster.Readiness;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
@@ -81,6 +83,14 @@ class CredentialsLifeTest {
     String findings = run("b", "doctor").out();
     assertTrue(findings.contains("refuses the certificate of b, which is revoked"), findings);
     assertFalse(findings.contains("network"), findings);
+    List<RecordedNode> both =
+        Stream.of("a", "b").map(name -> new RecordedNode(name, "", "", null)).toList();
+    for (List<RecordedNode> order : List.of(both, both.reversed())) {
+      await(
+          "`up` says why it waits",
+          () ->
+              String.valueOf(new Readiness(directory).missing(order)).startsWith("b is shut out"));
+    }
     assertTrue(a.security().rejection().isEmpty());
     assertFalse(Health.ready(b).ok());
     assertNotEquals(renewed, listed("b"));

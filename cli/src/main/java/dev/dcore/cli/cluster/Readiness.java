@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Whether all agents see all: each has joined and sees every one alive with the incarnation that
@@ -17,7 +18,7 @@ public final class Readiness {
 
   private final Path dataDirectory;
 
-  Readiness(Path dataDirectory) {
+  public Readiness(Path dataDirectory) {
     this.dataDirectory = dataDirectory;
   }
 
@@ -38,7 +39,7 @@ public final class Readiness {
   }
 
   /// @return what is missing, or null when the cluster is ready
-  @Nullable String missing(List<RecordedNode> nodes) {
+  public @Nullable String missing(List<RecordedNode> nodes) {
     Map<String, List<MemberRow>> views = new LinkedHashMap<>();
     for (RecordedNode node : nodes) {
       if (node.serving(dataDirectory).isEmpty()) {
@@ -49,7 +50,7 @@ public final class Readiness {
             MemberRow.listOf(node.client(dataDirectory).within(TIMEOUT).list("/v1/members"));
         // Of dozens that start, the first with a gap says enough; the others have work to do.
         if (view.stream().filter(MemberRow::alive).count() < nodes.size()) {
-          return node.name() + " does not see all other agents alive yet";
+          return gap(node, view, nodes);
         }
         views.put(node.name(), view);
       } catch (IOException e) {
@@ -57,6 +58,26 @@ public final class Readiness {
       }
     }
     return disagreement(views);
+  }
+
+  /// Why an agent does not see all others. Waiting does not help one that is shut out.
+  private String gap(RecordedNode observer, List<MemberRow> view, List<RecordedNode> nodes) {
+    List<String> seen = view.stream().filter(MemberRow::alive).map(MemberRow::name).toList();
+    Optional<RecordedNode> unseen =
+        nodes.stream().filter(node -> !seen.contains(node.name())).findFirst();
+    return shutOut(observer)
+        .or(() -> unseen.flatMap(this::shutOut))
+        .orElse(observer.name() + " does not see all other agents alive yet");
+  }
+
+  private Optional<String> shutOut(RecordedNode node) {
+    try {
+      String why =
+          node.client(dataDirectory).within(TIMEOUT).get("/v1/status").textOrNull("rejection");
+      return Optional.ofNullable(why).map(said -> node.name() + " is shut out (" + said + ")");
+    } catch (IOException _) {
+      return Optional.empty(); // It still starts.
+    }
   }
 
   /// @param views by observer, which is the first of its own view
