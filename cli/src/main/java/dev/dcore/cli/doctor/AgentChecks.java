@@ -165,21 +165,30 @@ final class AgentChecks {
           + id
           + "`";
     }
+    // A restore loses what the chosen replica lacks, and that of a new disk lacks everything.
+    String newest = "the one with the highest term, and then position";
     if (alone) {
-      return "start it; if its disk is lost, "
+      return "start it; "
           + (majority
-              ? "start an agent with an empty directory, and `dcore voters` prints the command that"
-                  + " gives that the vote"
-              : "take what this agent has with `dcore backup FILE --read local`, stop all agents,"
-                  + " and restore that for all of them");
+              ? "if its disk is lost, start an agent with an empty directory, and `dcore voters`"
+                  + " prints the command that gives that the vote"
+              : "only if the disks of a majority are lost, back up each agent that is left with"
+                  + " `backup FILE --read local`, stop all agents, and restore for all of them "
+                  + newest);
     }
-    return "its directory is lost: "
-        + (!majority
-            ? "take what an agent that runs has with `dcore backup FILE --read local --agent NAME`,"
-                + " and run `dcore down` and `dcore restore FILE`, which makes voters of the"
-                + " remaining agents"
-            : (allRun ? "" : "run `dcore up --detach` first, then ")
-                + "`dcore voters` prints the command that replaces it");
+    String lost = "its directory is lost: ";
+    if (majority) {
+      return lost
+          + (allRun ? "" : "run `dcore up --detach` first, then ")
+          + "`dcore voters` prints the command that replaces it";
+    }
+    if (!allRun) {
+      return lost + "run `dcore up --detach` first, since the other voters may be a majority";
+    }
+    return lost
+        + "back up each agent with `dcore backup FILE --read local --agent NAME`, run `dcore down`,"
+        + " and give `dcore restore FILE` "
+        + newest;
   }
 
   private String starter() {
@@ -194,18 +203,17 @@ final class AgentChecks {
       if (!alone) {
         throw e;
       }
-      if (client.get("/v1/coordinator").flag("shared")) {
-        return; // The check of its coordinator follows.
-      }
       String reason = String.valueOf(e.getMessage());
-      found.add(
-          Finding.note(
-              check,
-              reason.contains("has not begun")
-                  ? who + ": " + reason
-                  : who
-                      + " keeps a store of its own, which no other agent shares: if it should share"
-                      + " one, start it with an empty directory and --expect"));
+      if (reason.contains("has not begun")) {
+        found.add(Finding.wrong(check, who + ": " + reason));
+      } else if (!client.get("/v1/coordinator").flag("shared")) {
+        found.add(
+            Finding.note(
+                check,
+                who
+                    + " keeps a store of its own, which no other agent shares: if it should share"
+                    + " one, start it with an empty directory and --expect"));
+      }
     }
   }
 

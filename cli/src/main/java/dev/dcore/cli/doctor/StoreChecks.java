@@ -1,6 +1,7 @@
 package dev.dcore.cli.doctor;
 
 import dev.dcore.cli.store.StoreView;
+import dev.dcore.kernel.store.Client;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -40,6 +41,11 @@ final class StoreChecks {
     } else if (group.textOrNull("failing") != null) {
       found.add(
           Finding.wrong(check, "the store of " + who + ": " + notes + "; look at its directory"));
+    } else if (notes != null && notes.startsWith(Client.WRITES_WAIT)) {
+      found.add(
+          Finding.wrong(
+              "store",
+              notes + "; start or tag the voters that it wants, or run `dcore quorum set none`"));
     } else if (notes != null) {
       found.add(Finding.note(check, "the store of " + who + ": " + notes));
     }

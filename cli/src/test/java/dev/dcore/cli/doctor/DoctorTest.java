@@ -1,6 +1,7 @@
 package dev.dcore.cli.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.CommandLineTest;
@@ -9,7 +10,9 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.cli.members.MemberRow;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.agent.Agent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -168,6 +171,9 @@ class DoctorTest {
     assertTrue(checks.remedy("0c", true, false).contains("run `dcore up --detach` first"));
     assertTrue(checks.remedy("0c", true, true).contains("lost: `dcore voters` prints"));
     assertTrue(checks.remedy("0c", false, true).contains("dcore restore"));
+    assertTrue(checks.remedy("0c", false, true).contains("highest term"));
+    assertFalse(checks.remedy("0c", false, false).contains("restore"), "a stopped voter may do");
+    assertTrue(new AgentChecks(directory.resolve("n1")).remedy("0c", false, true).contains("each"));
     Finding leftover = new DirectoryChecks(directory).look().getLast();
     assertTrue(leftover.sentence().contains("keep it until"), leftover::toString);
   }
@@ -190,9 +196,41 @@ class DoctorTest {
   }
 
   @Test
+  void aStoreThatHasNotBegunIsWrong() throws Exception {
+    try (Agent agent =
+        Agent.start(
+            Node.builder().name("a").expect(3),
+            directory,
+            NodeBuilder.listenAddress("127.0.0.1:0"))) {
+      agent.node().awaitUp(Duration.ofMinutes(1));
+      new Dcore(directory)
+          .look(
+              doctor -> doctor.exitCode() == 1 && doctor.out().contains("store has not begun"),
+              "doctor",
+              "--data-dir=" + directory);
+    }
+  }
+
+  @Test
   void aStoreThatNoNodeLeadsIsSaid() throws Exception {
     assertEquals(List.of(), leader("\"n2\""));
     assertTrue(leader("null").getFirst().sentence().contains("the store has no leader"));
+  }
+
+  @Test
+  void aQuorumPolicyThatStopsWritesIsWrong() throws Exception {
+    List<Finding> found = new ArrayList<>();
+    new StoreChecks(found)
+        .replica(
+            "n1",
+            JsonObject.parse(
+                """
+                {"name": "n1", "commit": 1, "failing": null, "stopped": null, "leader": "n1",
+                 "notes": "writes wait: the policy wants voters of 2 zones"}
+                """));
+
+    assertEquals(List.of(Finding.Level.WRONG), found.stream().map(Finding::level).toList());
+    assertTrue(found.getFirst().sentence().contains("dcore quorum set none"), found::toString);
   }
 
   private static List<Finding> leader(String known) throws Exception {
