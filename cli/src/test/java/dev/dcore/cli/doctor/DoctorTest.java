@@ -205,7 +205,10 @@ class DoctorTest {
       agent.node().awaitUp(Duration.ofMinutes(1));
       new Dcore(directory)
           .look(
-              doctor -> doctor.exitCode() == 1 && doctor.out().contains("store has not begun"),
+              doctor ->
+                  doctor.exitCode() == 1
+                      && doctor.out().contains("store has not begun")
+                      && !doctor.out().contains("does not say its metrics"),
               "doctor",
               "--data-dir=" + directory);
     }

@@ -69,7 +69,10 @@ final class Readings {
         .ifPresent(
             group -> {
               readings.store(group, members);
-              readings.jobs(answer(node.ownQueues()));
+              // A store that has not begun would keep the question waiting.
+              if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
+                readings.jobs(answer(node.ownQueues()));
+              }
             });
     return readings;
   }
