@@ -258,8 +258,8 @@ public final class Lock {
   private NotGranted unanswered(String detail) {
     return new NotGranted(
         name
-            + " was not granted in time: the store does not answer"
-            + (detail.isEmpty() ? "" : " (" + detail + ")"),
+            + " was not granted in time: "
+            + (detail.isEmpty() ? "the store does not answer" : detail),
         false);
   }
 }

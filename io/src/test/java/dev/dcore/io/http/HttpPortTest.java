@@ -327,12 +327,19 @@ class HttpPortTest {
   @Test
   void aClientThatTakesNothingGivesWayToALargeAnswer() throws Exception {
     Duration wait = Duration.ofMinutes(1);
-    start(new HttpLimits(8, wait, wait, Duration.ofSeconds(3), HUGE_BYTES, HUGE_BYTES));
+    start(new HttpLimits(8, wait, wait, Duration.ofSeconds(10), HUGE_BYTES, HUGE_BYTES));
     try (RawClient stuck = RawClient.connect(port.address(), 4 << 10)) {
       stuck.send("GET /huge" + HEAD + "\r\n").until("\r\n\r\n");
-      try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
-        assertEquals("HTTP/1.1 200 OK\r\n", next.until("\r\n"));
+      // It has not stalled while the system's buffers still fill. Three attempts end before the
+      // time
+      // after which any stalled client is dropped.
+      String status = "";
+      for (int attempt = 0; attempt < 3 && !status.contains("200"); attempt++) {
+        try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
+          status = next.until("\r\n");
+        }
       }
+      assertEquals("HTTP/1.1 200 OK\r\n", status);
     }
   }
 
