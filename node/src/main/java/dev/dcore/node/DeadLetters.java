@@ -25,11 +25,11 @@ public final class DeadLetters {
   ///
   /// @return the number that it has from now on, or 0 when there is none with this number
   public CompletableFuture<Long> retry(long number) {
-    return messages.ask(new Courier.Revive(number, true));
+    return messages.write(new Courier.Revive(number, true));
   }
 
   /// @return whether there was one with this number
   public CompletableFuture<Boolean> delete(long number) {
-    return messages.ask(new Courier.Revive(number, false)).thenApply(deleted -> deleted > 0);
+    return messages.write(new Courier.Revive(number, false)).thenApply(deleted -> deleted > 0);
   }
 }

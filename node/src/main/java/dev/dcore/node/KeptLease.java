@@ -1,9 +1,13 @@
 package dev.dcore.node;
 
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 
-/// A lease of the replicated store that this program keeps alive until it closes it. Thread-safe.
+/// A lease of the replicated store that this program keeps alive until it closes it, or its node.
+/// Thread-safe.
 public final class KeptLease implements AutoCloseable {
   /// Two attempts may fail before it ends.
   private static final int PERIODS = 3;
@@ -11,16 +15,32 @@ public final class KeptLease implements AutoCloseable {
   private final KeyValues store;
   private final long id;
   private final Duration timeToLive;
+  private final Set<KeptLease> kept;
   private final Thread keeper;
   private volatile long endNanos;
+  private volatile boolean closed;
 
   /// @param askedNanos when it was asked for, by `System.nanoTime`
-  KeptLease(KeyValues store, long id, Duration timeToLive, long askedNanos) {
+  /// @param kept has it while it is kept alive
+  KeptLease(KeyValues store, long id, Duration timeToLive, long askedNanos, Set<KeptLease> kept) {
     this.store = store;
     this.id = id;
     this.timeToLive = timeToLive;
     this.endNanos = askedNanos + timeToLive.toNanos();
-    this.keeper = Thread.ofVirtual().name("dcore-lease").start(this::keep);
+    this.kept = kept;
+    this.keeper = Thread.ofVirtual().name("dcore-lease").unstarted(this::keep);
+    kept.add(this);
+    keeper.start();
+  }
+
+  /// Ends the leases of a node that stops.
+  ///
+  /// @return done when they have ended, or the store has had [OrderlyStop#CLEANUP] for it
+  static CompletableFuture<?> revokeAll(Set<KeptLease> kept) {
+    return CompletableFuture.allOf(
+            kept.stream().map(KeptLease::revoke).toArray(CompletableFuture<?>[]::new))
+        .orTimeout(OrderlyStop.CLEANUP.toNanos(), TimeUnit.NANOSECONDS)
+        .handle((_, _) -> true);
   }
 
   /// Its number. It is no fencing token: a lease that was granted earlier may take a lock later.
@@ -33,26 +53,35 @@ public final class KeptLease implements AutoCloseable {
   /// Whether it has certainly not ended, as far as this machine's clock runs right. Ask before each
   /// step that only its holder may take.
   public boolean held() {
-    return System.nanoTime() - endNanos < 0;
+    return !closed && System.nanoTime() - endNanos < 0;
   }
 
   /// Ends the lease, and deletes its keys. Does not fail: a lease that cannot be ended now ends
   /// when its time is over.
   @Override
   public void close() {
-    keeper.interrupt();
-    endNanos = System.nanoTime();
     try {
-      store.revokeLease(id).get();
-    } catch (ExecutionException | IllegalStateException _) {
+      var _ = revoke().get();
+    } catch (ExecutionException _) {
       // It ends by itself.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
+  private CompletableFuture<?> revoke() {
+    closed = true;
+    release();
+    try {
+      return store.revokeLease(id);
+    } catch (IllegalStateException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   /// Keeps it alive no longer: its keys are there for some more time, at most that of the lease.
   public void release() {
+    kept.remove(this);
     keeper.interrupt();
   }
 
@@ -70,6 +99,8 @@ public final class KeptLease implements AutoCloseable {
       }
     } catch (InterruptedException _) {
       // It is closed.
+    } finally {
+      kept.remove(this);
     }
   }
 }

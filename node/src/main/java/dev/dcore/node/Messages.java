@@ -376,6 +376,18 @@ public final class Messages {
         : self.ask(question);
   }
 
+  /// As [#ask], of a question that changes what is on the disk: a stop of the node while it is
+  /// under way leaves its outcome unknown.
+  <A> CompletableFuture<A> write(Question<A> question) {
+    Node self = node;
+    return self == null
+        ? ask(question)
+        : self.ask(
+            question,
+            answer -> answer,
+            failure -> Deliveries.ofWrite(failure, why -> new MessageFailed(why, true)));
+  }
+
   static String nameOf(Object message) {
     return present(message).getClass().getSimpleName();
   }

@@ -45,8 +45,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -111,6 +113,11 @@ public final class Node implements AutoCloseable {
   /// Whether a state machine of the program takes the place of the group's keys and values.
   private final boolean ownMachine;
 
+  private final StoppingMembers stoppingMembers;
+
+  /// The leases of [#keyValues] that this node keeps alive.
+  private final Set<KeptLease> leases = ConcurrentHashMap.newKeySet();
+
   Node(
       NodeLoop.Options options,
       NodeLoop loop,
@@ -124,6 +131,7 @@ public final class Node implements AutoCloseable {
     this.deliveries = deliveries;
     this.tracers = tracers;
     this.messages = messages;
+    this.stoppingMembers = new StoppingMembers(messages, deliveries.orderlyStop());
     GroupConfig config = options.group();
     boolean grouped = config != null;
     this.ownMachine = config != null && config.machine() instanceof UserMachine;
@@ -183,7 +191,8 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node was started without [NodeBuilder#voters]
   public TextKeyValues keyValues() {
-    return new TextKeyValues(sharesKeyValues() ? sharedKeyValues() : replicated().keyValues());
+    return new TextKeyValues(
+        sharesKeyValues() ? sharedKeyValues() : replicated().keyValues(), leases);
   }
 
   /// A state machine that the group has beside its keys and values.
@@ -772,12 +781,17 @@ public final class Node implements AutoCloseable {
     }
     try {
       if (ended) {
+        CompletableFuture<?> revoked = KeptLease.revokeAll(leases);
         coordination.close();
+        revoked.join();
       } else {
         // No other node may get a lock at once while its holder here still runs.
         LOG.warn("{} stops while work still runs: its locks are left to expire", name);
         coordination.abandon();
       }
+      stoppingMembers.finishAndAwait(group);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     } finally {
       released.complete(null);
     }
@@ -807,7 +821,8 @@ public final class Node implements AutoCloseable {
 
   /// Stops in order. The node takes no new work, lets running handlers end, and hands its resources
   /// and applications over. Only then does it release its locks and leases, and leave the cluster.
-  /// Handlers that outlast [NodeBuilder#stopTimeout] are interrupted.
+  /// Handlers that outlast [NodeBuilder#stopTimeout] are interrupted. A voter stays until members
+  /// that stop at the same time have done all this.
   ///
   /// A handler that calls this only begins the stop, which waits for that handler.
   @Override
@@ -937,5 +952,6 @@ public final class Node implements AutoCloseable {
     } catch (Throwable e) {
       LOG.warn("a listener failed on {}", change, e);
     }
+    boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
   }
 }

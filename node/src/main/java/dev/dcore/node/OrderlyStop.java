@@ -76,6 +76,7 @@ final class OrderlyStop {
   private final Set<Work> running = ConcurrentHashMap.newKeySet();
   private volatile boolean begun;
   private volatile boolean halted;
+  private volatile long begunNanos;
   private volatile long stageBegunNanos;
 
   // Guarded by this.
@@ -159,8 +160,14 @@ final class OrderlyStop {
     return Math.max(0, timeoutNanos() - (System.nanoTime() - stageBegunNanos));
   }
 
+  /// Whether the stop has lasted for the timeouts of all stages.
+  boolean isOverdue() {
+    return (System.nanoTime() - begunNanos) / Stage.values().length >= timeoutNanos();
+  }
+
   /// From now on the node takes no new work.
   synchronized void begin() {
+    begunNanos = System.nanoTime();
     begun = true;
   }
 

@@ -65,7 +65,7 @@ final class ReliableSends {
   private void callLoop(String member, Together together) {
     var _ =
         messages
-            .ask(
+            .write(
                 new Courier.Send(
                     channel, member, together.timeoutNanos, () -> take(member, together)))
             .whenComplete(

@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,11 @@ public final class TextKeyValues {
   private static final int PAGE = 1_000;
 
   private final KeyValues bytes;
+  private final Set<KeptLease> leases;
 
-  TextKeyValues(KeyValues bytes) {
+  /// @param leases those that the node keeps alive
+  TextKeyValues(KeyValues bytes, Set<KeptLease> leases) {
+    this.leases = leases;
     this.bytes = bytes;
   }
 
@@ -144,11 +148,12 @@ public final class TextKeyValues {
     return transaction.commit(true) ? () -> result : null;
   }
 
-  /// Grants a lease that is kept alive until it is closed. When this program dies, or reaches no
-  /// majority, it ends after that time, and its keys are gone.
+  /// Grants a lease that is kept alive until it or its node is closed. When this program dies, or
+  /// reaches no majority, it ends after that time, and its keys are gone.
   public KeptLease lease(Duration timeToLive) throws GroupFailed, InterruptedException {
     long asked = System.nanoTime();
-    return new KeptLease(bytes, await(bytes.grantLease(timeToLive)).lease(), timeToLive, asked);
+    return new KeptLease(
+        bytes, await(bytes.grantLease(timeToLive)).lease(), timeToLive, asked, leases);
   }
 
   private static Compared compared(KvAnswer.Decided decided, Optional<String> expected) {

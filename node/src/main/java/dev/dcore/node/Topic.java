@@ -103,6 +103,7 @@ public final class Topic<T> {
         } catch (Throwable e) {
           LOG.warn("A subscriber of \"{}\" failed", name, e);
         }
+        boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
         if (!work.isCutShort()) {
           next.confirm();
         }

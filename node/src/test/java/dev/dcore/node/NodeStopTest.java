@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,15 +11,20 @@ import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.node.OrderlyStop.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,6 +126,106 @@ class NodeStopTest {
     }
 
     assertEquals(List.of("endless"), waitingAfterRestart());
+  }
+
+  @Test
+  void votersStayUntilAMemberThatStopsWithThemHasAcknowledgedItsJob() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(PATIENCE))) {
+      CountDownLatch begun = new CountDownLatch(1);
+      CountDownLatch asked = new CountDownLatch(4);
+      CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+      Node busy = cluster.node(1);
+      var _ =
+          putOnce(busy, "last")
+              .work(
+                  (_, job) -> {
+                    begun.countDown();
+                    asked.await();
+                    acknowledged.complete(job.ack().get());
+                  });
+      begun.await();
+      // The job goes on when the idle voters have asked repeatedly, or have left.
+      busy.messages()
+          .onBeside(
+              StoppingMembers.NAME,
+              (_, _) -> {
+                asked.countDown();
+                return new byte[acknowledged.isDone() ? 0 : 1];
+              });
+
+      List<CompletableFuture<Void>> left = cluster.nodes().stream().map(Node::leave).toList();
+      left.get(1).get();
+      left.get(2).get();
+
+      assertTrue(acknowledged.getNow(false));
+      left.getFirst().get();
+    }
+  }
+
+  @Test
+  void aMemberNeedsTheStoreFromTheBeginningOfItsStop() throws Exception {
+    try (Node node = start(PATIENCE)) {
+      Supplier<byte[]> answer =
+          () ->
+              node.messages()
+                  .request("n1", StoppingMembers.NAME, new byte[0], byte[].class, PATIENCE)
+                  .join();
+      assertEquals(0, answer.get().length);
+      try (OrderlyStop.Work _ = node.orderlyStop().track()) {
+        var _ = node.leave();
+        assertEquals(1, answer.get().length);
+      }
+    }
+  }
+
+  @Test
+  void aStopEndsTheLeasesThatItsNodeKeepsAlive() throws Exception {
+    NodeBuilder voter = Node.builder().name("n1").dataDirectory(directory).voters();
+    KeptLease kept;
+    try (Node node = voter.start().awaitUp(PATIENCE)) {
+      TextKeyValues store = node.keyValues();
+      kept = store.lease(Duration.ofHours(1));
+      store.put("kept", "", kept);
+      KeptLease released = store.lease(Duration.ofHours(1));
+      store.put("released", "", released);
+      released.release();
+    }
+
+    assertFalse(kept.held());
+    try (Node node = voter.start().awaitUp(PATIENCE)) {
+      assertEquals(Set.of("released"), node.keyValues().list("").keySet());
+    }
+  }
+
+  @Test
+  void aWriteOfAChannelThatACrashCutsShortIsIndeterminate() throws Exception {
+    try (Node node = start(PATIENCE)) {
+      // This stands for a write that is under way: the loop takes it, and never answers.
+      long number = node.messages().reliable("sales").send("n2", "first").get();
+      CompletableFuture<?> sent = node.messages().write(new Courier.Await(number));
+      node.halt();
+
+      Throwable why = assertThrows(ExecutionException.class, sent::get).getCause();
+      assertTrue(assertInstanceOf(MessageFailed.class, why).indeterminate());
+    }
+  }
+
+  @Test
+  void aSubscriberThatLeavesItsThreadInterruptedGetsTheNextMessage() throws Exception {
+    try (Node node = start(PATIENCE)) {
+      Topic<String> topic = node.messages().topic("news", String.class);
+      BlockingQueue<String> heard = new LinkedTransferQueue<>();
+      var _ =
+          topic.subscribe(
+              message -> {
+                heard.add(message);
+                Thread.currentThread().interrupt();
+              });
+      for (String message : List.of("a", "b", "c")) {
+        var _ = topic.publish(message).get();
+        assertEquals(message, heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      }
+    }
   }
 
   private static JobQueue<String> putOnce(Node node, String... jobs) {

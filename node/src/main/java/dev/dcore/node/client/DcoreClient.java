@@ -311,6 +311,8 @@ public final class DcoreClient {
             } catch (Throwable e) {
               LOG.warn("A message of \"{}\" was not handled", topic, e);
             }
+            boolean _ =
+                Thread.interrupted(); // A listener's interrupt does not end its subscription.
           }
         };
     Thread.ofVirtual().name("dcore-subscriber").start(() -> read(messages, handler));
