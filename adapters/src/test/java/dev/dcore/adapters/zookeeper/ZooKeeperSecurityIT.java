@@ -77,7 +77,9 @@ class ZooKeeperSecurityIT {
             """
                 .formatted(port, both, own.resolve("authority.pem")));
     // The first handshake loads TLS at both ends. On a busy machine that outlasts a connect.
-    String _ = Recovery.await("a first handshake", ZooKeeperSecurityIT::trouble, String::isEmpty);
+    String _ =
+        Recovery.await(
+            "a first handshake", () -> trouble(access("secret", own, own)), String::isEmpty);
   }
 
   private static void writeInSec1(Path directory) throws IOException {
@@ -92,9 +94,19 @@ class ZooKeeperSecurityIT {
     }
   }
 
-  /// Why a client that should get in does not; empty if it does.
-  private static String trouble() throws InterruptedException {
-    try (KvStore _ = new ZooKeeperConnector().connect(access("secret", own, own))) {
+  /// A connect that runs out of time says nothing about the server's answer, and is repeated.
+  private static void assertRefusedByServer(String reason, KvServers servers) throws Exception {
+    String sentence =
+        Recovery.await(
+            "an answer",
+            () -> trouble(servers),
+            said -> !said.startsWith("no ZooKeeper server answers"));
+    assertTrue(sentence.contains(reason), sentence);
+  }
+
+  /// Why a client does not get in; empty if it does.
+  private static String trouble(KvServers servers) throws InterruptedException {
+    try (KvStore _ = new ZooKeeperConnector().connect(servers)) {
       return "";
     } catch (KvStoreFailed e) {
       return e.getMessage();
@@ -157,9 +169,10 @@ class ZooKeeperSecurityIT {
       assertInstanceOf(KvAnswer.Stored.class, store.execute(put).get());
     }
     List<String> open = List.of(server.server.endpoint());
+    assertRefusedByServer(
+        "does not belong to the user ann with this password", access("wrong", own, own));
+    assertRefusedByServer("belongs to a user: connect as that one", KvServers.of(open, "test"));
     Map<String, KvServers> refused = new LinkedHashMap<>();
-    refused.put("does not belong to the user ann with this password", access("wrong", own, own));
-    refused.put("belongs to a user: connect as that one", KvServers.of(open, "test"));
     refused.put("answers at " + secure + " with TLS", access("secret", own, strange));
     refused.put("answers at " + secure + " with", access("secret", strange, own));
     refused.put("answers at " + secure + " without TLS", KvServers.of(List.of(secure), "test"));
