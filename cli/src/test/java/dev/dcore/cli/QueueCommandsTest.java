@@ -176,6 +176,44 @@ class QueueCommandsTest {
     ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }
 
+  @Test
+  void aWorkerWhoseAgentIsGoneStopsItsCommand(@TempDir Path own) throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Path said = Files.createFile(own.resolve("said"));
+    String script =
+        "trap 'echo stopped >>$0; exit 1' TERM; echo runs >$0;"
+            + " for i in $(seq 600); do sleep 0.1; done";
+    String where = "--data-dir=" + own;
+    Process worker = null;
+    try {
+      try (Agent _ = Agent.start(Node.builder().name("n1"), own, any)) {
+        CommandLineTest.run("queue", "put", "q", "x", where).succeeded();
+        worker =
+            ChildCommand.start(
+                "queue",
+                "work",
+                "q",
+                where,
+                "--time=1s",
+                "--",
+                "sh",
+                "-c",
+                script,
+                said.toString());
+        awaitText(said, "runs\n");
+      }
+      awaitText(said, "runs\nstopped\n");
+    } finally {
+      if (worker != null) {
+        worker.destroyForcibly();
+      }
+    }
+  }
+
+  private static void awaitText(Path file, String text) throws Exception {
+    Dcore.await(text, Duration.ofSeconds(30), () -> Files.readString(file).equals(text));
+  }
+
   /// Returns when a grandchild of the worker runs a job, and has written its fencing token.
   private static Process startWorker(String queue, Path said) throws Exception {
     succeeds("put", queue, "x", "--attempts", "1");

@@ -7,6 +7,7 @@ import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.work.Worker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +29,6 @@ import java.util.stream.Stream;
 /// What is acknowledged survives a crash of all nodes. Futures fail as those of a [Group]. When a
 /// `take` fails and is indeterminate, its jobs come again after their time.
 public final class JobQueue<T> {
-  /// A store that changes its leader answers late, but within this.
-  private static final long TIME_MILLIS_MIN = 1_000;
-
   private final MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> calls;
   private final JobWaiters waiters;
   private final Messages messages;
@@ -82,7 +80,8 @@ public final class JobQueue<T> {
   ///
   /// Closing the worker lets a running job finish, and [Node#close] waits for that. A job that the
   /// node's stop interrupts is given back, and the attempt is not counted. A handler is also
-  /// interrupted when its worker learns that the job was deleted or went to another worker.
+  /// interrupted when its job is deleted, and before another worker can get the job because this
+  /// one cannot reach the store.
   ///
   /// @throws IllegalStateException when the node is stopping or stopped
   public Subscription work(JobHandler<T> handler) {
@@ -92,9 +91,10 @@ public final class JobQueue<T> {
   /// As [#work(JobHandler)].
   ///
   /// @param time after which others get the job of a worker that has died, unless given 30 s. While
-  ///   a job is done, this costs three writes in each such time
+  ///   a job is done, this costs six writes in each such time. An outage of the store that lasts
+  ///   more than two thirds of it can interrupt the handler
   public Subscription work(JobHandler<T> handler, Duration time) {
-    if (time.toMillis() < TIME_MILLIS_MIN) {
+    if (time.compareTo(Worker.TIME_MIN) < 0) {
       throw new IllegalArgumentException("a worker needs at least a second, not " + time);
     }
     return new JobWorker<>(this, handler, time, waiters.handled, calls.group().orderlyStop())

@@ -25,8 +25,9 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
   /// Confined to the worker's thread.
   private OrderlyStop.@Nullable Work work;
 
-  /// Guarded by this.
+  // Guarded by this.
   private @Nullable Thread handling;
+  private boolean stopped;
 
   /// @param time after which others get a job of a worker that says nothing any more
   /// @param handled [JobWaiters#handled]
@@ -101,6 +102,7 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
   public Worker.Outcome run(Job<T> job) {
     synchronized (this) {
       handling = Thread.currentThread();
+      stopped = false;
       handled.add(job.receipt());
     }
     try {
@@ -109,6 +111,9 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
     } catch (Throwable e) {
       if (work != null && work.isCutShort()) {
         LOG.info("{} was interrupted because the node stops; the attempt does not count", job);
+        return Worker.Outcome.CUT_SHORT;
+      }
+      if (isStopped()) {
         return Worker.Outcome.CUT_SHORT;
       }
       LOG.warn("{} failed", job, e);
@@ -121,18 +126,24 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
     }
   }
 
+  private synchronized boolean isStopped() {
+    return stopped;
+  }
+
   @Override
-  public boolean extend(Job<T> job) throws InterruptedException {
-    if (Boolean.TRUE.equals(Insistence.insist(() -> job.extend(time).join()))) {
-      return true;
+  public synchronized boolean stop(Job<T> job, String why) {
+    if (handling == null || !handled.contains(job.receipt())) {
+      return false;
     }
-    synchronized (this) {
-      if (handling != null && handled.contains(job.receipt())) {
-        LOG.warn("{} is not this worker's any more: its handler is interrupted", job);
-        handling.interrupt();
-      }
-    }
-    return false;
+    stopped = true;
+    handling.interrupt();
+    LOG.warn("{} {}: its handler is interrupted", job, why);
+    return true;
+  }
+
+  @Override
+  public boolean extend(Job<T> job) {
+    return job.extend(time).join();
   }
 
   // A job that the handler has ended itself is not this worker's any more, and stays as it is.

@@ -855,14 +855,15 @@ public final class Node implements AutoCloseable {
     var _ = whenDown().whenComplete((_, _) -> Runtime.getRuntime().removeShutdownHook(hook));
   }
 
-  /// Stops at once without telling any member: the others will find it dead. For tests and for
-  /// emergencies.
+  /// Stops at once without telling any member: the others will find it dead. Running handlers are
+  /// interrupted. For tests and for emergencies.
   public void halt() {
     if (stopped.compareAndSet(false, true)) {
       orderlyStop().halt();
       coordination.abandon();
       loop.close();
       deliveries.stop();
+      orderlyStop().cutShort();
     }
   }
 

@@ -178,6 +178,13 @@ final class OrderlyStop {
     notifyAll();
   }
 
+  /// Interrupts the work of a node that is gone, except the caller's own.
+  void cutShort() {
+    running.stream()
+        .filter(work -> !work.thread.equals(Thread.currentThread()))
+        .forEach(Work::cutShort);
+  }
+
   /// Runs the stages, after [#begin].
   ///
   /// @return whether all their work has ended

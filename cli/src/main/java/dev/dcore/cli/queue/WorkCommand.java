@@ -42,7 +42,7 @@ final class WorkCommand extends QueueCommand.OfQueue
   /// Time between TERM and KILL when this worker stops; it keeps the job meanwhile.
   private static final Duration GRACE = Duration.ofSeconds(20);
 
-  /// The same when the job is lost: another worker may be running it already.
+  /// The same when this worker cannot keep the job; less with a short visibility timeout.
   private static final Duration GRACE_AFTER_LOSS = Duration.ofMillis(1_500);
 
   /// Time for the last requests of a worker that stops: an agent of release 0.2 ends no wait early.
@@ -88,10 +88,14 @@ final class WorkCommand extends QueueCommand.OfQueue
 
   // Guarded by this.
   private @Nullable Running running;
+  private boolean stopped;
   private CompletableFuture<Void> withdrawn = new CompletableFuture<>();
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
+    if (time.isPositive() && time.compareTo(Worker.TIME_MIN) < 0) {
+      time = Worker.TIME_MIN;
+    }
     Worker<Taken, CommandFailed> worker = new Worker<>(this, time);
     try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
       worker.run(idle);
@@ -163,6 +167,7 @@ final class WorkCommand extends QueueCommand.OfQueue
         return Worker.Outcome.CUT_SHORT;
       }
       started = start(job);
+      stopped = false;
       running = new Running(job, started);
     }
     int exitCode = started.process().waitFor();
@@ -171,6 +176,9 @@ final class WorkCommand extends QueueCommand.OfQueue
       return Worker.Outcome.DONE;
     }
     int _ = started.stop(GRACE); // What it has left running would overlap the next attempt.
+    if (isStopped()) {
+      return Worker.Outcome.CUT_SHORT;
+    }
     Duration delay = exitCode > SIGNALLED ? SIGNAL_DELAY : SIGNAL_DELAY.dividedBy(10);
     if (signalled.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
       return Worker.Outcome.CUT_SHORT;
@@ -193,7 +201,8 @@ final class WorkCommand extends QueueCommand.OfQueue
     try {
       Path input = Files.createTempFile("dcore-job-", "");
       try {
-        return GuardedProcess.start(builder.redirectInput(Files.write(input, job.body()).toFile()));
+        builder.redirectInput(Files.write(input, job.body()).toFile());
+        return GuardedProcess.start(builder, graceAfterLoss());
       } finally {
         Files.deleteIfExists(input);
       }
@@ -202,23 +211,38 @@ final class WorkCommand extends QueueCommand.OfQueue
     }
   }
 
+  private Duration graceAfterLoss() {
+    Duration most = Worker.grace(time);
+    return most.compareTo(GRACE_AFTER_LOSS) < 0 ? most : GRACE_AFTER_LOSS;
+  }
+
+  private synchronized boolean isStopped() {
+    return stopped;
+  }
+
+  @Override
+  public boolean stop(Taken job, String why) {
+    GuardedProcess started;
+    synchronized (this) {
+      if (running == null || !running.job().equals(job)) {
+        return false;
+      }
+      started = running.command();
+      // A command that has failed by itself costs its attempt, though its children are stopped.
+      stopped = started.process().isAlive();
+      if (stopped) {
+        System.err.println(
+            "dcore: job " + job.receipt() + " " + why + "; its command is stopped here");
+      }
+    }
+    int _ = started.stop(graceAfterLoss());
+    return true;
+  }
+
   @Override
   public boolean extend(Taken job) throws CommandFailed, InterruptedException {
-    if (ask("extend", "extended", job, "time", time.toMillis())) {
-      return true;
-    }
-    Running now;
-    synchronized (this) {
-      now = running;
-    }
-    if (now != null && now.job().equals(job) && now.command().process().isAlive()) {
-      System.err.println(
-          "dcore: job "
-              + job.receipt()
-              + " was deleted or went to another worker; its command is stopped here");
-      int _ = now.command().stop(GRACE_AFTER_LOSS);
-    }
-    return false;
+    Object[] parameters = {"queue", queue, "receipt", job.receipt(), "time", time.toMillis()};
+    return agents.askStore(agent -> agent.post("/v1/queue/extend", parameters).flag("extended"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.dcore.node.work;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,12 @@ public final class GuardedProcess {
   private static final List<String> OF_LAUNCHER =
       List.of("LC_ALL", "JAVA_HOME", "MALLOC_ARENA_MAX");
 
-  /// `$1` is the id. A command whose program has died gets 1.5 s to end: a lock outlasts its holder
-  /// by longer. The guard gives up a process that survives 100 KILLs, such as another user's.
+  /// Time between TERM and KILL for a command whose program has died: a lock outlasts its holder by
+  /// longer.
+  private static final Duration ORPHAN_GRACE = Duration.ofMillis(1_500);
+
+  /// `$1` is the id, and `$2` the seconds that a command whose program has died gets to end. The
+  /// guard gives up a process that survives 100 KILLs, such as another user's.
   private static final String GUARD =
       """
       trap '' HUP INT QUIT TERM
@@ -41,7 +46,7 @@ public final class GuardedProcess {
       read -r order
       [[ $order != detach ]] || exit
       trap 'over=1' USR1
-      { read -r || sleep 1.5; kill -USR1 $$; } <&0 &
+      { read -r || sleep "$2"; kill -USR1 $$; } <&0 &
       timer=$!
 
       # Lists PID:PARENT:GROUP:STATE.
@@ -118,8 +123,16 @@ public final class GuardedProcess {
   ///
   /// @throws IOException when it cannot be run, or there is no `bash`
   public static GuardedProcess start(ProcessBuilder command) throws IOException {
+    return start(command, ORPHAN_GRACE);
+  }
+
+  /// As [#start(ProcessBuilder)].
+  ///
+  /// @param orphanGrace between TERM and KILL when this program has died
+  public static GuardedProcess start(ProcessBuilder command, Duration orphanGrace)
+      throws IOException {
     String id = UUID.randomUUID().toString();
-    Process guard = startGuard(id);
+    Process guard = startGuard(id, BigDecimal.valueOf(orphanGrace.toMillis(), 3).toPlainString());
     try {
       command.environment().merge(IDS, id, (outer, own) -> outer + " " + own);
       GuardedProcess started = new GuardedProcess(command.start(), guard);
@@ -131,9 +144,9 @@ public final class GuardedProcess {
     }
   }
 
-  private static Process startGuard(String id) throws IOException {
+  private static Process startGuard(String id, String graceSeconds) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("bash", "-c", GUARD, "dcore-guard", id)
+        new ProcessBuilder("bash", "-c", GUARD, "dcore-guard", id, graceSeconds)
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD);
     // Variables such as BASH_ENV and SHELLOPTS would change what the script does.

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Does the jobs of a queue one after the other, until it is closed. It keeps a job for as long as
-/// the work on it runs, and a job costs an attempt only when that work fails. Thread-safe.
+/// the work on it runs, and stops that work when it cannot ([JobLease]). A job costs an attempt
+/// only when its work fails. Thread-safe.
 ///
 /// @param <J> a job that was taken
 /// @param <X> the failure that ends the worker
@@ -15,8 +17,8 @@ public final class Worker<J, X extends Exception> {
   /// An idle worker asks seldom, and an agent waits for twice as long at most.
   private static final Duration WAIT = Duration.ofSeconds(10);
 
-  /// Extensions within one visibility timeout: one may be lost.
-  private static final int EXTENSIONS = 3;
+  /// The shortest visibility timeout. With less, an ordinary delay would stop every attempt.
+  public static final Duration TIME_MIN = Duration.ofSeconds(1);
 
   /// How an attempt ended.
   public enum Outcome {
@@ -26,7 +28,8 @@ public final class Worker<J, X extends Exception> {
     CUT_SHORT
   }
 
-  /// A queue and the work on its jobs. Calls to the queue are retried until it answers.
+  /// A queue and the work on its jobs. Calls to the queue, except [#extend], are retried until it
+  /// answers.
   public interface Jobs<J, X extends Exception> {
     /// Takes one job. An interrupt ends the wait, and loses no job that was taken.
     ///
@@ -36,7 +39,14 @@ public final class Worker<J, X extends Exception> {
     /// Does the job, and returns when nothing of that work runs any more.
     Outcome run(J job) throws X, InterruptedException;
 
-    /// Restarts the job's visibility timeout. Called on another thread during [#run].
+    /// Makes [#run] end within [Worker#grace], as cut short unless the job is done. Called on
+    /// another thread.
+    ///
+    /// @param why continues a sentence that begins with the job
+    /// @return false when the job does not run; then this may be called again
+    boolean stop(J job, String why);
+
+    /// Tries once to restart the job's visibility timeout. Called on other threads, concurrently.
     ///
     /// @return false when the job is not this worker's any more
     boolean extend(J job) throws X, InterruptedException;
@@ -52,6 +62,7 @@ public final class Worker<J, X extends Exception> {
 
   private final Jobs<J, X> jobs;
   private final Duration time;
+  private final LongSupplier clock;
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable J running;
 
@@ -61,8 +72,18 @@ public final class Worker<J, X extends Exception> {
 
   /// @param time the visibility timeout with which jobs are taken
   public Worker(Jobs<J, X> jobs, Duration time) {
+    this(jobs, time, System::nanoTime);
+  }
+
+  Worker(Jobs<J, X> jobs, Duration time, LongSupplier clock) {
     this.jobs = jobs;
     this.time = time;
+    this.clock = clock;
+  }
+
+  /// Time that stopped work has to end, before another worker may get its job.
+  public static Duration grace(Duration time) {
+    return JobLease.grace(time);
   }
 
   /// Works on the calling thread, once.
@@ -70,17 +91,18 @@ public final class Worker<J, X extends Exception> {
   /// @param idle ends the worker when there was no job for so long; null for never
   public void run(@Nullable Duration idle) throws X, InterruptedException {
     try {
-      long last = System.nanoTime();
+      long last = clock.getAsLong();
       while (!isClosed()) {
         long left = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(last);
+        long asked = clock.getAsLong();
         List<J> taken = take(Duration.ofMillis(Math.clamp(left, 1, WAIT.toMillis())));
         // Only an answer says that no job waits: this process may have stood still.
         if (taken.isEmpty() && left <= 0) {
           return;
         }
         for (J job : taken) {
-          work(job);
-          last = System.nanoTime();
+          work(job, asked);
+          last = clock.getAsLong();
         }
       }
     } finally {
@@ -116,8 +138,8 @@ public final class Worker<J, X extends Exception> {
     return closed;
   }
 
-  private static long millisSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1_000_000;
+  private long millisSince(long nanos) {
+    return (clock.getAsLong() - nanos) / 1_000_000;
   }
 
   private List<J> take(Duration wait) throws X, InterruptedException {
@@ -144,41 +166,21 @@ public final class Worker<J, X extends Exception> {
     }
   }
 
-  private void work(J job) throws X, InterruptedException {
+  /// @param askedNanos before the take was sent
+  private void work(J job, long askedNanos) throws X, InterruptedException {
     Outcome outcome = Outcome.CUT_SHORT;
-    try {
-      if (!isClosed()) {
-        outcome = attempt(job);
+    try (JobLease<J> lease = new JobLease<>(jobs, job, time, clock, askedNanos)) {
+      if (lease.begin(this::isClosed)) {
+        running = job;
+        outcome = jobs.run(job);
       }
     } finally {
+      running = null;
       switch (outcome) {
         case DONE -> jobs.ack(job);
         case FAILED -> jobs.release(job);
         case CUT_SHORT -> jobs.giveBack(job, Duration.ZERO);
       }
-    }
-  }
-
-  private Outcome attempt(J job) throws X, InterruptedException {
-    CountDownLatch over = new CountDownLatch(1);
-    Thread.ofVirtual().name("dcore-job-keeper").start(() -> keep(job, over));
-    running = job;
-    try {
-      return jobs.run(job);
-    } finally {
-      running = null;
-      over.countDown();
-    }
-  }
-
-  private void keep(J job, CountDownLatch over) {
-    long pause = Math.max(1, time.toMillis() / EXTENSIONS);
-    try {
-      for (boolean held = true; held; ) {
-        held = !over.await(pause, TimeUnit.MILLISECONDS) && jobs.extend(job);
-      }
-    } catch (Exception _) {
-      // The queue refuses this worker, which its next call reports.
     }
   }
 }
