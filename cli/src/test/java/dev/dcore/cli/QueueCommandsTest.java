@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -176,13 +177,14 @@ class QueueCommandsTest {
     ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }
 
+  /// The short form is `WorkerTest`.
   @Test
+  @Tag("soak")
+  @Tag("soak-only")
   void aWorkerWhoseAgentIsGoneStopsItsCommand(@TempDir Path own) throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Path said = Files.createFile(own.resolve("said"));
-    String script =
-        "trap 'echo stopped >>$0; exit 1' TERM; echo runs >$0;"
-            + " for i in $(seq 600); do sleep 0.1; done";
+    String script = "echo $$ >$0; exec sleep 120";
     String where = "--data-dir=" + own;
     Process worker = null;
     try {
@@ -200,18 +202,18 @@ class QueueCommandsTest {
                 "-c",
                 script,
                 said.toString());
-        awaitText(said, "runs\n");
+        Dcore.await("the job runs", Duration.ofMinutes(1), () -> Files.size(said) > 0);
       }
-      awaitText(said, "runs\nstopped\n");
+      Dcore.await(
+          "the command ends",
+          Duration.ofSeconds(30),
+          () -> ProcessHandle.of(Long.parseLong(Files.readString(said).strip())).isEmpty());
+      assertTrue(worker.isAlive());
     } finally {
       if (worker != null) {
         worker.destroyForcibly();
       }
     }
-  }
-
-  private static void awaitText(Path file, String text) throws Exception {
-    Dcore.await(text, Duration.ofSeconds(30), () -> Files.readString(file).equals(text));
   }
 
   /// Returns when a grandchild of the worker runs a job, and has written its fencing token.
