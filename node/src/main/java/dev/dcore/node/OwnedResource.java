@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,9 @@ public final class OwnedResource {
 
   /// The revision of the saved state, or -1 while it is not known. Guarded by [#saving].
   long savedRevision = -1;
+
+  /// The state that it started with, while the store lacks it and has no later one.
+  volatile byte @Nullable [] unstored;
 
   /// One state is saved after the other.
   final ReentrantLock saving = new ReentrantLock();

@@ -14,6 +14,8 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,9 +36,11 @@ final class ResourceRuns {
   private final Set<Thread> working = ConcurrentHashMap.newKeySet();
 
   private final OrderlyStop times;
+  private final UnstoredStates unstored;
 
   /// @param times says how long a resource that stops waits for its requests
-  ResourceRuns(Resources resources, KvStore store, OrderlyStop times) {
+  ResourceRuns(Resources resources, KvStore store, OrderlyStop times, Path dataDirectory) {
+    this.unstored = new UnstoredStates(dataDirectory);
     this.times = times;
     this.resources = resources;
     this.store = store;
@@ -95,9 +99,7 @@ final class ResourceRuns {
                 OwnedResource before = owned.get(name);
                 boolean comes = before != null && before.isAwaited();
                 OwnedResource fresh = put(name, kept);
-                KvItem saved = state != null ? null : comes ? brought(name, kept) : saved(name);
-                byte[] last = saved == null ? new byte[0] : saved.value();
-                handlerOf(fresh).start(fresh, state == null ? last : state);
+                handlerOf(fresh).start(fresh, state == null ? last(fresh, kept, comes) : state);
                 fresh.open();
                 return null;
               });
@@ -115,6 +117,47 @@ final class ResourceRuns {
                 return null;
               });
     }
+  }
+
+  /// The state with which a resource starts: that of the store, or a later one that the store
+  /// refused when this node closed.
+  private byte[] last(OwnedResource resource, Kept kept, boolean comes)
+      throws KvStoreFailed, IOException, InterruptedException {
+    String name = resource.name();
+    KvItem saved = comes ? brought(name, kept) : saved(name);
+    byte[] own = unstored.find(name, kept.created(), revisionOf(saved));
+    if (own == null) {
+      return saved == null ? new byte[0] : saved.value();
+    }
+    resource.unstored = own.clone();
+    try {
+      resource.save(own.clone());
+      unstored.forget(name);
+    } catch (KvStoreFailed e) {
+      LOG.warn("{} starts with a state that only this node has: {}", name, e.getMessage());
+    }
+    return own;
+  }
+
+  /// Keeps a final state in the data directory, for this node's next start.
+  void keepUnstored(String name, Kept kept, byte[] state) throws InterruptedException {
+    try {
+      unstored.keep(name, kept.created(), revisionOf(saved(name)), state);
+      LOG.warn(
+          "The store refuses the state of {}: it is kept in the data directory for the next start."
+              + " Another node that takes the resource starts from its last saved state",
+          name);
+    } catch (KvStoreFailed | IOException e) {
+      LOG.error("The store refuses the state of {}, and it is lost: {}", name, e.toString());
+    }
+  }
+
+  void onDeleted(String name) {
+    Deliveries.CALLBACKS.execute(() -> unstored.forget(name));
+  }
+
+  private static long revisionOf(@Nullable KvItem state) {
+    return state == null ? 0 : state.revision();
   }
 
   private OwnedResource put(String name, Kept kept) {
@@ -147,7 +190,7 @@ final class ResourceRuns {
       throw new IllegalStateException(
           "its state has " + state.length + " bytes; the limit is " + most);
     }
-    return state;
+    return state == null ? resource.unstored : state;
   }
 
   /// The state that the store has, or null.

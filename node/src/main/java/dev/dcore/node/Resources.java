@@ -100,7 +100,7 @@ public final class Resources {
   Resources(Node node, LinearizableStore store) {
     this.node = node;
     this.store = store;
-    this.runs = new ResourceRuns(this, store.store(), node.orderlyStop());
+    this.runs = new ResourceRuns(this, store.store(), node.orderlyStop(), node.dataDirectory());
     this.control = store.control(ResourceKeys.ALL, following());
     this.calls = new ResourceCalls(node, this, runs);
   }
@@ -139,6 +139,7 @@ public final class Resources {
       changed = true;
       if (kept == null) {
         all.remove(name);
+        runs.onDeleted(name);
       } else {
         all.put(name, kept);
         Runnable first = whenUsed.getAndSet(null);
@@ -269,6 +270,7 @@ public final class Resources {
         long saved = execute(new KvMutation.Txn(unchanged, List.of(put), List.of()));
         if (saved > 0) {
           resource.savedRevision = saved;
+          resource.unstored = null;
           return;
         }
         awaitUntil(() -> !kept.equals(all.get(name)), AGAIN_MILLIS);
@@ -300,6 +302,7 @@ public final class Resources {
         }
         stopping = stopping || run(duty::close);
         awaitReleased();
+        keepUnstored();
         done = true;
       } catch (InterruptedException _) {
         LOG.warn("{} has not handed all resources over in time: states may be lost", node.name());
@@ -349,6 +352,16 @@ public final class Resources {
     }
     if (waited && !control.lasts()) {
       LOG.warn("{} stops without the store: resources go on from their saved states", node.name());
+    }
+  }
+
+  /// This node still owns these resources, so no other has stored a state of them.
+  private void keepUnstored() throws KvStoreFailed, InterruptedException {
+    for (Map.Entry<String, byte[]> state : look(_ -> duty.unstored()).entrySet()) {
+      Kept kept = all.get(state.getKey());
+      if (kept != null) {
+        runs.keepUnstored(state.getKey(), kept, state.getValue());
+      }
     }
   }
 

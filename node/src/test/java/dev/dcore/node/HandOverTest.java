@@ -192,15 +192,11 @@ class HandOverTest {
 
   @Test
   void aResourceWhoseStateHasNoRoomRunsOnAtItsOwner() throws Exception {
-    StoreLimits limits = StoreLimits.DEFAULT.withStateBytes(200_000);
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            2,
-            node -> node.transport(TransportKind.IN_PROCESS).stateMachine(new KvMachine(limits)))) {
+    try (LocalCluster cluster = startSmall(2)) {
       Resources resources = cluster.node(1).resources();
-      resources.type("t", new Large());
+      resources.type("t", new Large(Large.BYTES));
       resources.create("r", ResourceSpec.of("t"));
-      cluster.node(2).resources().type("t", new Large());
+      cluster.node(2).resources().type("t", new Large(Large.BYTES));
 
       KvStoreFailed refused = assertThrows(KvStoreFailed.class, () -> resources.move("r", "n2"));
 
@@ -214,11 +210,67 @@ class HandOverTest {
     }
   }
 
+  @Test
+  void aNodeThatClosesHandsAStateOverThoughTheStoreIsFull() throws Exception {
+    try (LocalCluster cluster = startSmall(3)) {
+      cluster.node(2).resources().type("t", new Large(4_000));
+      cluster.node(2).resources().create("r", ResourceSpec.of("t"));
+      Resources resources = cluster.node(1).resources();
+      resources.type("t", new Large(0));
+      assertEquals(2, Awaited.value(() -> resources.options("r"), all -> all.size() == 2).size());
+      fill(cluster.node(1).keyValues());
+
+      cluster.node(2).close();
+
+      assertEquals(4_000, ask(resources, "size").get());
+    }
+  }
+
+  @Test
+  void aStateThatExceedsTheReserveIsThereAtTheNextStart() throws Exception {
+    try (LocalCluster cluster = startSmall(1)) {
+      cluster.node(1).resources().type("t", new Large(Large.BYTES));
+      cluster.node(1).resources().create("r", ResourceSpec.of("t"));
+      fill(cluster.node(1).keyValues());
+
+      cluster.node(1).close();
+
+      Resources resources = cluster.restart(1).resources();
+      resources.type("t", new Large(0));
+      assertEquals(Large.BYTES, ask(resources, "size").get());
+    }
+  }
+
+  private static LocalCluster startSmall(int nodes) throws Exception {
+    StoreLimits limits = StoreLimits.DEFAULT.withStateBytes(200_000);
+    return LocalCluster.start(
+        nodes,
+        node -> node.transport(TransportKind.IN_PROCESS).stateMachine(new KvMachine(limits)));
+  }
+
+  /// Leaves no byte of room.
+  private static void fill(TextKeyValues store) throws InterruptedException {
+    int bytes = 0;
+    for (int more = 1 << 17; more > 0; more /= 2) {
+      try {
+        store.put("filler", "x".repeat(bytes + more));
+        bytes += more;
+      } catch (GroupFailed e) {
+        assertFalse(e.indeterminate(), e.getMessage());
+      }
+    }
+  }
+
   /// Answers with the size of the state that it started with.
   private static final class Large implements ResourceHandler {
     static final int BYTES = 300_000;
 
+    private final int finalBytes;
     private volatile int size;
+
+    Large(int finalBytes) {
+      this.finalBytes = finalBytes;
+    }
 
     @Override
     public void start(OwnedResource resource, byte[] state) {
@@ -227,7 +279,7 @@ class HandOverTest {
 
     @Override
     public byte[] stop(OwnedResource resource) {
-      return new byte[BYTES];
+      return new byte[finalBytes];
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Inventory.KeptHost;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import java.util.ArrayList;
@@ -76,6 +77,9 @@ final class Hosting {
 
     String refusal = "";
 
+    /// Whether the store has taken another write between its refusals.
+    boolean storeWorks;
+
     Tenancy(Stage stage) {
       this.stage = stage;
     }
@@ -84,6 +88,9 @@ final class Hosting {
   private final Inventory inventory;
   private final Effects<ResourceEffect> effects;
   private final SortedMap<String, Tenancy> tenancies = new TreeMap<>();
+
+  /// Final states that the store has refused while this member closes.
+  private final SortedMap<String, byte[]> unstored = new TreeMap<>();
 
   /// Resources to look at.
   private final SortedSet<String> due = new TreeSet<>();
@@ -161,6 +168,10 @@ final class Hosting {
   /// Number of resources that the program has not released yet.
   int held() {
     return tenancies.size();
+  }
+
+  SortedMap<String, byte[]> unstored() {
+    return new TreeMap<>(unstored);
   }
 
   /// The store has refused a write, which has no effect.
@@ -251,7 +262,7 @@ final class Hosting {
 
   private static void write(
       String subject, KvCompare compare, List<KvOp> steps, Duty.Writes writes) {
-    writes.write(subject, new KvMutation.Txn(List.of(compare), steps, List.of()));
+    writes.write(subject, KvMachine.withReserve(List.of(compare), steps));
   }
 
   /// @return whether nothing is left to be written
@@ -338,11 +349,14 @@ final class Hosting {
     Resource now = kept.resource();
     boolean same = tenancy.token == kept.fencingToken();
     byte[] state = same ? tenancy.state : null;
-    boolean stays = tenancy.refusals >= REFUSALS_MAX && !closing;
+    boolean refused = tenancy.refusals >= REFUSALS_MAX;
     if (same && now.ending()) {
       return write(resource, kept, null, null, writes);
     }
-    if (same && stays && (now.prepared() || !tenancy.givenUp.isEmpty())) {
+    if (state != null && refused && closing) {
+      return leaveUnstored(resource, kept, tenancy, state, writes);
+    }
+    if (same && refused && (now.prepared() || !tenancy.givenUp.isEmpty())) {
       return stay(resource, kept, tenancy, writes);
     }
     if (same && now.prepared()) {
@@ -381,6 +395,24 @@ final class Hosting {
     return write(resource, kept, kept.resource().staying(why), null, writes);
   }
 
+  /// The store refuses the state of a member that closes. It may only lack a leader: so this member
+  /// gives up when the store has taken a write that adds nothing, and then refuses once more.
+  private boolean leaveUnstored(
+      String resource, Kept kept, Tenancy tenancy, byte[] state, Duty.Writes writes) {
+    if (tenancy.storeWorks) {
+      unstored.put(resource, state);
+      release(resource, tenancy);
+      return true;
+    }
+    if (tenancy.saving != 0 && tenancy.saving != kept.revision()) {
+      tenancy.storeWorks = true;
+      tenancy.refusals = REFUSALS_MAX - 1;
+      return handOver(resource, kept, tenancy, writes);
+    }
+    tenancy.saving = kept.revision();
+    return write(resource, kept, kept.resource().staying(NOT_STORED), null, writes);
+  }
+
   private static String reason(Resource now, Tenancy tenancy) {
     return tenancy.failure.isEmpty()
         ? now.reason()
@@ -417,7 +449,7 @@ final class Hosting {
   /// @param next null to delete it
   /// @param state null to keep the one that is there
   /// @return false: it is over when the change is seen
-  private static boolean write(
+  private boolean write(
       String resource,
       Kept kept,
       @Nullable Resource next,
@@ -439,7 +471,13 @@ final class Hosting {
         steps.add(new KvOp.Put(stateKey, state));
       }
     }
-    write(subject, KvCompare.revisionIs(key, kept.revision()), steps, writes);
+    KvCompare unchanged = KvCompare.revisionIs(key, kept.revision());
+    if (state == null || draining || closing) {
+      write(subject, unchanged, steps, writes);
+    } else {
+      // The resource can stay here, so its state leaves the reserve to those that cannot.
+      writes.write(subject, new KvMutation.Txn(List.of(unchanged), steps, List.of()));
+    }
     return false;
   }
 }

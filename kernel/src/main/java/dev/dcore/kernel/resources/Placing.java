@@ -4,6 +4,7 @@ import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Inventory.KeptHost;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import java.util.ArrayList;
@@ -268,10 +269,8 @@ final class Placing {
       }
       writes.write(
           subject(move.resource()),
-          new KvMutation.Txn(
-              conditions(decider, move.resource(), kept, type),
-              steps(move.resource(), next),
-              List.of()));
+          KvMachine.withReserve(
+              conditions(decider, move.resource(), kept, type), steps(move.resource(), next)));
       work.sent.put(move.resource(), kept.revision());
       work.balancing = Math.max(0, work.balancing - 1);
       each.remove();

@@ -5,6 +5,7 @@ import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.store.KvItem;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,12 @@ public final class ResourceDuty implements Duty {
   /// Number of resources that the program has not released yet.
   public int held() {
     return hosting.held();
+  }
+
+  /// The final states, by resource, that the store has refused since [#close]. They are lost unless
+  /// the program keeps them.
+  public SortedMap<String, byte[]> unstored() {
+    return hosting.unstored();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -33,6 +34,12 @@ public final class KvMachine implements StateMachine {
 
   /// A full store still takes leases for this part of its limit more: they make it smaller later.
   private static final int LEASES_PART = 16;
+
+  /// The same for transactions [with the reserve][#withReserve]. It leaves room for leases.
+  private static final int RESERVE_PART = 20;
+
+  /// A read that marks such a transaction. Earlier releases and other stores just execute it.
+  private static final byte[] RESERVE_KEY = Bytes.utf8("dcore/reserve");
 
   private final StoreLimits limits;
   private final WatchLimits watchLimits;
@@ -232,6 +239,18 @@ public final class KvMachine implements StateMachine {
 
   // -------------------------------------------------------------------------------------- refusals
 
+  /// A transaction that a full store still takes, up to a twentieth of its limit more. It is for
+  /// the cluster's own writes that cannot wait until somebody frees space.
+  public static KvMutation.Txn withReserve(List<KvCompare> compares, List<KvOp> steps) {
+    return new KvMutation.Txn(compares, steps, List.of(new KvOp.Get(RESERVE_KEY)));
+  }
+
+  private static boolean hasReserve(KvMutation.Txn txn) {
+    return txn.otherwise().size() == 1
+        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] key)
+        && Arrays.equals(key, RESERVE_KEY);
+  }
+
   @Override
   public String refusal(byte[] command, StateReader state) {
     try {
@@ -247,14 +266,14 @@ public final class KvMachine implements StateMachine {
 
   private String refusal(KvMutation mutation, StateReader state) {
     return switch (mutation) {
-      case KvOp.Put put -> first(refusal(put), full(List.of(put), state));
+      case KvOp.Put put -> first(refusal(put), full(List.of(put), state, bytesMax(state)));
       case KvOp.Delete delete -> refusal(delete);
       case KvMutation.Txn txn -> refusal(txn, state);
       case KvMutation.PutForTime(byte[] key, byte[] value, long _) -> {
         // Its owner does not keep it alive, so it may last as long as it likes.
         KvOp.Put put = new KvOp.Put(key, value);
         String refusal = first(refusal(put), fullOfLeases(state));
-        yield first(refusal, full(List.of(put), state));
+        yield first(refusal, full(List.of(put), state, bytesMax(state)));
       }
       case KvMutation.GrantLease(long _, long ttl) -> first(refusal(ttl), fullOfLeases(state));
       case KvMutation.RevokeLease _, KvMutation.Compact _ -> "";
@@ -273,11 +292,12 @@ public final class KvMachine implements StateMachine {
     for (KvCompare compare : txn.compares()) {
       refusal = first(refusal, key(compare.key()));
     }
+    long room = bytesMax(state) + (hasReserve(txn) ? bytesMax(state) / RESERVE_PART : 0);
     for (List<KvOp> branch : List.of(txn.then(), txn.otherwise())) {
       for (KvOp op : branch) {
         refusal = first(refusal, refusal(op));
       }
-      refusal = first(refusal, full(branch, state));
+      refusal = first(refusal, full(branch, state, room));
     }
     return refusal;
   }
@@ -351,7 +371,7 @@ public final class KvMachine implements StateMachine {
 
   /// A command that does not add to a store is taken however full it is: else no space could ever
   /// be freed.
-  private String full(List<KvOp> steps, StateReader state) {
+  private static String full(List<KvOp> steps, StateReader state, long most) {
     // With room for all that it writes, what it replaces need not be read.
     long written = 0;
     for (KvOp step : steps) {
@@ -359,11 +379,11 @@ public final class KvMachine implements StateMachine {
         written += KvState.heldBytes(key, value.length, lease);
       }
     }
-    if (full(written, state, bytesMax(state)).isEmpty()) {
+    if (full(written, state, most).isEmpty()) {
       return "";
     }
     long growth = growth(steps, state);
-    return growth <= 0 ? "" : full(growth, state, bytesMax(state));
+    return growth <= 0 ? "" : full(growth, state, most);
   }
 
   private String fullOfLeases(StateReader state) {
