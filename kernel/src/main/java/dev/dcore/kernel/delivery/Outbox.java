@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// One shipment of a route is under way at a time. When it has no answer, the next one is empty:
 /// its answer says what was handled, so nothing is sent twice to a receiver that runs. After a
 /// start the first one is empty too, since messages that were saved together are deleted together,
-/// and since its answer shows when the receiver knows numbers that these files never gave.
+/// and since its answer shows when the receiver knows numbers that these files never sent.
 final class Outbox {
   private static final byte[] NOTHING = {};
 
@@ -109,7 +109,7 @@ final class Outbox {
     keys.load(boot);
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
       Kept kept = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
-      kept.route.sent = kept.last;
+      kept.route.sent = Math.min(kept.last, kept.route.highest);
     }
     dead.load(this::route);
     List.copyOf(routes.values()).forEach(this::advance);
@@ -272,6 +272,12 @@ final class Outbox {
     if (to == null) {
       return;
     }
+    if (!route.unsettled && !route.limitLifted) {
+      // The receiver has answered, and messages with reused numbers are saved as dead letters.
+      route.limitLifted = true;
+      write(route, List.of(OutboxKeys.liftLimit(route.name)), () -> {});
+      return;
+    }
     route.underWay = true;
     byte[] messages = route.unsettled ? NOTHING : gather(route);
     Shipment shipment =
@@ -311,7 +317,7 @@ final class Outbox {
       return;
     }
     route.trouble = receipt.reason();
-    if (receipt.handled() > Math.max(keys.loaded(), Math.max(route.highest, route.reused))) {
+    if (receipt.handled() > Math.max(route.highest, route.reused)) {
       route.reused = receipt.handled();
       keys.skipThrough(route.reused);
       giveUpReused(route);
@@ -477,7 +483,7 @@ final class Outbox {
   }
 
   private Route route(Route.Name name) {
-    return routes.computeIfAbsent(name, Route::new);
+    return routes.computeIfAbsent(name, _ -> new Route(name, keys.sentBefore(name)));
   }
 
   private @Nullable Member member(String nameOrId) {

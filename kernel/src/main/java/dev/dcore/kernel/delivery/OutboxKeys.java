@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// o number  messages to one receiver on one channel that wait, from this one on
 /// d number  message that was given up
 /// u number  there is such a message, and it may have been handled
+/// s route   no message with a higher number was sent on this route
+/// s         the same for routes without a key; files of release 0.2 lack it
 /// ```
 ///
 /// Messages that come while others are being saved are saved together, and those to one receiver on
@@ -31,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Receivers remember numbers, also when these files are lost. So the numbers of new files begin
 /// above those of all earlier ones: their epoch follows from the node's boot number.
+///
+/// A receiver that has handled more than was sent proves that these files are an older copy. To
+/// cost only one write per run, a route's limit is lifted before its first message is sent, and the
+/// next start lowers it to the last number before it gives another.
 final class OutboxKeys {
   static final byte WAITING = 'o';
   static final byte DEAD = 'd';
@@ -38,6 +44,9 @@ final class OutboxKeys {
 
   private static final byte[] EPOCH = {'e'};
   private static final byte[] LAST = {'n'};
+  private static final byte[] SENT = {'s'};
+
+  private static final long UNLIMITED = Long.MAX_VALUE;
 
   /// More messages than a node sends between two starts: 100,000 a second for almost four months.
   private static final long NUMBERS_PER_BOOT = 1_000_000_000_000L;
@@ -54,6 +63,9 @@ final class OutboxKeys {
 
   /// Edits without long values, of which so many fit one write.
   private static final int EDITS_MAX = 10_000;
+
+  /// Limits of routes in one write. Their keys hold names, so fewer of them fit.
+  private static final int LIMITS_MAX = 100;
 
   /// Messages to save, which fit one write.
   ///
@@ -117,11 +129,41 @@ final class OutboxKeys {
       last = Bytes.getLong(number, 0);
     }
     loaded = last;
+    lowerLimits();
   }
 
-  /// The last number that these files had given before this start.
-  long loaded() {
-    return loaded;
+  private void lowerLimits() {
+    List<Edit> edits = new ArrayList<>();
+    if (keys.read().get(SENT) == null) {
+      edits.add(new Edit(SENT, Bytes.ofLong(loaded)));
+    }
+    KeyRange limits = KeyRange.ofPrefix(SENT);
+    for (Entry each : keys.read().list(limits, Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {
+      if (Bytes.getLong(each.value(), 0) == UNLIMITED) {
+        edits.add(new Edit(each.key(), Bytes.ofLong(loaded)));
+      }
+    }
+    for (int from = 0; from < edits.size(); from += LIMITS_MAX) {
+      write(edits.subList(from, Math.min(edits.size(), from + LIMITS_MAX)), _ -> {});
+    }
+  }
+
+  /// The highest number that earlier runs may have sent on a route.
+  long sentBefore(Route.Name route) {
+    byte[] own = keys.read().get(limit(route));
+    byte[] saved = own == null ? keys.read().get(SENT) : own;
+    // What this start has lowered may not be readable yet.
+    return saved == null ? loaded : Math.min(loaded, Bytes.getLong(saved, 0));
+  }
+
+  /// Records that all messages of a route may be sent, until the next start.
+  static Edit liftLimit(Route.Name route) {
+    return new Edit(limit(route), Bytes.ofLong(UNLIMITED));
+  }
+
+  private static byte[] limit(Route.Name route) {
+    String channel = route.channel();
+    return Bytes.joined(SENT, Bytes.utf8(channel.length() + " " + channel + route.to()));
   }
 
   /// Gives only higher numbers from now on.

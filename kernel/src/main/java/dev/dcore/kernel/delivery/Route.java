@@ -54,8 +54,11 @@ final class Route {
   /// The last number that was sent.
   long sent;
 
-  /// The highest number that was sent since the start.
+  /// The highest number that may have been sent, in this run or an earlier one.
   long highest;
+
+  /// Whether the files say that this run sends messages here.
+  boolean limitLifted;
 
   /// The receiver takes all numbers up to this one for handled, though this sender has not sent it.
   long reused;
@@ -77,8 +80,9 @@ final class Route {
   /// The reason why the last shipment was not handled as a whole, or empty.
   String trouble = "";
 
-  Route(Name name) {
+  Route(Name name, long sentBefore) {
     this.name = name;
+    this.highest = sentBefore;
   }
 
   /// The first message that waits, or 0.

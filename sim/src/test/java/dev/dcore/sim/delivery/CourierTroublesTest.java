@@ -153,8 +153,8 @@ class CourierTroublesTest {
     assertEquals("there is no message 1", fateOf(1));
   }
 
-  @Test
-  void aSenderWithAnOlderCopyOfItsFilesReportsNothingAsHandledThatWasNot() {
+  /// The receiver has handled 1 to 3, and the sender's files know only of 1. It is left stopped.
+  private void putBackAnOlderCopy() {
     long _ = sendAndRun(value("a", 1));
     SortedMap<String, byte[]> copy = new TreeMap<>(sender.disk().image());
     copy.keySet().removeIf(name -> !name.startsWith("messages-"));
@@ -165,6 +165,11 @@ class CourierTroublesTest {
     files.putAll(copy);
     sender.disk().wipe();
     sender.disk().load(files);
+  }
+
+  @Test
+  void aSenderWithAnOlderCopyOfItsFilesReportsNothingAsHandledThatWasNot() {
+    putBackAnOlderCopy();
     sender.start();
 
     assertEquals(2, sendAndRun(value("b", 1)));
@@ -172,6 +177,40 @@ class CourierTroublesTest {
     assertEquals(4, cluster.ask(sender, new Courier.Revive(2, true)).orElseThrow());
     assertEquals("", fateOf(sendAndRun(value("b", 1))));
     assertEquals(List.of(1L, 2L, 3L, 4L, 5L), received);
+  }
+
+  @Test
+  void anOlderCopyIsNoticedAfterItHasNumberedPastTheReceiverAndRestarted() {
+    putBackAnOlderCopy();
+    receiver.kill();
+    sender.start();
+    assertEquals(2, sendAndRun(value("b", 1), value("b", 1), value("b", 1)));
+    sender.kill();
+    sender.start();
+    receiver.start();
+    cluster.runFor(Duration.ofMinutes(1));
+
+    assertTrue(fateOf(2).contains("older copy"), fateOf(2));
+    assertTrue(fateOf(3).contains("older copy"), fateOf(3));
+    assertEquals("", fateOf(4));
+    assertEquals(List.of(1L, 2L, 3L, 4L), received);
+  }
+
+  @Test
+  void anExpiredMessageOfAnOlderCopyStaysADeadLetter() {
+    putBackAnOlderCopy();
+    receiver.kill();
+    sender.start();
+    assertEquals("", send(receiver.name(), Duration.ofSeconds(30).toNanos()));
+    sender.kill();
+    sender.start();
+    cluster.runFor(Duration.ofSeconds(40));
+    receiver.start();
+    assertEquals(3, sendAndRun(value("b", 1)));
+    cluster.runFor(Duration.ofMinutes(1));
+
+    assertTrue(fateOf(2).contains("in time"), fateOf(2));
+    assertTrue(fateOf(3).contains("older copy"), fateOf(3));
   }
 
   @Test
