@@ -65,11 +65,7 @@ record Calls(Path data) {
 
   /// The next messages of a subscriber, as a new reader.
   JsonObject read(String topic, String subscriber) throws IOException {
-    return read(topic, subscriber, MONTH_MILLIS);
-  }
-
-  JsonObject read(String topic, String subscriber, long millis) throws IOException {
-    return post("/v1/topic/read", "topic", topic, "subscriber", subscriber, "time", millis);
+    return post("/v1/topic/read", "topic", topic, "subscriber", subscriber, "time", MONTH_MILLIS);
   }
 
   /// Takes and releases a lock.

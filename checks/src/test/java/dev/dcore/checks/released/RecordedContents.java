@@ -135,9 +135,13 @@ record RecordedContents(Calls calls, JsonObject facts) {
     assertFourth(number, fromBackup);
     List<String> all = List.of("first", "second", "third", "fourth");
     for (int handled : List.of(0, 1, 3)) {
-      // After a restore a new reader waits for as long as its own lease would last.
-      long millis = fromBackup ? 1 : Calls.MONTH_MILLIS;
-      List<JsonObject> unread = calls.read(topic, "after" + handled, millis).list("messages");
+      String subscriber = "after" + handled;
+      if (fromBackup) {
+        // A new reader waits until the one that began after the backup has stopped.
+        calls.post(
+            "/v1/topic/release", "topic", topic, "subscriber", subscriber, "reader", 1L << 32);
+      }
+      List<JsonObject> unread = calls.read(topic, subscriber).list("messages");
       assertEquals(all.subList(handled, all.size()), values(unread, "body"));
     }
   }

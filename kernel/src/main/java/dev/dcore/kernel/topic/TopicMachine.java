@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// [TopicAnswer]s ([TopicMessages]).
 ///
 /// In version 2 numbers jump after a restore, so that none is given twice, and a reader that a
-/// move, a deletion or a restore has dismissed keeps others away until it has stopped. A store
-/// changes to it by [#upgrade] only when it needs it, since replicas that know only version 1 stop
-/// there.
+/// move, a deletion or a restore has dismissed keeps others away until it has stopped. It also
+/// records long leases, which a restored store has to wait out. A store changes to it by [#upgrade]
+/// only when it needs it, since replicas that know only version 1 stop there.
 public final class TopicMachine implements StateMachine {
   /// No user's state machine has it, since names of those do not begin with a dot.
   public static final String NAME = ".topic";
@@ -258,11 +258,17 @@ public final class TopicMachine implements StateMachine {
       return false;
     }
     return switch (command) {
-      case TopicCommand.Publish _, TopicCommand.Follow _ -> state.era() > 0;
+      case TopicCommand.Publish _ -> state.era() > 0;
+      case TopicCommand.Follow follow -> state.era() > 0 || recordsLease(follow, state);
       case TopicCommand.Move move -> dismisses(move.topic(), move.subscriber(), state);
       case TopicCommand.Delete delete -> dismisses(delete.topic(), delete.subscriber(), state);
       case TopicCommand.Keep _, TopicCommand.Trim _ -> false;
     };
+  }
+
+  private static boolean recordsLease(TopicCommand.Follow follow, StateReader state) {
+    return NamedMachines.storeVersion(state) >= STORE_VERSION
+        && follow.nanos() > TopicState.USUAL_LEASE_NANOS;
   }
 
   private static boolean dismisses(String topic, String subscriber, StateReader state) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// g topic 00 to:8               the first of the numbers below `to` that were skipped
+/// l topic 00 subscriber         its longest lease in nanoseconds, if above the usual one
 /// m topic 00 next:8             messages that were published together, by the number after the
 ///                               last of them                                  (TopicBatch)
 /// r topic 00 subscriber         a deleted subscriber whose reader may run     (TopicSubscriber)
@@ -34,12 +35,14 @@ final class TopicState {
   /// Bytes after which it removes no further ones, likewise.
   static final long REMOVED_BYTES_MAX = 8L << 20;
 
-  /// The longest wait after a restore, likewise: the lease of a subscription.
-  private static final long UNKNOWN_LEASE_NANOS_MAX = 30_000_000_000L;
+  /// The lease of a subscription, and so the shortest wait after a restore. Likewise part of what a
+  /// command means.
+  static final long USUAL_LEASE_NANOS = 30_000_000_000L;
 
   static final byte BATCH = 'm';
   static final byte TOPIC = 't';
 
+  private static final byte LEASE = 'l';
   private static final byte[] UPGRADED = {'u'};
 
   private final StateWriter state;
@@ -56,6 +59,10 @@ final class TopicState {
 
   private static byte[] subscriber(String topic, String name) {
     return Bytes.joined(NamedRules.keys(TOPIC, topic), Bytes.utf8(name));
+  }
+
+  private static byte[] lease(String topic, String subscriber) {
+    return Bytes.joined(NamedRules.keys(LEASE, topic), Bytes.utf8(subscriber));
   }
 
   /// @param key of the kind [#TOPIC]
@@ -202,7 +209,9 @@ final class TopicState {
     }
     TopicSubscriber before = followed(follow, topic);
     boolean same = before.reader() != 0 && before.reader() == follow.reader();
-    long busyUntil = Math.max(before.untilNanos(), unknownReaderUntil(before, follow.nanos()));
+    long leaseNanos = longestLease(name, follow.subscriber());
+    // A new reader is often the same program as the unknown one, with the same lease.
+    long busyUntil = busyUntil(before, Math.max(leaseNanos, follow.nanos()));
     // One that was replaced or has ended may be a request that nothing waits for any more.
     if (!same && (busyUntil > now || follow.reader() != 0)) {
       return new TopicAnswer.Place(0, before.next(), now, busyUntil);
@@ -211,6 +220,9 @@ final class TopicState {
     boolean ends = follow.nanos() == 0;
     long reader = same ? before.reader() : state.position();
     long until = ends ? 0 : now + Math.min(follow.nanos(), Long.MAX_VALUE - now);
+    if (state.version() >= 2 && follow.nanos() > leaseNanos) {
+      var _ = state.overwrite(lease(name, follow.subscriber()), Bytes.ofLong(follow.nanos()));
+    }
     write(
         name,
         new TopicSubscriber(follow.subscriber(), next, ends ? 0 : reader, ends ? -era() : until));
@@ -241,13 +253,27 @@ final class TopicState {
     return before;
   }
 
-  /// Until when a reader that began after the backup may run, unless one of that era has stopped.
+  /// Until when a reader may run. After a restore that includes a reader that began or renewed its
+  /// lease after the backup, unless one of that era has stopped.
   ///
-  /// @param nanos the lease of a new reader, which is taken for the unknown one's too
-  /// @return 0 when there can be none
-  private long unknownReaderUntil(TopicSubscriber subscriber, long nanos) {
+  /// @param leaseNanos of such a reader
+  private long busyUntil(TopicSubscriber subscriber, long leaseNanos) {
     boolean known = Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
-    return known ? 0 : state.eraNanos() + Math.min(nanos, UNKNOWN_LEASE_NANOS_MAX);
+    return Math.max(subscriber.untilNanos(), known ? 0 : state.eraNanos() + leaseNanos);
+  }
+
+  private long longestLease(String topic, String subscriber) {
+    byte[] found = state.get(lease(topic, subscriber));
+    return found == null ? USUAL_LEASE_NANOS : Bytes.getLong(found, 0);
+  }
+
+  /// Of a deleted subscriber only the time stays for which its reader may still run.
+  private void orphan(String topic, TopicSubscriber deleted) {
+    long leaseNanos = longestLease(topic, deleted.name());
+    boolean longer = state.erase(lease(topic, deleted.name()));
+    long until = longer ? busyUntil(deleted, leaseNanos) : deleted.untilNanos();
+    OrphanedReaders.keep(
+        state, topic, new TopicSubscriber(deleted.name(), deleted.next(), deleted.reader(), until));
   }
 
   /// A subscriber that is made anew waits for the reader of the deleted one.
@@ -278,7 +304,7 @@ final class TopicState {
     if (!delete.subscriber().isEmpty()) {
       TopicSubscriber found = find(state, name, delete.subscriber());
       if (found != null) {
-        OrphanedReaders.keep(state, name, found);
+        orphan(name, found);
       }
       return new TopicAnswer.Changed(state.erase(subscriber(name, delete.subscriber())), false);
     }
@@ -295,7 +321,7 @@ final class TopicState {
       for (Entry each : rest) {
         Invariant.check(state.erase(each.key()), "what was read is there");
         if (!isTopic(each.key())) {
-          OrphanedReaders.keep(state, name, read(TopicMessages.SUBSCRIBER, each.value()));
+          orphan(name, read(TopicMessages.SUBSCRIBER, each.value()));
         }
       }
       if (isTopic(rest.getLast().key())) {

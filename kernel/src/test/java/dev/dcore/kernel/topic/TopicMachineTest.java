@@ -265,8 +265,8 @@ class TopicMachineTest {
     long _ = publish(100, "a");
     restore(ERA);
     long unknown = ERA - 1;
-    assertEquals(new TopicAnswer.Place(0, 1, 101 * SECOND, 110 * SECOND), follow(101, 0, 1, 10));
-    assertEquals(130 * SECOND, follow(101, 0, 1, 3_600).untilNanos());
+    assertEquals(new TopicAnswer.Place(0, 1, 101 * SECOND, 130 * SECOND), follow(101, 0, 1, 10));
+    assertEquals(3_700 * SECOND, follow(101, 0, 1, 3_600).untilNanos());
     assertEquals(0, follow(102, unknown, 2, 10).reader());
     assertEquals(0, follow(102, 0, 1, 10).reader(), "its handler may still run");
 
@@ -279,8 +279,29 @@ class TopicMachineTest {
     var _ = follow(105, follow(105, 0, 1, 10).reader(), 1, 0);
 
     restore(2 * ERA);
-    assertEquals(0, follow(114, 0, 1, 10).reader());
-    assertTrue(follow(115, 0, 1, 10).reader() > 0, "each lease from before is over");
+    assertEquals(0, follow(134, 0, 1, 10).reader());
+    assertTrue(follow(135, 0, 1, 10).reader() > 0, "each lease from before is over");
+  }
+
+  @Test
+  void restoredStoreWaitsOutTheLongestLeaseThatTheSubscriberHasHad() throws UnknownCommand {
+    TopicCommand longer = new TopicCommand.Follow("t", "s", 0, 1, 600 * SECOND);
+    assertEquals("", refusal(longer, ".topic/2"), "an older replica would stop");
+    apply(new Operation.AllowVersion(3));
+    assertEquals("", refusal(new TopicCommand.Follow("t", "s", 0, 1, 30 * SECOND), ".topic/2"));
+    assertEquals(TopicMachine.NEEDS_UPGRADE, refusal(longer, ".topic/2"));
+    upgrade();
+    var _ = follow(2, follow(1, 0, 1, 600).reader(), 1, 0);
+    var _ = follow(100, follow(3, 0, 1, 60).reader(), 1, 0);
+
+    restore(ERA);
+    assertEquals(new TopicAnswer.Place(0, 1, 131 * SECOND, 700 * SECOND), follow(131, 0, 1, 10));
+    var _ = topics.apply(132, new TopicCommand.Delete("t", "s"));
+    assertEquals(0, follow(699, 0, 1, 10).reader(), "a deletion does not stop the old reader");
+    assertTrue(follow(700, 0, 1, 10).reader() > 0);
+
+    restore(2 * ERA);
+    assertTrue(follow(730, 0, 1, 10).reader() > 0, "the long lease went with its subscriber");
   }
 
   @Test
