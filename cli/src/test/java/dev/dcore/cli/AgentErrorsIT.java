@@ -3,10 +3,10 @@ package dev.dcore.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
 import dev.dcore.node.Node;
+import dev.dcore.node.process.Processes;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class AgentErrorsIT {
     Dcore.Ended ended = up.await();
     assertEquals(0, ended.exitCode(), ended::err);
     assertTrue(ended.err().contains("stopped n1, n2"), ended::err);
-    assertTrue(ProcessHandle.of(pid).isEmpty() || AgentProcess.isZombie(pid));
+    assertTrue(ProcessHandle.of(pid).isEmpty() || Processes.isZombie(pid));
   }
 
   private static InetAddress loopback() {

@@ -1,6 +1,6 @@
 package dev.dcore.cli;
 
-import dev.dcore.cli.agents.AgentProcess;
+import dev.dcore.node.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +29,6 @@ final class ChildCommand {
     Dcore.await(
         "its processes end",
         Duration.ofSeconds(30),
-        () -> all.stream().allMatch(each -> !each.isAlive() || AgentProcess.isZombie(each.pid())));
+        () -> all.stream().allMatch(each -> !each.isAlive() || Processes.isZombie(each.pid())));
   }
 }

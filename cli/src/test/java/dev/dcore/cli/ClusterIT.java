@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.chaos.Courses;
 import dev.dcore.cli.cluster.FreePorts;
@@ -15,6 +14,7 @@ import dev.dcore.cli.members.MemberRow;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -715,7 +715,7 @@ class ClusterIT {
 
   /// A process that nobody has collected yet has ended nevertheless.
   private static boolean runs(long pid) {
-    return ProcessHandle.of(pid).isPresent() && !AgentProcess.isZombie(pid);
+    return ProcessHandle.of(pid).isPresent() && !Processes.isZombie(pid);
   }
 
   private static int port(String hostPort) {

@@ -232,6 +232,13 @@ public final class CommandLineTest {
       }
       stranger.setSoTimeout(1);
       assertThrows(SocketTimeoutException.class, stranger::accept);
+
+      run("members", "--agent", admin, "--token-file", home.resolve("token").toString())
+          .is(1, "the token was not sent");
+      stranger.setSoTimeout(0);
+      try (var connection = stranger.accept()) {
+        assertEquals(-1, connection.getInputStream().read());
+      }
     }
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStoreFailed;
@@ -18,6 +17,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.process.Processes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +99,7 @@ class CoordinationCommandsTest {
 
     ProcessHandle daemon =
         ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
-    assertFalse(AgentProcess.isZombie(daemon.pid()));
+    assertFalse(Processes.isZombie(daemon.pid()));
     assertTrue(daemon.destroy());
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.members.MemberRow;
@@ -13,6 +12,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.process.Processes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -290,7 +290,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
       await(
           "the end of " + pid,
           TIMEOUT,
-          () -> ProcessHandle.of(pid).isEmpty() || AgentProcess.isZombie(pid));
+          () -> ProcessHandle.of(pid).isEmpty() || Processes.isZombie(pid));
     }
   }
 

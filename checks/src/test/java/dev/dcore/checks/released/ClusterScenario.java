@@ -385,6 +385,7 @@ final class ClusterScenario {
             "/v1/log")) {
       n1.ask("GET " + path);
     }
+    n1.ask("GET /v1/proof?challenge=abc");
     n1.open("GET /v1/log/follow?lines=5").await(".text string");
     n1.ask("GET /v1/dashboard", ".agents[].group.followers[].lag number");
     dcore.run("logs --lines=5");

@@ -15,6 +15,7 @@ import dev.dcore.node.admin.Trust;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -431,7 +432,9 @@ public final class AgentOptions {
     Trust trust = clear ? null : trust(address, encrypts);
     Path file = tokenFile;
     if (file != null) {
-      return new AdminClient(text, address, token(file), trust);
+      AdminClient client = new AdminClient(text, address, token(file), trust);
+      Path home = file.toAbsolutePath().getParent();
+      return home != null && records(home, address) ? client.recordedIn(home) : client;
     }
     Optional<AgentFacts> single = single().filter(facts -> facts.admin().equals(listed));
     if (single.isPresent()) {
@@ -480,6 +483,21 @@ public final class AgentOptions {
     }
   }
 
+  /// Whether this is the directory of an agent at that address, and not a copy on another machine.
+  private static boolean records(Path home, Address address) {
+    try {
+      if (AgentFacts.read(home).filter(each -> each.admin().equals(address.toString())).isEmpty()) {
+        return false;
+      }
+      InetAddress host = InetAddress.getByName(address.host());
+      return host.isLoopbackAddress()
+          || host.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(host) != null;
+    } catch (IOException _) {
+      return false; // A damaged file says as much as none.
+    }
+  }
+
   private static boolean isLoopback(Address address) {
     InetAddress host = new InetSocketAddress(address.host(), address.port()).getAddress();
     return host != null && host.isLoopbackAddress();
@@ -510,7 +528,8 @@ public final class AgentOptions {
       throw new CommandFailed(
           file + " is a symbolic link: name the file that it points to with --token-file");
     }
-    return new AdminClient(facts.name(), Address.parse(facts.admin()), token(file));
+    return new AdminClient(facts.name(), Address.parse(facts.admin()), token(file))
+        .recordedIn(home);
   }
 
   private static String token(Path file) throws CommandFailed {

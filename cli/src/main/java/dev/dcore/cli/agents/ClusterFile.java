@@ -390,7 +390,8 @@ public record ClusterFile(
       AgentFacts facts =
           serving(dataDirectory).orElseThrow(() -> new IOException(name + " is not running"));
       Path token = directory(dataDirectory).resolve(AdminServer.TOKEN_FILE);
-      return new AdminClient(name, Address.parse(facts.admin()), AdminClient.token(token));
+      return new AdminClient(name, Address.parse(facts.admin()), AdminClient.token(token))
+          .recordedIn(directory(dataDirectory));
     }
 
     /// The facts that its agent wrote down last.

@@ -263,11 +263,12 @@ public final class Enrolment {
             shared -> MessageDigest.isEqual(Bytes.utf8(proof(shared, sent)), Bytes.utf8(proof)));
   }
 
-  private static String proof(byte[] shared, byte[] key) {
+  /// The HMAC-SHA256 of these bytes, in hexadecimal digits.
+  public static String proof(byte[] shared, byte[] sent) {
     try {
       Mac mac = Mac.getInstance(PROOF);
       mac.init(new SecretKeySpec(shared, PROOF));
-      return HexFormat.of().formatHex(mac.doFinal(key));
+      return HexFormat.of().formatHex(mac.doFinal(sent));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java has " + PROOF, e);
     }

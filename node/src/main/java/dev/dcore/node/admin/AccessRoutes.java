@@ -23,6 +23,13 @@ final class AccessRoutes {
         .post("/v1/access", List.of("name", "role", "expires"), request -> json(grant(request)))
         .needs(Role.ADMINISTER);
     routes.delete("/v1/access", List.of("name"), this::revoke).needs(Role.ADMINISTER);
+    routes
+        .get(AgentProof.PATH, List.of("challenge"), request -> prove(routes.facts(), request))
+        .needsNoToken();
+  }
+
+  private static Answer prove(AgentFacts facts, Request request) throws RequestRefused {
+    return json(AgentProof.answer(facts, request.text("challenge")));
   }
 
   private JsonObject list() throws RequestRefused {

@@ -51,6 +51,7 @@ public record AdminClient(
   private static final byte[] NO_BODY = new byte[0];
   private static final int HEADER_BYTES_MAX = 8 << 10;
   private static final int BAD_REQUEST = 400;
+  private static final int UNAVAILABLE = 503;
 
   /// When agents of other machines were last found to run without credentials.
   private static final Map<Address, Long> INSECURE = new ConcurrentHashMap<>();
@@ -71,7 +72,7 @@ public record AdminClient(
   /// @throws IOException when the token there cannot be read
   public static AdminClient of(AgentFacts facts, Path directory) throws IOException {
     String token = token(directory.resolve(AdminServer.TOKEN_FILE));
-    return new AdminClient(facts.name(), Address.parse(facts.admin()), token);
+    return new AdminClient(facts.name(), Address.parse(facts.admin()), token).recordedIn(directory);
   }
 
   /// Reads a token's file.
@@ -81,6 +82,17 @@ public record AdminClient(
 
   public AdminClient within(Duration longest) {
     return new AdminClient(name, address, token, longest, trust);
+  }
+
+  /// The same agent, whose data directory is known. Each plain connection then gets the token only
+  /// if it leads to the agent that is recorded there.
+  public AdminClient recordedIn(Path directory) {
+    return new AdminClient(name, AgentHomes.attach(address, directory), token, timeout, trust);
+  }
+
+  /// Null when the agent's data directory is not known.
+  @Nullable Path home() {
+    return AgentHomes.of(address);
   }
 
   /// The same agent over HTTPS, or plain HTTP for null.
@@ -311,11 +323,32 @@ public record AdminClient(
       if (!agent.isLoopbackAddress() && !agent.equals(socket.getLocalAddress())) {
         requireInsecure();
       }
+      Path home = home();
+      if (home != null) {
+        AgentProof.require(home, address, token, target -> askWithoutToken(socket, target));
+      }
       return socket;
     } catch (IOException e) {
       socket.close();
       throw e;
     }
+  }
+
+  /// Leaves the connection open for the request that follows.
+  private JsonObject askWithoutToken(Socket socket, String target) throws IOException {
+    String request =
+        "GET " + target + " HTTP/1.0\r\nHost: " + address + "\r\nConnection: keep-alive\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    InputStream in = new BufferedInputStream(socket.getInputStream());
+    Head head = head(in);
+    String body = text(in, head);
+    if (head.status == UNAVAILABLE) {
+      throw refused(head, body);
+    }
+    if (head.isOk() && !head.keepsAlive) {
+      throw new IOException("it closed the connection before the request was sent");
+    }
+    return head.isOk() ? JsonObject.parse(body) : new JsonObject();
   }
 
   private Socket open(Socket socket) throws IOException {

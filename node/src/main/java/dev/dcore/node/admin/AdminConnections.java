@@ -1,6 +1,5 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.kernel.transport.Address;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -31,7 +30,14 @@ public final class AdminConnections {
 
   private static final ScopedValue<AdminConnections> IN_USE = ScopedValue.newInstance();
 
-  private record Kept(Address address, @Nullable Trust trust, Socket socket, long sinceNanos) {}
+  private record Kept(AdminClient agent, Socket socket, long sinceNanos) {
+    /// Whether it leads to that agent, and was checked as that client would check it.
+    boolean serves(AdminClient client) {
+      return agent.address().equals(client.address())
+          && Objects.equals(agent.trust(), client.trust())
+          && Objects.equals(agent.home(), client.home());
+    }
+  }
 
   private final Duration idleMax;
 
@@ -79,7 +85,7 @@ public final class AdminConnections {
   private synchronized @Nullable Kept poll(AdminClient agent) {
     for (Iterator<Kept> each = kept.iterator(); each.hasNext(); ) {
       Kept next = each.next();
-      if (next.address.equals(agent.address()) && Objects.equals(next.trust, agent.trust())) {
+      if (next.serves(agent)) {
         each.remove();
         return next;
       }
@@ -104,7 +110,7 @@ public final class AdminConnections {
     if (kept.size() == KEPT_MAX) {
       return false;
     }
-    kept.addFirst(new Kept(agent.address(), agent.trust(), socket, System.nanoTime()));
+    kept.addFirst(new Kept(agent, socket, System.nanoTime()));
     if (!sweeping) {
       sweeping = true;
       Thread.ofVirtual().name("dcore-connections").start(this::sweep);

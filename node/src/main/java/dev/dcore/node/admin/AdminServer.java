@@ -27,7 +27,7 @@ public final class AdminServer implements AutoCloseable {
   public static final String TOKEN_FILE = "token";
 
   private static final int TOKEN_BYTES = 16;
-  private static final String MADE = "start-";
+  static final String MADE = "start-";
 
   /// Each class registers its own routes.
   private static final List<Routes.Subject> SUBJECTS =

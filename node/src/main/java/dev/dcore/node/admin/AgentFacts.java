@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies a running agent, in the file `agent.json` of its data directory. Written when the
 /// agent listens, deleted when it ends in order; an agent that was killed leaves it. So others
@@ -40,28 +41,37 @@ public record AgentFacts(
   /// @return empty when there is none
   /// @throws IOException when it cannot be read as one, or the directory is another user's
   public static Optional<AgentFacts> read(Path directory) throws IOException {
+    JsonObject json = readJson(directory);
+    return json == null ? Optional.empty() : Optional.of(parse(json, directory));
+  }
+
+  /// @return null when there is no file
+  static @Nullable JsonObject readJson(Path directory) throws IOException {
     PrivateFiles.requireOwn(directory);
-    Path file = directory.resolve(FILE);
     try {
-      JsonObject json = JsonObject.parse(Files.readString(file));
-      return Optional.of(
-          new AgentFacts(
-              json.exact("name"),
-              json.exact("cluster"),
-              json.exact("address"),
-              json.exact("admin"),
-              json.number("pid"),
-              Instant.parse(json.exact("startedAt"))));
+      return JsonObject.parse(Files.readString(directory.resolve(FILE)));
     } catch (NoSuchFileException _) {
-      return Optional.empty();
+      return null;
+    }
+  }
+
+  static AgentFacts parse(JsonObject json, Path directory) throws IOException {
+    try {
+      return new AgentFacts(
+          json.exact("name"),
+          json.exact("cluster"),
+          json.exact("address"),
+          json.exact("admin"),
+          json.number("pid"),
+          Instant.parse(json.exact("startedAt")));
     } catch (DateTimeException e) {
-      throw new IOException(file + " is damaged", e);
+      throw new IOException(directory.resolve(FILE) + " is damaged", e);
     }
   }
 
   /// Replaces the file in one step, so that no reader gets half of it.
   public void write(Path directory) throws IOException {
-    byte[] line = JsonObject.line(json());
+    byte[] line = JsonObject.line(AgentProof.withKey(this));
     PrivateFiles.replace(directory.resolve(FILE), new String(line, StandardCharsets.UTF_8));
   }
 

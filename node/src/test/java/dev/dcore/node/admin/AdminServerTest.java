@@ -19,8 +19,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,41 @@ class AdminServerTest {
   }
 
   @Test
+  void aProgramAtTheAgentsFormerPortGetsNoTokenEvenIfItRelaysTheChallenge() throws Exception {
+    AdminClient genuine = AdminClient.of(agent.facts(), directory);
+    assertEquals("n1", genuine.get("/v1/status").text("name"));
+    try (Impostor impostor = new Impostor(genuine)) {
+      AdminClient misled = AdminClient.of(impostor.facts(agent.facts().pid()), directory);
+      impostor.assertGetsNoToken(misled.within(Duration.ofMinutes(1)).over(null));
+      Files.delete(directory.resolve(AgentFacts.FILE));
+      impostor.assertGetsNoToken(misled);
+    }
+  }
+
+  @Test
+  void anAgentOfTheEarlierReleaseGetsALastingTokenOnlyWhileItsProcessRuns(@TempDir Path home)
+      throws Exception {
+    Path file = Files.writeString(home.resolve(AdminServer.TOKEN_FILE), "mine");
+    try (Impostor listener = new Impostor(AdminClient.of(agent.facts(), directory))) {
+      AgentFacts facts = listener.facts(ProcessHandle.current().pid());
+      Files.write(home.resolve(AgentFacts.FILE), JsonObject.line(facts.json()));
+      AdminClient client = AdminClient.of(facts, home);
+      listener.assertGetsNoToken(client);
+      try (var _ = Files.newInputStream(file)) { // An agent has files of its directory open.
+        client.get("/v1/status");
+      }
+      assertEquals(List.of("Bearer mine"), listener.takeTokens());
+
+      Files.writeString(file, "start-1");
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
+      listener.assertGetsNoToken(AdminClient.of(facts, home));
+      Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
+      AdminClient.of(facts, home).get("/v1/status");
+      assertEquals(List.of("Bearer start-1"), listener.takeTokens());
+    }
+  }
+
+  @Test
   void membersHaveTheirDocumentedFields() throws Exception {
     List<Object> members = JSON.std.listFrom(ask("GET", "/v1/members").body());
     assertEquals(
@@ -103,6 +140,7 @@ class AdminServerTest {
   void statusSaysWhatAgentJsonSays() throws Exception {
     Map<String, Object> status = JSON.std.mapFrom(ask("GET", "/v1/status").body());
     Map<String, Object> file = JSON.std.mapFrom(Files.readString(directory.resolve("agent.json")));
+    assertTrue(file.remove("proofKey") instanceof String key && !status.containsValue(key));
     assertTrue(status.entrySet().containsAll(file.entrySet()), status::toString);
     assertEquals(ProcessHandle.current().pid(), ((Number) file.get("pid")).longValue());
   }

@@ -1,0 +1,75 @@
+package dev.dcore.node.process;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Finds an agent's process. Its pid may have become another's since, and a copied data directory
+/// names processes of the original: an agent has files of its own directory open from its first
+/// moment on. Where the system does not tell that, the start time has to do.
+public final class Processes {
+  /// The operating system derives start times from its boot time, which moves a little when the
+  /// clock is set.
+  private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
+
+  private Processes() {}
+
+  /// The recorded process, if it runs.
+  ///
+  /// @param home the agent's own directory
+  public static Optional<ProcessHandle> using(Path home, long pid, Instant startedAt) {
+    return ProcessHandle.of(pid)
+        .filter(ProcessHandle::isAlive)
+        .filter(_ -> !isZombie(pid))
+        .filter(handle -> uses(home, handle, startedAt));
+  }
+
+  private static boolean uses(Path home, ProcessHandle handle, Instant startedAt) {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(Path.of("/proc", Long.toString(handle.pid()), "fd"))) {
+      Path real = home.toRealPath();
+      for (Path file : files) {
+        if (leadsInto(real, file)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException _) {
+      return !Files.exists(Path.of("/proc", "self")) && startedThen(handle, startedAt);
+    } catch (IOException _) {
+      return startedThen(handle, startedAt); // It is another user's.
+    }
+  }
+
+  private static boolean leadsInto(Path directory, Path link) {
+    try {
+      return Files.readSymbolicLink(link).startsWith(directory);
+    } catch (IOException _) {
+      return false; // It was closed in between.
+    }
+  }
+
+  private static boolean startedThen(ProcessHandle handle, Instant startedAt) {
+    return handle
+        .info()
+        .startInstant()
+        .map(start -> Duration.between(start, startedAt).abs().compareTo(START_TOLERANCE) <= 0)
+        .orElse(false);
+  }
+
+  /// In a container without an init process, no process collects those that have ended.
+  public static boolean isZombie(long pid) {
+    try {
+      String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
+      return stat.startsWith("Z", stat.lastIndexOf(')') + 2);
+    } catch (IOException _) {
+      // Where there is a /proc, it was collected just now.
+      return Files.exists(Path.of("/proc", "self", "stat"));
+    }
+  }
+}
