@@ -45,10 +45,6 @@ public final class QueueMachine implements StateMachine {
   /// The version that brought [QueueCancellation].
   private static final int CANCELLATIONS_VERSION = 2;
 
-  /// The store's version of the same release. Unlike that of a named state machine, it is allowed
-  /// only when replicas without a vote know it too: they would stop at an unknown command.
-  private static final int STORE_VERSION = 3;
-
   private static final String COMMAND = "a command to a queue";
   private static final String UNREADABLE = COMMAND + " cannot be read: ";
   private static final String TOO_NEW =
@@ -175,7 +171,7 @@ public final class QueueMachine implements StateMachine {
   }
 
   private static String refusalOf(QueueCancellation decoded, StateReader state) {
-    if (NamedMachines.storeVersion(state) < STORE_VERSION) {
+    if (!NamedMachines.replicasAreUpgraded(state)) {
       return TOO_NEW;
     }
     String name = NamedRules.name("a queue's name", decoded.queue());

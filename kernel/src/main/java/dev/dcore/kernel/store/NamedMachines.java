@@ -124,12 +124,12 @@ public final class NamedMachines implements StateMachine {
     return state instanceof StateHistory history && history.allHave(feature(name, version));
   }
 
-  /// The version of keys and values that the store has allowed. From 3 on it waits for learners
-  /// too, so it tells that no replica is of an earlier release.
+  /// Whether no replica is of release 0.2 or earlier. Unlike [#votersKnow] it covers learners,
+  /// which would stop at an unknown command: from version 3 on, the store waits for them too.
   ///
   /// @param state as [StateMachine#refusal] gets it
-  public static int storeVersion(StateReader state) {
-    return state instanceof StateHistory history ? history.storeVersion() : 1;
+  public static boolean replicasAreUpgraded(StateReader state) {
+    return state instanceof StateHistory history && history.storeVersion() >= 3;
   }
 
   private static String feature(String name, int version) {

@@ -46,9 +46,6 @@ public final class TopicMachine implements StateMachine {
       "after a restore, or to dismiss a reader, topics need a command of a newer release: use such"
           + " an agent";
 
-  /// Came with version 2 of topics. A dismissal is not worth stopping a learner that lacks it.
-  private static final int STORE_VERSION = 3;
-
   /// A type that [TopicMessages#COMMANDS] leaves free.
   private static final byte[] UPGRADE = {7};
 
@@ -267,13 +264,12 @@ public final class TopicMachine implements StateMachine {
   }
 
   private static boolean recordsLease(TopicCommand.Follow follow, StateReader state) {
-    return NamedMachines.storeVersion(state) >= STORE_VERSION
+    return NamedMachines.replicasAreUpgraded(state)
         && follow.nanos() > TopicState.USUAL_LEASE_NANOS;
   }
 
   private static boolean dismisses(String topic, String subscriber, StateReader state) {
-    return NamedMachines.storeVersion(state) >= STORE_VERSION
-        && TopicState.isRead(state, topic, subscriber);
+    return NamedMachines.replicasAreUpgraded(state) && TopicState.isRead(state, topic, subscriber);
   }
 
   private static String refusal(TopicCommand.Publish publish, StateReader state) {
