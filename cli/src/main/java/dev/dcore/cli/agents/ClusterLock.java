@@ -11,8 +11,9 @@ import java.time.Duration;
 
 /// Keeps two commands from starting or stopping the agents of one data directory at the same time.
 public final class ClusterLock implements AutoCloseable {
-  /// The longest that a start takes, and a little more.
-  private static final Duration WAIT_MAX = Duration.ofSeconds(40);
+  /// Longer than a start on a busy machine, which waits in turn for the agents, for a change of
+  /// voters and for applications: up to a minute or two each.
+  private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
   private static final String FILE = "cluster.lock";
 
@@ -42,6 +43,9 @@ public final class ClusterLock implements AutoCloseable {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     try {
       FileLock lock = channel.tryLock();
+      if (lock == null) {
+        System.err.println("waiting for another dcore command that starts or stops these agents…");
+      }
       while (lock == null) {
         if (System.nanoTime() > deadline) {
           channel.close();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts agents that are missing, and waits until all see all.
 final class ClusterStart {
-  /// A slow machine under load; three agents take two to three seconds on an idle one.
-  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+  /// A slow machine under heavy load; three agents take two to three seconds on an idle one.
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
 
   /// One agent alone, on a machine that others keep busy.
   private static final Duration LISTENING_TIMEOUT = Duration.ofMinutes(2);
