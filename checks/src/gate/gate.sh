@@ -16,6 +16,7 @@ gate_check() {
   if [[ -n $chosen ]]; then
     gate check check_chosen
   else
+    choose_turn
     gate check check_all
   fi
 }
@@ -83,6 +84,14 @@ read_arguments() {
   fi
 }
 
+# The longest scenarios on real processes have the tag turn-1, turn-2 or turn-3. The commit decides
+# which of them run; soak runs all.
+choose_turn() {
+  local tags=soak-only,turn-1,turn-2,turn-3
+  turn=turn-$(($(fresh_seed turn) % 3 + 1))
+  options=("-Ddcore.test.excludedTags=${tags/,$turn/}" "${options[@]}")
+}
+
 # A positive number that the commit and the text $1 decide. Tests draw a part of their seeds from it.
 fresh_seed() {
   local sum
@@ -99,7 +108,7 @@ check_all() {
   check_format >&3 | build || return
   stage 'structure, links and released API'
   make_caches >&3 | test_part check static || return
-  stage 'tests'
+  stage "tests, with the scenarios of $turn"
   {
     find_shell_id
     renice -n 10 -p "$shell_id" >/dev/null || true

@@ -35,6 +35,8 @@ summarize() {
     }
     # Skipped tests are counted by reason and class: a missing program skips hundreds.
     function add(kind, why) {
+      # What a failed command printed last is its error.
+      if (kind == "broken" && match(why, /&#10;dcore: /)) why = plain(why) " " substr(why, RSTART + 5)
       why = plain(why)
       if (kind == "broken") { failures = failures "  " class "." test ": " why "\n"; return }
       sub(/^org\.opentest4j\.TestAbortedException: (Assumption failed: )?/, "", why)

@@ -12,8 +12,10 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 @Needs("etcd")
+@Tag("turn-3")
 class EtcdFaultsIT extends FaultsContract {
   private static final int ANSWER_MILLIS = 2_000;
 

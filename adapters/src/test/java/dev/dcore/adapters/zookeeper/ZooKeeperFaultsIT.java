@@ -7,9 +7,11 @@ import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 
 @Order(1)
 @Needs("zookeeper")
+@Tag("turn-2")
 class ZooKeeperFaultsIT extends FaultsContract {
   private List<ZooKeeperProcess> servers;
 

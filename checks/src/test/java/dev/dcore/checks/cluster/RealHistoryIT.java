@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// faults of an earlier run.
 @Tag("slow")
 @Tag("soak")
+@Tag("turn-2")
 class RealHistoryIT {
   /// 0 is one round of faults, however long that takes.
   private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("slow")
 @Needs("curl")
 @ResourceLock("examples")
+@Tag("soak")
+@Tag("turn-1")
 class ApiIT {
   private static JsonObject curl(URI node, String... options) throws Exception {
     List<String> command = new ArrayList<>(List.of("curl", "-sS", "-m", "30"));

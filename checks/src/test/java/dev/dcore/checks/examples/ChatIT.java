@@ -24,6 +24,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("slow")
 @Needs({"curl", "chromium"})
 @ResourceLock("examples")
+@Tag("soak")
+@Tag("turn-1")
 class ChatIT {
   private static final Duration GRACE = Duration.ofSeconds(10);
   private static final Duration PATIENCE = Duration.ofSeconds(40);

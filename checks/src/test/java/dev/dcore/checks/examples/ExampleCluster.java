@@ -33,14 +33,15 @@ final class ExampleCluster {
 
   /// The agents; starts those that are missing.
   static synchronized ExampleCluster running() throws Exception {
+    List<String> up = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
     if (running == null) {
       ExampleCluster fresh = new ExampleCluster(Files.createTempDirectory("dcore-examples"));
       Runtime.getRuntime().addShutdownHook(new Thread(fresh::end));
       running = fresh;
-    }
-    List<String> up = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
-    for (String each : names()) {
-      up.addAll(List.of("--app", EXAMPLES.resolve(each).toString()));
+      // Later starts have the same applications, and need not compile them again.
+      for (String each : names()) {
+        up.addAll(List.of("--app", EXAMPLES.resolve(each).toString()));
+      }
     }
     running.run(up.toArray(new String[0]));
     return running;

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("slow")
 @Needs("curl")
 @ResourceLock("examples")
+@Tag("soak")
+@Tag("turn-1")
 class PipelineIT {
   @TempDir private Path directory;
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("slow")
 @Needs("redis-cli")
 @ResourceLock("examples")
+@Tag("soak")
+@Tag("turn-1")
 class RedisIT {
   private static final int BEFORE = 50;
 

@@ -3,6 +3,7 @@ package dev.dcore.checks.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.Dcore;
 import dev.dcore.node.admin.AgentFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,14 +26,13 @@ class ScriptsIT {
   @TempDir private Path directory;
 
   private Process start(Path said, List<String> command) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());
-    builder.environment().put("DCORE_NO_BUILD", "1");
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    return builder.start();
+    ProcessBuilder builder = new Dcore(directory).process(command);
+    return builder.redirectErrorStream(true).redirectOutput(said.toFile()).start();
   }
 
   @Test
+  @Tag("soak")
+  @Tag("turn-2")
   void workersAndAnAgentDieAndNoJobIsLost() throws Exception {
     Path said = directory.resolve("said");
     Process example = start(said, List.of(ROOT.resolve("examples/queue/run").toString(), "80"));
@@ -42,6 +42,8 @@ class ScriptsIT {
   }
 
   @Test
+  @Tag("soak")
+  @Tag("turn-1")
   @ResourceLock("examples")
   void theManagementAgentStartsADeadAgentAgain() throws Exception {
     ExampleCluster cluster = ExampleCluster.running();

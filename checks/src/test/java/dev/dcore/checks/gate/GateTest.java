@@ -100,6 +100,31 @@ class GateTest {
   }
 
   @Test
+  void aFailedCommandIsNamedWithItsErrorAndNotOnlyWithItsProgress() throws Exception {
+    report(
+        "io.BTest",
+        1,
+        """
+        <testcase name="up" classname="dev.dcore.%s">\
+        <failure message="exit code 1: starting&#10;waiting&#10;dcore: too late&#10;"/></testcase>\
+        """);
+
+    dcore(Map.of(), "check").is(1, "io.BTest.up: exit code 1: starting dcore: too late\n");
+  }
+
+  @Test
+  void oneTurnOfTheLongScenariosRuns() throws Exception {
+    report("io.BTest", 1, PASSES);
+
+    Ended ended = dcore(Map.of(), "check");
+
+    ended.is(0, "the scenarios of turn-");
+    String turn = ended.said.replaceFirst("(?s).*the scenarios of (turn-.).*", "$1");
+    String others = "soak-only,turn-1,turn-2,turn-3 ".replace("," + turn, "");
+    assertTrue(read("calls").contains("-Ddcore.test.excludedTags=" + others), read("calls"));
+  }
+
+  @Test
   void aPartThatFailsWithoutAReportFailsTheGateAndTheOthersStillRun() throws Exception {
     report("io.BTest", 1, PASSES);
 
@@ -132,7 +157,8 @@ class GateTest {
     report(
         "io.BTest",
         0,
-        "<testcase name=\"a\" classname=\"dev.dcore.%s\"><skipped message=\"no absent\"/></testcase>");
+        "<testcase name=\"a\" classname=\"dev.dcore.%s\"><skipped message=\"no"
+            + " absent\"/></testcase>");
 
     Ended ended = dcore(Map.of(), "check");
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// README says and nothing else.
 @Tag("slow")
 @Tag("soak")
+@Tag("turn-3")
 class OutsideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// clients use them. No call fails, and nothing is lost.
 @Tag("slow")
 @Tag("soak")
+@Tag("turn-3")
 class RollingUpgradeIT {
   /// The manual's wait between `drain` and `leave`.
   private static final Duration DRAINING = Duration.ofSeconds(5);
