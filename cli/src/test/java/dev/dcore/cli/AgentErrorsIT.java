@@ -70,7 +70,7 @@ class AgentErrorsIT {
   @Test
   void upRepeatsWhatAnAgentSaidAndLeavesTheOthers() throws Exception {
     Dcore dcore = new Dcore(directory);
-    ClusterPlan.make(directory, new ClusterPlan.Wish(2, null, "gossip", null, true, List.of()))
+    ClusterPlan.make(directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of()))
         .cluster()
         .write(directory.resolve(".dcore"));
     RecordedNode second = dcore.cluster().nodes().getLast();

@@ -25,8 +25,9 @@ final class LocalAgents implements AutoCloseable {
 
   /// Records a new cluster, as `up --insecure` does, and starts it.
   static LocalAgents up(Dcore dcore, int nodes, String coordinator) throws Exception {
-    ClusterPlan.Wish wish = new ClusterPlan.Wish(nodes, null, coordinator, null, true, List.of());
-    ClusterPlan.make(dcore.dataDirectory(), wish).cluster().write(dcore.dataDirectory());
+    ClusterPlan.Request request =
+        new ClusterPlan.Request(nodes, null, coordinator, null, true, List.of());
+    ClusterPlan.make(dcore.dataDirectory(), request).cluster().write(dcore.dataDirectory());
     return start(dcore);
   }
 

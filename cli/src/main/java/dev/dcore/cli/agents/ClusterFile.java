@@ -51,13 +51,13 @@ import org.jspecify.annotations.Nullable;
 ///   on; 0 when none does
 /// @param applications names of the copies in the data directory that the agents run
 /// @param state where the agents have the store's state, or nothing for where it was before
-/// @param wish what each agent is told of the wish that `up` was given; nothing unless there was
-///   one
+/// @param detection the options of failure detection that each agent gets; empty unless `up` had
+///   any
 public record ClusterFile(
     String cluster,
     String coordinator,
     List<RecordedNode> nodes,
-    List<String> wish,
+    List<String> detection,
     List<String> voters,
     long memory,
     String transport,
@@ -73,7 +73,7 @@ public record ClusterFile(
     applications = List.copyOf(applications);
     servers = List.copyOf(servers);
     nodes = List.copyOf(nodes);
-    wish = List.copyOf(wish);
+    detection = List.copyOf(detection);
     voters = List.copyOf(voters);
   }
 
@@ -82,7 +82,7 @@ public record ClusterFile(
       String cluster,
       String coordinator,
       List<RecordedNode> nodes,
-      List<String> wish,
+      List<String> detection,
       List<String> voters,
       long memory,
       String transport,
@@ -91,7 +91,7 @@ public record ClusterFile(
         cluster,
         coordinator,
         nodes,
-        wish,
+        detection,
         voters,
         memory,
         transport,
@@ -172,8 +172,8 @@ public record ClusterFile(
             .with("cluster", cluster)
             .with("coordinator", coordinator)
             .with("nodes", nodes.stream().map(RecordedNode::json).toList());
-    if (!wish.isEmpty()) {
-      json.put("wish", wish);
+    if (!detection.isEmpty()) {
+      json.put("wish", detection);
     }
     if (!voters.isEmpty()) {
       json.put("voters", voters);
@@ -267,7 +267,7 @@ public record ClusterFile(
   /// @param first the voters that it began with, if it has a replica already: it starts with no
   ///   others, and knows the current voters from its log
   public List<String> arguments(List<NodeId> first) {
-    List<String> arguments = new ArrayList<>(wish);
+    List<String> arguments = new ArrayList<>(detection);
     if (!transport.isEmpty()) {
       arguments.addAll(List.of("--transport", transport));
     }

@@ -79,7 +79,7 @@ public final class AgentCommand implements Callable<Integer> {
   private static final Duration OUTSIDE_PERIOD = Duration.ofSeconds(2);
 
   @Mixin private Output output = new Output();
-  @Mixin private WishOptions wish = new WishOptions();
+  @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
   @Mixin private TelemetryOptions telemetry = new TelemetryOptions();
 
@@ -394,8 +394,8 @@ public final class AgentCommand implements Callable<Integer> {
       if (token != null && !(isCertified() && Files.notExists(token))) {
         builder.joinToken(text(token));
       }
-      if (wish.given()) {
-        builder.swim(wish.plan(expectedNodes).timing().config(expectedNodes));
+      if (detection.given()) {
+        builder.swim(detection.plan(expectedNodes).timing().config(expectedNodes));
       }
       if (!voters.isEmpty()) {
         builder.voters(voters.toArray(new String[0]));

@@ -40,10 +40,9 @@ public record ClusterPlan(
   /// Options that were given to `up`; null for those that were not.
   ///
   /// @param insecure whether a cluster that begins has no certificates
-  /// @param options how agents are told within which time they are to detect; empty where nothing
-  ///   was said
+  /// @param options of failure detection, for each agent; empty when none was given
   /// @param servers options that name the servers of etcd or ZooKeeper; empty for a local one
-  public record Wish(
+  public record Request(
       @Nullable Integer nodes,
       @Nullable String label,
       @Nullable String coordinator,
@@ -52,7 +51,7 @@ public record ClusterPlan(
       List<String> options,
       List<String> servers) {
     /// Without servers of a coordinator.
-    public Wish(
+    public Request(
         @Nullable Integer nodes,
         @Nullable String label,
         @Nullable String coordinator,
@@ -64,12 +63,12 @@ public record ClusterPlan(
   }
 
   /// The recorded nodes keep their ports. While some run, the cluster can grow but not shrink.
-  public static ClusterPlan make(Path dataDirectory, Wish wish) throws CommandFailed {
+  public static ClusterPlan make(Path dataDirectory, Request request) throws CommandFailed {
     Optional<ClusterFile> recorded = ClusterFile.read(dataDirectory);
     List<RecordedNode> known = recorded.map(ClusterFile::nodes).orElse(List.of());
-    String label = label(dataDirectory, recorded, wish);
+    String label = label(dataDirectory, recorded, request);
     boolean anyRuns = known.stream().anyMatch(node -> node.running(dataDirectory).isPresent());
-    int count = size(known, wish.nodes());
+    int count = size(known, request.nodes());
     if (count < known.size() && anyRuns) {
       throw new CommandFailed(
           "the cluster in "
@@ -82,17 +81,17 @@ public record ClusterPlan(
     addNodes(nodes, count);
     List<RecordedNode> missing =
         nodes.stream().filter(node -> node.running(dataDirectory).isEmpty()).toList();
-    List<String> options = options(dataDirectory, recorded, wish, anyRuns, count);
-    String coordinator = coordinator(dataDirectory, recorded, wish);
+    List<String> options = options(dataDirectory, recorded, request, anyRuns, count);
+    String coordinator = coordinator(dataDirectory, recorded, request);
     boolean grouped =
         ClusterFile.isElsewhere(coordinator)
             ? sharesQueues(dataDirectory, recorded, nodes, anyRuns)
             : coordinator.equals("raft");
     List<String> voters = grouped ? voters(dataDirectory, recorded, nodes) : List.of();
-    String transport = transport(dataDirectory, recorded, wish, anyRuns);
+    String transport = transport(dataDirectory, recorded, request, anyRuns);
     long memory = recorded.map(ClusterFile::memory).orElse(0L);
-    boolean guarded = guarded(dataDirectory, recorded, wish);
-    List<String> servers = servers(dataDirectory, recorded, wish, coordinator, anyRuns);
+    boolean guarded = guarded(dataDirectory, recorded, request);
+    List<String> servers = servers(dataDirectory, recorded, request, coordinator, anyRuns);
     int dns = recorded.map(ClusterFile::dns).orElse(0);
     return new ClusterPlan(
         new ClusterFile(
@@ -115,33 +114,34 @@ public record ClusterPlan(
 
   /// Number of nodes that the cluster is to have; creates nothing.
   ///
-  /// @param wished null where nothing was said
-  static int size(Path dataDirectory, @Nullable Integer wished) throws CommandFailed {
-    return size(ClusterFile.read(dataDirectory).map(ClusterFile::nodes).orElse(List.of()), wished);
+  /// @param requested null where nothing was said
+  static int size(Path dataDirectory, @Nullable Integer requested) throws CommandFailed {
+    return size(
+        ClusterFile.read(dataDirectory).map(ClusterFile::nodes).orElse(List.of()), requested);
   }
 
-  private static int size(List<RecordedNode> known, @Nullable Integer wished) {
-    if (wished != null) {
-      return wished;
+  private static int size(List<RecordedNode> known, @Nullable Integer requested) {
+    if (requested != null) {
+      return requested;
     }
     return known.isEmpty() ? NODES_DEFAULT : known.size();
   }
 
-  private static String coordinator(Path dataDirectory, Optional<ClusterFile> recorded, Wish wish)
-      throws CommandFailed {
-    String wished = wish.coordinator();
+  private static String coordinator(
+      Path dataDirectory, Optional<ClusterFile> recorded, Request request) throws CommandFailed {
+    String requested = request.coordinator();
     String coordinator =
         recorded
             .map(ClusterFile::coordinator)
-            .orElse(wished == null ? COORDINATORS.getFirst() : wished);
-    if (wished != null && !wished.equals(coordinator)) {
+            .orElse(requested == null ? COORDINATORS.getFirst() : requested);
+    if (requested != null && !requested.equals(coordinator)) {
       throw new CommandFailed(
           "the cluster in "
               + dataDirectory
               + " is coordinated by "
               + coordinator
               + ": choose another --data-dir for "
-              + wished);
+              + requested);
     }
     return coordinator;
   }
@@ -149,13 +149,13 @@ public record ClusterPlan(
   private static List<String> servers(
       Path dataDirectory,
       Optional<ClusterFile> recorded,
-      Wish wish,
+      Request request,
       String coordinator,
       boolean anyRuns)
       throws CommandFailed {
     List<String> kept = recorded.map(ClusterFile::servers).orElse(List.of());
-    List<String> wished = wish.servers();
-    if (wished.isEmpty() || wished.equals(kept)) {
+    List<String> requested = request.servers();
+    if (requested.isEmpty() || requested.equals(kept)) {
       return kept;
     }
     if (!ClusterFile.isElsewhere(coordinator)) {
@@ -167,7 +167,7 @@ public record ClusterPlan(
               + dataDirectory
               + " use other servers: to change that, run `dcore down` first");
     }
-    return wished;
+    return requested;
   }
 
   /// Whether agents with etcd or ZooKeeper replicate a store for their queues and topics. Those of
@@ -229,14 +229,18 @@ public record ClusterPlan(
   /// All members of a cluster have the same periods: those that run decide for nodes that join
   /// them, also the number of nodes for which the options were computed.
   private static List<String> options(
-      Path dataDirectory, Optional<ClusterFile> recorded, Wish wish, boolean anyRuns, int count)
+      Path dataDirectory,
+      Optional<ClusterFile> recorded,
+      Request request,
+      boolean anyRuns,
+      int count)
       throws CommandFailed {
-    List<String> kept = recorded.map(ClusterFile::wish).orElse(List.of());
-    if (wish.options().isEmpty()) {
+    List<String> kept = recorded.map(ClusterFile::detection).orElse(List.of());
+    if (request.options().isEmpty()) {
       return kept;
     }
-    int words = wish.options().size();
-    boolean same = kept.size() > words && kept.subList(0, words).equals(wish.options());
+    int words = request.options().size();
+    boolean same = kept.size() > words && kept.subList(0, words).equals(request.options());
     if (anyRuns && !same) {
       throw new CommandFailed(
           "the agents in "
@@ -245,20 +249,20 @@ public record ClusterPlan(
               + (kept.isEmpty() ? "the default timeouts" : String.join(" ", kept))
               + ": to change that, run `dcore down` first");
     }
-    return anyRuns ? kept : WishOptions.forNodes(wish.options(), count);
+    return anyRuns ? kept : DetectionOptions.forNodes(request.options(), count);
   }
 
   /// The same for all members, too.
   private static String transport(
-      Path dataDirectory, Optional<ClusterFile> recorded, Wish wish, boolean anyRuns)
+      Path dataDirectory, Optional<ClusterFile> recorded, Request request, boolean anyRuns)
       throws CommandFailed {
     String kept = recorded.map(ClusterFile::transport).orElse("");
-    AgentTransport wished = wish.transport();
-    if (wished == null) {
+    AgentTransport requested = request.transport();
+    if (requested == null) {
       return kept;
     }
     String now = kept.isEmpty() ? AgentTransport.TCP.toString() : kept;
-    if (anyRuns && !wished.toString().equals(now)) {
+    if (anyRuns && !requested.toString().equals(now)) {
       throw new CommandFailed(
           "the agents in "
               + dataDirectory
@@ -266,13 +270,13 @@ public record ClusterPlan(
               + now
               + ": to change that, run `dcore down` first");
     }
-    return wished.toString();
+    return requested.toString();
   }
 
-  private static boolean guarded(Path dataDirectory, Optional<ClusterFile> recorded, Wish wish)
-      throws CommandFailed {
-    boolean guarded = recorded.map(ClusterFile::guarded).orElse(!wish.insecure());
-    if (guarded && wish.insecure()) {
+  private static boolean guarded(
+      Path dataDirectory, Optional<ClusterFile> recorded, Request request) throws CommandFailed {
+    boolean guarded = recorded.map(ClusterFile::guarded).orElse(!request.insecure());
+    if (guarded && request.insecure()) {
       throw new CommandFailed(
           "the agents in "
               + dataDirectory
@@ -281,17 +285,18 @@ public record ClusterPlan(
     return guarded;
   }
 
-  private static String label(Path dataDirectory, Optional<ClusterFile> recorded, Wish wish)
+  private static String label(Path dataDirectory, Optional<ClusterFile> recorded, Request request)
       throws CommandFailed {
-    String wished = wish.label();
-    String label = recorded.map(ClusterFile::cluster).orElse(wished == null ? "dcore" : wished);
-    if (wished != null && !wished.equals(label)) {
+    String requested = request.label();
+    String label =
+        recorded.map(ClusterFile::cluster).orElse(requested == null ? "dcore" : requested);
+    if (requested != null && !requested.equals(label)) {
       throw new CommandFailed(
           dataDirectory
               + " holds the cluster "
               + label
               + ": choose another --data-dir for "
-              + wished);
+              + requested);
     }
     return label;
   }

@@ -27,7 +27,7 @@ public final class PlanCommand implements Callable<Integer> {
   private static final double NANOS_PER_SECOND = 1e9;
 
   @Mixin private Output output = new Output();
-  @Mixin private WishOptions wish = new WishOptions();
+  @Mixin private DetectionOptions detection = new DetectionOptions();
 
   @Option(
       names = "--nodes",
@@ -38,7 +38,7 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed {
-    return output.lines(json(wish.plan(nodes)), PlanCommand::text);
+    return output.lines(json(detection.plan(nodes)), PlanCommand::text);
   }
 
   /// `{probePeriodSeconds, probeTimeoutSeconds, …}`: the configuration, then what to expect of it.

@@ -41,7 +41,7 @@ public final class UpCommand extends AskingCommand {
   /// Longer than it takes to stop agents by force.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  @Mixin private WishOptions wish = new WishOptions();
+  @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
 
   @Option(
@@ -174,13 +174,13 @@ public final class UpCommand extends AskingCommand {
     if (kind != null && !AgentCommand.STATES.contains(kind)) {
       throw CommandFailed.unknown("kind of state", kind, AgentCommand.STATES);
     }
-    String wished = coordinator;
-    if ("memory".equals(wished)) {
+    String requested = coordinator;
+    if ("memory".equals(requested)) {
       throw CommandFailed.usage(
           "the coordinator memory is for programs in one JVM, and agents are several: choose raft");
     }
-    if (wished != null && !ClusterPlan.COORDINATORS.contains(wished)) {
-      throw CommandFailed.unknown("coordinator", wished, ClusterPlan.COORDINATORS);
+    if (requested != null && !ClusterPlan.COORDINATORS.contains(requested)) {
+      throw CommandFailed.unknown("coordinator", requested, ClusterPlan.COORDINATORS);
     }
     try {
       String named = label;
@@ -196,22 +196,23 @@ public final class UpCommand extends AskingCommand {
   private boolean bringUp(Path dataDirectory) throws CommandFailed, InterruptedException {
     long began = System.nanoTime();
     boolean startsSome;
-    if (wish.given()) {
+    if (detection.given()) {
       // Refused before anything is made.
       Requirements.Plan _ =
-          wish.plan(Math.max(WishOptions.MEMBERS_MIN, ClusterPlan.size(dataDirectory, nodes)));
+          detection.plan(
+              Math.max(DetectionOptions.MEMBERS_MIN, ClusterPlan.size(dataDirectory, nodes)));
     }
     try (ClusterLock _ = ClusterLock.take(dataDirectory)) {
       ClusterPlan plan =
           ClusterPlan.make(
               dataDirectory,
-              new ClusterPlan.Wish(
+              new ClusterPlan.Request(
                   nodes,
                   label,
                   coordinator,
                   transport,
                   insecure,
-                  wish.arguments(),
+                  detection.arguments(),
                   servers.arguments()));
       startsSome = !plan.missing().isEmpty();
       ClusterFile cluster = withNextStart(plan, dataDirectory);

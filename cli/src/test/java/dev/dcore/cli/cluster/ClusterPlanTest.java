@@ -106,17 +106,18 @@ class ClusterPlanTest {
   @Test
   void aWishIsKeptForThoseThatStartLater() throws Exception {
     ClusterFile cluster = wished(3, "3s").cluster();
-    assertEquals(List.of("--detect-within", "3s", "--expect-nodes", "3"), cluster.wish());
+    assertEquals(List.of("--detect-within", "3s", "--expect-nodes", "3"), cluster.detection());
     cluster.write(directory);
-    assertEquals(cluster.wish(), plan(null, null).cluster().wish());
-    assertEquals("5s", wished(3, "5s").cluster().wish().get(1), "nobody runs");
+    assertEquals(cluster.detection(), plan(null, null).cluster().detection());
+    assertEquals("5s", wished(3, "5s").cluster().detection().get(1), "nobody runs");
   }
 
   @Test
   void whileOneRunsTheWishStaysWhatItIs() throws Exception {
     ClusterFile cluster = wished(2, "3s").cluster();
     runFirst(cluster);
-    assertEquals(cluster.wish(), wished(4, "3s").cluster().wish(), "also when others join");
+    assertEquals(
+        cluster.detection(), wished(4, "3s").cluster().detection(), "also when others join");
     CommandFailed failed = assertThrows(CommandFailed.class, () -> wished(2, "5s"));
     assertTrue(String.valueOf(failed.getMessage()).contains("dcore down"), failed::toString);
   }
@@ -175,7 +176,8 @@ class ClusterPlanTest {
   }
 
   private ClusterFile withEtcd() throws CommandFailed {
-    return ClusterPlan.make(directory, new ClusterPlan.Wish(3, null, "etcd", null, true, List.of()))
+    return ClusterPlan.make(
+            directory, new ClusterPlan.Request(3, null, "etcd", null, true, List.of()))
         .cluster();
   }
 
@@ -200,17 +202,17 @@ class ClusterPlanTest {
 
   private ClusterPlan plan(@Nullable Integer nodes, @Nullable String label) throws CommandFailed {
     return ClusterPlan.make(
-        directory, new ClusterPlan.Wish(nodes, label, "gossip", null, true, List.of()));
+        directory, new ClusterPlan.Request(nodes, label, "gossip", null, true, List.of()));
   }
 
   private ClusterPlan transported(AgentTransport transport) throws CommandFailed {
     return ClusterPlan.make(
-        directory, new ClusterPlan.Wish(2, null, "gossip", transport, true, List.of()));
+        directory, new ClusterPlan.Request(2, null, "gossip", transport, true, List.of()));
   }
 
   private ClusterPlan wished(int nodes, String within) throws CommandFailed {
     List<String> options = List.of("--detect-within", within);
     return ClusterPlan.make(
-        directory, new ClusterPlan.Wish(nodes, null, "gossip", null, true, options));
+        directory, new ClusterPlan.Request(nodes, null, "gossip", null, true, options));
   }
 }

@@ -110,7 +110,7 @@ class DoctorTest {
 
   @Test
   void anAgentThatDiedIsWrongAndOneThatWasStoppedIsNot() throws Exception {
-    ClusterFile cluster = ClusterPlan.make(directory, wish()).cluster();
+    ClusterFile cluster = ClusterPlan.make(directory, request()).cluster();
     Files.createDirectories(directory.resolve("n2"));
     Files.writeString(directory.resolve("n2/agent.json"), "{}");
     List<Finding> found = new AgentChecks(directory).look(cluster);
@@ -121,7 +121,7 @@ class DoctorTest {
 
   @Test
   void anAgentWhoseIdentityIsDamagedIsWrong() throws Exception {
-    ClusterFile cluster = ClusterPlan.make(directory, wish()).cluster();
+    ClusterFile cluster = ClusterPlan.make(directory, request()).cluster();
     Path home = Files.createDirectories(directory.resolve("n1"));
     Files.writeString(home.resolve("identity.0"), "damaged");
     Files.writeString(home.resolve("identity.1"), "damaged");
@@ -158,7 +158,7 @@ class DoctorTest {
 
   @Test
   void aVoterThatIsGoneIsStartedReplacedOrRestored() throws Exception {
-    ClusterFile three = ClusterPlan.make(directory, wish()).cluster();
+    ClusterFile three = ClusterPlan.make(directory, request()).cluster();
     String n1 = Node.identity(directory.resolve("n1")).toString();
     String n3 = Node.identity(directory.resolve("n3")).toString();
     ClusterFile two = three.with(three.nodes().subList(0, 2)).withVoters(List.of(n1, n3));
@@ -269,8 +269,8 @@ class DoctorTest {
     return new MemberRow(name, "id-" + name, state, "up", "h:1", incarnation, null, Map.of());
   }
 
-  private static ClusterPlan.Wish wish() {
-    return new ClusterPlan.Wish(2, null, "gossip", null, true, List.of());
+  private static ClusterPlan.Request request() {
+    return new ClusterPlan.Request(2, null, "gossip", null, true, List.of());
   }
 
   private Finding openFiles(String limits) throws Exception {

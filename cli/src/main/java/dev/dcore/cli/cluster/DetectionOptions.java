@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// A user's requirements of a cluster, from which its periods and timeouts follow.
-final class WishOptions {
-  /// A wish is about what one member knows of another.
+final class DetectionOptions {
+  /// Detection is about what one member knows of another.
   static final int MEMBERS_MIN = 2;
 
   private static final double MISTAKES_PER_DAY_DEFAULT = 0.01;
@@ -41,7 +41,7 @@ final class WishOptions {
       description = "Share of datagrams that the network loses (default: " + LOSS_DEFAULT + "%%).")
   private @Nullable String loss;
 
-  /// Whether anything is wished for.
+  /// Whether any of these options is given.
   boolean given() {
     return detectWithin != null || mistakesPerDay != null || loss != null;
   }
@@ -61,7 +61,7 @@ final class WishOptions {
     }
   }
 
-  /// The same wish for agents, but for the number of members ([#forNodes]).
+  /// The same options for agents, without the number of members ([#forNodes]).
   List<String> arguments() {
     Duration within = detectWithin;
     if (within == null) {
@@ -77,8 +77,8 @@ final class WishOptions {
   }
 
   private double mistakes() {
-    Double wished = mistakesPerDay;
-    return wished == null ? MISTAKES_PER_DAY_DEFAULT : wished;
+    Double given = mistakesPerDay;
+    return given == null ? MISTAKES_PER_DAY_DEFAULT : given;
   }
 
   private String loss() {
