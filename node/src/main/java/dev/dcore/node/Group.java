@@ -28,6 +28,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.node.Asked.Reader;
+import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.store.HotKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

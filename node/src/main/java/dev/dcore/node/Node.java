@@ -35,6 +35,7 @@ import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicQuestion;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

@@ -36,6 +36,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvResult;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvDeletions;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

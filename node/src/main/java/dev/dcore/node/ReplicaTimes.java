@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.WriteTrace.Part;
+import dev.dcore.node.tracing.EntryTimes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

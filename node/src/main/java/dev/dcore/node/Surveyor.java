@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.reconciliation.Conflicts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.node.WriteTrace.Part;
+import dev.dcore.node.tracing.EntryTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.reconciliation.Conflicts;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

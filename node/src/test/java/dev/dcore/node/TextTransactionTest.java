@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.node.store.HotKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

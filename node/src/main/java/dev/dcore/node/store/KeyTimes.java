@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.store;
 
 import dev.dcore.kernel.reconciliation.WriteTimes;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// It is not synced. What a power loss takes from it makes the times of the last writes older.
-final class KeyTimes {
+public final class KeyTimes {
   private static final String FILE = "write-times";
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyTimes.class);
@@ -32,26 +32,26 @@ final class KeyTimes {
   private final WriteTimes times = new WriteTimes();
   private boolean read;
 
-  KeyTimes(Path directory) {
+  public KeyTimes(Path directory) {
     file = directory.resolve(FILE);
   }
 
   /// The store of a node that does not run was replaced.
-  static void forget(Path directory) throws IOException {
+  public static void forget(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(FILE));
   }
 
-  synchronized long at(long revision) {
+  public synchronized long at(long revision) {
     read();
     return times.at(revision);
   }
 
   /// The store was written just now.
-  void written(long revision) {
+  public void written(long revision) {
     written(revision, System.currentTimeMillis());
   }
 
-  synchronized void written(long revision, long millis) {
+  public synchronized void written(long revision, long millis) {
     read();
     if (!times.isNews(revision, millis)) {
       return;

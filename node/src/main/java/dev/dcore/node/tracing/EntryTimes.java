@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.tracing;
 
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Times at which the last entries of the group's log went through this node, by the clock of its
 /// loop. Thread-safe.
-final class EntryTimes implements Tracer {
+public final class EntryTimes implements Tracer {
   /// A second of a busy store, in 768 KiB.
   private static final int KEPT = 1 << 15;
 
   /// One entry; a time is 0 when it has not come, or was not seen.
   ///
   /// @param leads whether this node led when the entry came
-  record Times(boolean leads, long appendedNanos, long durableNanos, long appliedNanos) {}
+  public record Times(boolean leads, long appendedNanos, long durableNanos, long appliedNanos) {}
 
   // Guarded by this. An entry is at its index modulo KEPT; the arrays are made with the first one.
   private long[] appended = {};
@@ -78,7 +78,7 @@ final class EntryTimes implements Tracer {
   }
 
   /// @return null when the entry is not here, or was too long ago
-  synchronized @Nullable Times of(long index) {
+  public synchronized @Nullable Times of(long index) {
     int at = at(index);
     return isKept(index) && appended[at] != 0
         ? new Times(leads && index >= leadsSince, appended[at], durable[at], applied[at])

@@ -1,6 +1,7 @@
-package dev.dcore.node;
+package dev.dcore.node.reconciliation;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.MemberReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where members contradict each other.
-final class Conflicts {
+public final class Conflicts {
   /// More names do not help; the count does.
   private static final int NAMES_MAX = 8;
 
@@ -22,7 +23,7 @@ final class Conflicts {
 
   /// @param members as the node that asked knows them, itself first
   /// @param ahead by how many milliseconds a member's clock is ahead of that node's, by its name
-  static List<String> of(
+  public static List<String> of(
       List<Member> members, List<MemberReport> reports, Map<String, Long> ahead) {
     String observer = members.getFirst().name();
     Conflicts found = new Conflicts();

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.store;
 
 import dev.dcore.kernel.store.KvItem;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Turns only save work: the store still checks each transaction. So a transaction runs without its
 /// turns when their queue stalls, and when it is nested in one that has turns.
-final class HotKeys {
+public final class HotKeys {
   /// After this many commits in a row on one key, the program pauses. Otherwise a program that is
   /// farther from the leader would lose every race for that key.
   private static final int COMMITS_IN_A_ROW_MAX = 32;
@@ -37,7 +37,7 @@ final class HotKeys {
   private final Map<String, Line> lines = new HashMap<>();
 
   /// @param stall time without a commit on a key after which its queue is not waited for
-  HotKeys(Duration stall) {
+  public HotKeys(Duration stall) {
     this.stall = stall;
   }
 
@@ -62,15 +62,15 @@ final class HotKeys {
   private record Place(Line line, CountDownLatch turn) {}
 
   /// Those of these keys for which transactions queue.
-  synchronized Collection<String> among(Collection<String> keys) {
+  public synchronized Collection<String> among(Collection<String> keys) {
     return keys.stream().filter(lines::containsKey).toList();
   }
 
   /// The turns of one transaction. For one thread.
-  final class Turns implements AutoCloseable {
+  public final class Turns implements AutoCloseable {
     private final SortedMap<String, Place> places = new TreeMap<>();
 
-    boolean covers(Collection<String> keys) {
+    public boolean covers(Collection<String> keys) {
       return places.keySet().containsAll(keys);
     }
 
@@ -79,7 +79,7 @@ final class HotKeys {
     /// @param known what keys hold; it is replaced by what others pass on, if there was a wait
     /// @return false, with no turn, when a queue has stalled, or an outer transaction of this
     ///   thread has turns: it might wait for those, or for a thread that does
-    boolean await(SortedSet<String> keys, Map<String, Optional<KvItem>> known)
+    public boolean await(SortedSet<String> keys, Map<String, Optional<KvItem>> known)
         throws InterruptedException {
       close();
       if (HELD.get() != null) {
@@ -149,7 +149,7 @@ final class HotKeys {
     ///
     /// @param known what the keys hold after it
     /// @param nanos how long it took
-    void committed(Map<String, Optional<KvItem>> known, long nanos) {
+    public void committed(Map<String, Optional<KvItem>> known, long nanos) {
       synchronized (HotKeys.this) {
         places.forEach(
             (key, place) -> {

@@ -1,0 +1,7 @@
+/// Explains where the time of a write went, on all replicas.
+///
+/// Invariant: this package never delays a write: a trace is assembled after its write has ended.
+@NullMarked
+package dev.dcore.node.tracing;
+
+import org.jspecify.annotations.NullMarked;
