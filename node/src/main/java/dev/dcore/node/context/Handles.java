@@ -1,0 +1,40 @@
+package dev.dcore.node.context;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.KeptLease;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.TextKeyValues;
+import java.util.Set;
+
+/// The constructors of the public handles and exceptions. These types are in the exported root
+/// package and hide their constructors from users, so features and the client make them here.
+public abstract class Handles {
+  /// A class of its own, so that the factory is loaded after its superclass.
+  private static final class Root {
+    static final Handles FACTORY = load();
+
+    private static Handles load() {
+      try {
+        var constructor = Class.forName("dev.dcore.node.HandleFactory").getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return (Handles) constructor.newInstance();
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("the root package has no factory of handles", e);
+      }
+    }
+  }
+
+  protected Handles() {}
+
+  public static Handles make() {
+    return Root.FACTORY;
+  }
+
+  public abstract GroupFailed groupFailed(String sentence, boolean indeterminate);
+
+  public abstract KeyValues keyValues(KvStore store);
+
+  /// @param leases collects the leases that are kept alive, for the owner to revoke when it closes
+  public abstract TextKeyValues textKeyValues(KeyValues bytes, Set<KeptLease> leases);
+}

@@ -1,0 +1,85 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Group;
+import dev.dcore.node.context.Handles;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// The store as a member reaches it. Only a member can [#watch] a state machine, so a client's
+/// waits run at its agent.
+public final class LocalStorePort implements StorePort {
+  private final Group group;
+  private final Function<GroupRequest, CompletableFuture<GroupAnswer>> replica;
+  private final Map<String, Function<byte[], String>> guards = new ConcurrentHashMap<>();
+
+  /// @param replica sends a request to this node's replica of the group
+  public LocalStorePort(
+      Group group, Function<GroupRequest, CompletableFuture<GroupAnswer>> replica) {
+    this.group = group;
+    this.replica = replica;
+  }
+
+  /// Checks each command of a state machine before it is submitted, also those of clients.
+  ///
+  /// @param refusal why a command is refused, in one sentence, or empty
+  public void guard(String machine, Function<byte[], String> refusal) {
+    guards.put(machine, refusal);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> submit(String machine, byte[] command) {
+    String refusal = guards.getOrDefault(machine, _ -> "").apply(command);
+    return refusal.isEmpty()
+        ? group.submit(addressed(machine, command))
+        : CompletableFuture.failedFuture(Handles.make().groupFailed(refusal, false));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level) {
+    return group.ask(addressed(machine, query), level);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> askLeader(String machine, byte[] question) {
+    return group.askLeader(addressed(machine, question));
+  }
+
+  private static byte[] addressed(String machine, byte[] request) {
+    return machine.equals(KEYS) ? request : NamedMachines.request(machine, request);
+  }
+
+  /// Begins to collect the notices that a state machine gives under a name.
+  public Notices watch(String machine, String name) {
+    byte[] watched = addressed(machine, name.getBytes(StandardCharsets.UTF_8));
+    return new Notices(replica.apply(new GroupRequest.Watch(watched)));
+  }
+
+  /// A watch in this node's replica.
+  public final class Notices implements AutoCloseable {
+    private final CompletableFuture<Long> watch;
+
+    private Notices(CompletableFuture<GroupAnswer> opened) {
+      this.watch = opened.thenApply(answer -> ((GroupAnswer.Watching) answer).watch());
+    }
+
+    /// @return done when there are notices; fails on a node without a replica
+    public CompletableFuture<List<byte[]>> next() {
+      return watch
+          .thenCompose(id -> replica.apply(new GroupRequest.TakeNotices(id)))
+          .thenApply(answer -> ((GroupAnswer.Noticed) answer).notices());
+    }
+
+    @Override
+    public void close() {
+      var _ = watch.thenCompose(id -> replica.apply(new GroupRequest.EndWatch(id)));
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.GroupFailed;
+import java.util.concurrent.CompletableFuture;
+
+/// The state machines of the replicated store, as a member or a client reaches them. A handle that
+/// is written against this port works for both. Thread-safe.
+///
+/// Futures fail with [GroupFailed], or with `IllegalStateException` when the node or the client is
+/// closed. The name of a machine is [#KEYS] for the keys and values.
+public interface StorePort {
+  /// Names the state machine that has no name.
+  String KEYS = "";
+
+  /// Executes a command at most once.
+  ///
+  /// @return the machine's answer, when the command is durable on a majority
+  CompletableFuture<byte[]> submit(String machine, byte[] command);
+
+  /// Reads the machine's state.
+  CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level);
+
+  /// Asks the machine's companion on the leader, perhaps more than once.
+  CompletableFuture<byte[]> askLeader(String machine, byte[] question);
+}
