@@ -2,6 +2,7 @@ import org.jspecify.annotations.NullMarked;
 
 /// The real world: threads, sockets, files, clocks and entropy behind the kernel's ports.
 @NullMarked
+@SuppressWarnings("module") // The modules that packages are exported to are compiled later.
 module dev.dcore.io {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
@@ -24,6 +25,10 @@ module dev.dcore.io {
   exports dev.dcore.io.http;
   exports dev.dcore.io.identity;
   exports dev.dcore.io.persistence;
+  exports dev.dcore.io.retry to
+      dev.dcore.adapters,
+      dev.dcore.cli,
+      dev.dcore.node;
   exports dev.dcore.io.runtime;
 
   uses dev.dcore.io.coordinators.KvConnector;

@@ -22,6 +22,7 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.consensus;
   exports dev.dcore.kernel.coordinators;
   exports dev.dcore.kernel.delivery;
+  exports dev.dcore.kernel.errors;
   exports dev.dcore.kernel.founding;
   exports dev.dcore.kernel.identity;
   exports dev.dcore.kernel.letters;

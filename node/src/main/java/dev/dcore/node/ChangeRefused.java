@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 
 /// A change of the [Configuration] did not take effect, because a member refused it or another
 /// change came first. Nothing was changed.
@@ -9,8 +10,8 @@ public final class ChangeRefused extends KvStoreFailed {
   private final String member;
   private final String reason;
 
-  ChangeRefused(String member, String reason, String sentence) {
-    super(sentence, false);
+  public ChangeRefused(String member, String reason, String sentence) {
+    super(ErrorCode.CONFLICT, sentence);
     this.member = member;
     this.reason = reason;
   }

@@ -1,18 +1,17 @@
 package dev.dcore.node;
 
-/// The group did not do what it was asked for; the message says why in one sentence.
-public final class GroupFailed extends Exception {
-  private static final long serialVersionUID = 1;
-  private final boolean indeterminate;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 
-  GroupFailed(String sentence, boolean indeterminate) {
-    super(sentence);
-    this.indeterminate = indeterminate;
+/// The group did not do what it was asked for; the message says why in one sentence.
+public final class GroupFailed extends DcoreException {
+  private static final long serialVersionUID = 1;
+
+  public GroupFailed(ErrorCode code, String sentence) {
+    super(code, sentence);
   }
 
-  /// Whether it may have been done all the same, or may still be. Else it was not done, and never
-  /// will be.
-  public boolean indeterminate() {
-    return indeterminate;
+  GroupFailed(String sentence, boolean indeterminate) {
+    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
   }
 }

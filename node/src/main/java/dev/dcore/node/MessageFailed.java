@@ -1,17 +1,17 @@
 package dev.dcore.node;
 
-/// A message was not delivered or not answered; the message says why in one sentence.
-public final class MessageFailed extends Exception {
-  private static final long serialVersionUID = 1;
-  private final boolean indeterminate;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 
-  MessageFailed(String sentence, boolean indeterminate) {
-    super(sentence);
-    this.indeterminate = indeterminate;
+/// A message was not delivered or not answered; the message says why in one sentence.
+public final class MessageFailed extends DcoreException {
+  private static final long serialVersionUID = 1;
+
+  public MessageFailed(ErrorCode code, String sentence) {
+    super(code, sentence);
   }
 
-  /// Whether it may have been handled all the same. Else it was not, and never will be.
-  public boolean indeterminate() {
-    return indeterminate;
+  MessageFailed(String sentence, boolean indeterminate) {
+    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
   }
 }

@@ -1,17 +1,19 @@
 package dev.dcore.node;
 
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.util.concurrent.ExecutionException;
 
 /// A node cannot start or go on. The message is one sentence that says what to do.
-public final class NodeFailed extends Exception {
+public final class NodeFailed extends DcoreException {
   private static final long serialVersionUID = 1;
 
   public NodeFailed(String message) {
-    super(message);
+    super(ErrorCode.FAILED_PRECONDITION, message);
   }
 
   public NodeFailed(String message, Throwable cause) {
-    super(message, cause);
+    super(ErrorCode.FAILED_PRECONDITION, message, cause);
   }
 
   /// Why a future of the node failed, in the node's own words where it has said why.

@@ -1,18 +1,18 @@
 package dev.dcore.io.coordinators;
 
-/// A store did not do what it was asked for; the message says why in one sentence.
-public class KvStoreFailed extends Exception {
-  private static final long serialVersionUID = 1;
-  private final boolean indeterminate;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 
-  public KvStoreFailed(String sentence, boolean indeterminate) {
-    super(sentence);
-    this.indeterminate = indeterminate;
+/// A store did not do what it was asked for; the message says why in one sentence.
+public class KvStoreFailed extends DcoreException {
+  private static final long serialVersionUID = 1;
+
+  public KvStoreFailed(ErrorCode code, String sentence) {
+    super(code, sentence);
   }
 
-  /// Whether it may have been done all the same, or may still be. Else it was not done, and never
-  /// will be.
-  public boolean indeterminate() {
-    return indeterminate;
+  /// A failure with the code [ErrorCode#INDETERMINATE], or else [ErrorCode#FAILED_PRECONDITION].
+  public KvStoreFailed(String sentence, boolean indeterminate) {
+    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
   }
 }

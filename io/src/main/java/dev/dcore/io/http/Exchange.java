@@ -107,7 +107,7 @@ final class Exchange implements Runnable {
       return handler.answer(new Request(head, this));
     } catch (RequestRefused e) {
       allowed = e.allowed();
-      return handler.refusal(e.status(), e.sentence());
+      return handler.refusal(e.status(), e.code(), e.sentence());
     } catch (RuntimeException e) {
       LOG.warn("a request failed", e);
       return handler.refusal(500, "the agent failed to answer; see its log");

@@ -1,23 +1,35 @@
 package dev.dcore.io.http;
 
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.util.Collection;
 
 /// A request that is answered with an error.
-public class RequestRefused extends Exception {
+public class RequestRefused extends Exception implements Coded {
   private static final long serialVersionUID = 1;
   private final int status;
+  private final ErrorCode code;
 
   /// The header `Allow`, or empty.
   private final String allowed;
 
+  /// A refusal with the code that the status implies ([#codeOf]).
+  ///
   /// @param status of HTTP, 400 or above
   public RequestRefused(int status, String sentence) {
-    this(status, sentence, "");
+    this(status, codeOf(status), sentence);
   }
 
-  private RequestRefused(int status, String sentence, String allowed) {
+  /// @param status of HTTP, 400 or above
+  public RequestRefused(int status, ErrorCode code, String sentence) {
+    this(status, code, sentence, "");
+  }
+
+  private RequestRefused(int status, ErrorCode code, String sentence, String allowed) {
     super(sentence);
     this.status = status;
+    this.code = code;
     this.allowed = allowed;
   }
 
@@ -27,7 +39,36 @@ public class RequestRefused extends Exception {
   public static RequestRefused methodNotAllowed(String path, Collection<String> methods) {
     String allowed = String.join(", ", methods);
     String sentence = path + " takes " + allowed.replaceFirst(", (\\w+)$", " and $1") + " only";
-    return new RequestRefused(405, sentence, allowed);
+    return new RequestRefused(405, codeOf(405), sentence, allowed);
+  }
+
+  /// Passes on the failure of a call to the cluster, with its code: 500 when it is indeterminate,
+  /// and otherwise 409.
+  public static RequestRefused of(DcoreException failure) {
+    return failure.indeterminate()
+        ? new RequestRefused(500, "it is not known whether it was done: " + failure.sentence())
+        : new RequestRefused(409, failure.code(), failure.sentence());
+  }
+
+  /// The code of an error that has only a status, such as the answer of an agent of release 0.2.
+  public static ErrorCode codeOf(int status) {
+    return switch (status) {
+      case 401 -> ErrorCode.UNAUTHENTICATED;
+      case 403 -> ErrorCode.PERMISSION_DENIED;
+      case 404 -> ErrorCode.NOT_FOUND;
+      case 408 -> ErrorCode.TIMEOUT;
+      case 409 -> ErrorCode.FAILED_PRECONDITION;
+      case 413, 414, 431 -> ErrorCode.LIMIT_EXCEEDED;
+      case 429 -> ErrorCode.OVERLOADED;
+      case 501, 505 -> ErrorCode.UNSUPPORTED;
+      case 503 -> ErrorCode.UNAVAILABLE;
+      default -> status < 500 ? ErrorCode.INVALID_ARGUMENT : ErrorCode.INDETERMINATE;
+    };
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
   }
 
   final String allowed() {

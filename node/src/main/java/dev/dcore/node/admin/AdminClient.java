@@ -1,6 +1,9 @@
 package dev.dcore.node.admin;
 
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -101,13 +104,25 @@ public record AdminClient(
   }
 
   /// An answer with an error's status.
-  public static final class Refused extends IOException {
+  public static final class Refused extends IOException implements Coded {
     private static final long serialVersionUID = 1;
     private final int status;
+    private final ErrorCode code;
 
-    Refused(int status, String sentence) {
+    /// An error without a code has the one that its status implies.
+    public Refused(int status, String sentence) {
+      this(status, RequestRefused.codeOf(status), sentence);
+    }
+
+    public Refused(int status, ErrorCode code, String sentence) {
       super(sentence);
       this.status = status;
+      this.code = code;
+    }
+
+    @Override
+    public ErrorCode code() {
+      return code;
     }
 
     public int status() {
@@ -469,7 +484,10 @@ public record AdminClient(
 
   private static Refused refused(Head head, String body) {
     try {
-      return new Refused(head.status, JsonObject.parse(body).text("error"));
+      JsonObject json = JsonObject.parse(body);
+      ErrorCode code =
+          ErrorCode.named(json.textOrNull("code")).orElse(RequestRefused.codeOf(head.status));
+      return new Refused(head.status, code, json.text("error"));
     } catch (IOException _) {
       return new Refused(head.status, "the agent answered with status " + head.status);
     }

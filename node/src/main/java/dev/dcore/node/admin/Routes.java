@@ -1,15 +1,14 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
-import dev.dcore.node.EventRefused;
-import dev.dcore.node.GroupFailed;
-import dev.dcore.node.MessageFailed;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Node;
-import dev.dcore.node.StoreFailed;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import dev.dcore.node.WriteTraces;
 import dev.dcore.node.monitoring.AgentMetrics;
@@ -30,7 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of an admin API: JSON over HTTP, see `docs/admin-api.md`. Each request carries
-/// `Authorization: Bearer TOKEN`, and its token a [Role]. An error is `{error}` with one sentence.
+/// `Authorization: Bearer TOKEN`, and its token a [Role]. An error is `{error, code}`: one
+/// sentence, and an [ErrorCode].
 ///
 /// A class registers those that it implements, in its constructor, and is one line in the list of
 /// [AdminServer] or an argument of [dev.dcore.node.agent.Agent#start]:
@@ -260,7 +260,12 @@ public final class Routes implements RequestHandler, AutoCloseable {
 
   @Override
   public Answer refusal(int status, String sentence) {
-    return json(status, new JsonObject().with("error", sentence));
+    return refusal(status, RequestRefused.codeOf(status), sentence);
+  }
+
+  @Override
+  public Answer refusal(int status, ErrorCode code, String sentence) {
+    return json(status, new JsonObject().with("error", sentence).with("code", code.name()));
   }
 
   /// The agent that serves these routes.
@@ -350,14 +355,13 @@ public final class Routes implements RequestHandler, AutoCloseable {
     } catch (CompletionException e) {
       Throwable cause = e.getCause();
       throw switch (cause) {
-        case GroupFailed failed -> failed(failed, failed.indeterminate());
-        case KvStoreFailed failed -> failed(failed, failed.indeterminate());
-        case StoreFailed failed -> failed(failed, failed.indeterminate());
-        case MessageFailed failed -> failed(failed, failed.indeterminate());
-        case EventRefused refused -> failed(refused, false);
+        case NodeFailed _ -> new RequestRefused(503, "the node is stopping");
+        case DcoreException failed -> RequestRefused.of(failed);
+        case TooManyRequests many ->
+            new RequestRefused(503, many.code(), String.valueOf(many.getMessage()));
         case NoSuchElementException none ->
             new RequestRefused(404, String.valueOf(none.getMessage()));
-        // It stops, or has too much to do already.
+        // The node is stopping.
         case IllegalStateException why -> new RequestRefused(503, String.valueOf(why.getMessage()));
         case null, default -> new RequestRefused(503, "the node is stopping");
       };

@@ -1,20 +1,36 @@
 package dev.dcore.node.client;
 
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// No agent did what was asked; the message says why in one sentence.
-public final class ClientFailed extends IOException {
+public final class ClientFailed extends IOException implements Coded {
   private static final long serialVersionUID = 1;
-  private final boolean indeterminate;
+  private final ErrorCode code;
 
-  ClientFailed(String sentence, boolean indeterminate, @Nullable Throwable cause) {
+  public ClientFailed(ErrorCode code, String sentence, @Nullable Throwable cause) {
     super(sentence, cause);
-    this.indeterminate = indeterminate;
+    this.code = code;
   }
 
-  /// Whether it may have been done all the same. Else it was not, and never will be.
+  ClientFailed(String sentence, boolean indeterminate, @Nullable Throwable cause) {
+    this(
+        indeterminate
+            ? ErrorCode.INDETERMINATE
+            : cause instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE,
+        sentence,
+        cause);
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
+  }
+
+  /// Whether the call may have taken effect, or may still. Otherwise it had none, and never will.
   public boolean indeterminate() {
-    return indeterminate;
+    return code.indeterminate();
   }
 }

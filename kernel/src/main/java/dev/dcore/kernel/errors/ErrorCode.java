@@ -1,0 +1,108 @@
+package dev.dcore.kernel.errors;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Why a call failed. Branch on the code: the message is for people, and its wording may change.
+///
+/// JSON errors carry the constant's name in the field `code`. Later releases may add codes, so give
+/// a `switch` a `default`. The table is in `docs/errors.md`.
+public enum ErrorCode {
+  /// The request is malformed, or an argument is not allowed, whatever the cluster's state.
+  INVALID_ARGUMENT(1),
+
+  /// The token or certificate is missing, unknown or expired.
+  UNAUTHENTICATED(2),
+
+  /// The caller is known, but its role does not allow the call.
+  PERMISSION_DENIED(3),
+
+  /// The key, member, lease, handler or other thing that the call names does not exist.
+  NOT_FOUND(4),
+
+  /// Another caller came first: the name is taken, or what the call relied on has changed.
+  CONFLICT(5),
+
+  /// The cluster's state or setup does not allow the call. The message says what to change.
+  FAILED_PRECONDITION(6),
+
+  /// The revision or position is older than the history that is retained.
+  COMPACTED(7),
+
+  /// The request exceeds a limit on size or number.
+  LIMIT_EXCEEDED(8),
+
+  /// The store has reached its quota, or its disk is full.
+  STORE_FULL(9),
+
+  /// The coordinator, or a member's release, does not support the call.
+  UNSUPPORTED(10),
+
+  /// Too many requests are in flight.
+  OVERLOADED(11),
+
+  /// There is no leader or no majority, or the node that is needed is unreachable or stopping.
+  UNAVAILABLE(12),
+
+  /// The wait ended before the call took effect, and it will not take effect later.
+  TIMEOUT(13),
+
+  /// The call may have taken effect, or may still: its answer was lost or came too late, or its
+  /// handler failed.
+  INDETERMINATE(14);
+
+  private final int number;
+
+  ErrorCode(int number) {
+    this.number = number;
+  }
+
+  /// Whether the call may have taken effect. Otherwise it had none, and never will.
+  public boolean indeterminate() {
+    return this == INDETERMINATE;
+  }
+
+  /// Whether the same call is safe to repeat, and may succeed after a backoff. After
+  /// [#INDETERMINATE] only an idempotent call is safe to repeat, which the caller has to judge.
+  public boolean retryable() {
+    return this == OVERLOADED || this == UNAVAILABLE || this == TIMEOUT;
+  }
+
+  /// The code in messages between nodes. It is positive and never changes.
+  public int number() {
+    return number;
+  }
+
+  /// Empty for a number that this release does not know.
+  public static Optional<ErrorCode> numbered(long number) {
+    for (ErrorCode code : values()) {
+      if (code.number == number) {
+        return Optional.of(code);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Empty for a name that this release does not know.
+  public static Optional<ErrorCode> named(@Nullable String name) {
+    for (ErrorCode code : values()) {
+      if (code.name().equals(name)) {
+        return Optional.of(code);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The code of a failure, also of one that a future has wrapped. A failure without a code is
+  /// [#INDETERMINATE], since nothing is known about its effect.
+  public static ErrorCode of(@Nullable Throwable failure) {
+    return switch (failure) {
+      case Coded coded -> coded.code();
+      case CompletionException wrapped -> of(wrapped.getCause());
+      case ExecutionException wrapped -> of(wrapped.getCause());
+      case null, default -> INDETERMINATE;
+    };
+  }
+}
