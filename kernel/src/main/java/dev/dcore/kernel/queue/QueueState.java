@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// i queue 00 id                 number:8 of the job with this id
 /// f slot:4                      the key of an id whose job is finished
 /// n                             slot:4 for the next of those
+/// l                             number:8 of the last job that did not get its position as number
 /// ```
 ///
 /// Ids of finished jobs take turns in [#FINISHED_IDS] slots, so that their memory is bounded.
@@ -44,6 +45,7 @@ final class QueueState {
   private static final byte ID = 'i';
   private static final byte FINISHED = 'f';
   private static final byte[] NEXT_SLOT = {'n'};
+  private static final byte[] LAST_NUMBER = {'l'};
 
   /// Of a place in the order: last, due, number.
   private static final int PLACE_BYTES = 1 + 2 * Long.BYTES;
@@ -172,8 +174,16 @@ final class QueueState {
 
   // ---------------------------------------------------------------------------------------- writes
 
+  /// A job's number is the position of its put. A transaction can put several at one position: then
+  /// numbers run ahead until the positions have caught up.
+  private long nextNumber() {
+    byte[] last = state.get(LAST_NUMBER);
+    long least = state.position() + (state.written().isEmpty() ? 0 : 1);
+    return last == null ? least : Math.max(least, Bytes.getLong(last, 0) + 1);
+  }
+
   QueueAnswer put(QueueCommand.Put put) {
-    long number = state.position();
+    long number = nextNumber();
     if (!put.id().isEmpty()) {
       byte[] key = id(put.queue(), put.id());
       byte[] known = state.get(key);
@@ -181,6 +191,9 @@ final class QueueState {
         return new QueueAnswer.Added(Bytes.getLong(known, 0), false);
       }
       var _ = state.overwrite(key, Bytes.ofLong(number));
+    }
+    if (number > state.position()) {
+      var _ = state.overwrite(LAST_NUMBER, Bytes.ofLong(number));
     }
     long now = state.nowNanos();
     write(

@@ -17,6 +17,9 @@ public final class KvMessages {
   /// The type of [KvAddition], which came with version 3. No [KvMutation] may have it.
   static final int ADD = 11;
 
+  /// The type of [StoreTransaction], which came with the same version.
+  static final int TRANSACT = 12;
+
   private static final EnumCodes<KvCompare.Target> TARGETS =
       EnumCodes.of(
           KvCompare.Target.VALUE,
@@ -118,6 +121,23 @@ public final class KvMessages {
 
   public static final MessageTable.Typed<KvAddition> ADDITIONS =
       new MessageTable.Builder<KvAddition>().plain(ADD, "add", KvAddition.class).typed();
+
+  private static final RecordCodec<StoreTransaction.Step> NAMED_STEP =
+      RecordCodec.<StoreTransaction.Step>of("step of a state machine")
+          .bytes(1, StoreTransaction.Step::command)
+          .bytes(2, StoreTransaction.Step::required)
+          .build(in -> new StoreTransaction.Step(in.bytes(1), in.bytes(2)));
+
+  public static final MessageTable.Typed<StoreTransaction> TRANSACTIONS =
+      new MessageTable.Builder<StoreTransaction>()
+          .add(
+              TRANSACT,
+              StoreTransaction.class,
+              RecordCodec.<StoreTransaction>of("transaction of the store")
+                  .record(1, TXN, StoreTransaction::keys)
+                  .list(2, NAMED_STEP, StoreTransaction::steps)
+                  .build(in -> new StoreTransaction(in.record(1, TXN), in.list(2, NAMED_STEP))))
+          .typed();
 
   private static final RecordCodec<KvQuery.Get> GET_AT =
       RecordCodec.<KvQuery.Get>of("get at")

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.store.ReplicatedState.KeySpace;
+import dev.dcore.kernel.transport.MalformedFrame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -50,10 +51,48 @@ public final class NamedMachines implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    if (StoreTransaction.isIn(command)) {
+      return apply(
+          KvMessages.TRANSACTIONS.decodeOrThrow(command, "a transaction", UnknownCommand::new),
+          state);
+    }
     Request request = Request.of(command);
     if (request == null) {
       return keyValues.apply(command, state);
     }
+    StateWriter its = writerOf(request, state);
+    byte[] result = apply(request, its, state);
+    state.add(request.keys(), its);
+    return result;
+  }
+
+  private byte[] apply(StoreTransaction transaction, StateWriter state) throws UnknownCommand {
+    byte[] decided = keyValues.apply(KvMessages.MUTATIONS.encode(transaction.keys()), state);
+    KvAnswer answer = KvMessages.ANSWERS.decodeOrThrow(decided, "an answer", UnknownCommand::new);
+    if (!(answer instanceof KvAnswer.Decided outcome && outcome.succeeded())) {
+      return decided;
+    }
+    // One writer for each state machine, so that its later steps see its earlier ones.
+    SortedMap<String, StateWriter> writers = new TreeMap<>();
+    for (StoreTransaction.Step step : transaction.steps()) {
+      Request request = Request.named(step.command());
+      StateWriter its = writers.computeIfAbsent(request.name, _ -> writerOf(request, state));
+      byte[] result = apply(request, its, state);
+      if (step.required().length > 0 && !Arrays.equals(result, step.required())) {
+        state.discard();
+        return new byte[0];
+      }
+    }
+    writers.forEach((name, its) -> state.add(Request.keys(name), its));
+    return decided;
+  }
+
+  private static StateWriter writerOf(Request request, StateWriter state) {
+    return state.of(request.keys(), Math.max(1, request.version(state)));
+  }
+
+  /// @param its the writer of the request's state machine
+  private byte[] apply(Request request, StateWriter its, StateWriter state) throws UnknownCommand {
     StateMachine machine = named.get(request.name);
     if (machine == null) {
       throw new UnknownCommand(request.absent("this node"));
@@ -65,9 +104,7 @@ public final class NamedMachines implements StateMachine {
               + request.name
               + "\" than this node knows: start it with the newer program");
     }
-    StateWriter its = state.of(request.keys(), Math.max(1, before));
     byte[] result = machine.apply(request.body, its);
-    state.add(request.keys(), its);
     int version = machine.versionOf(request.body);
     if (version > before) {
       var _ = state.overwrite(request.versionKey(), ByteBuffer.allocate(4).putInt(version).array());
@@ -90,10 +127,31 @@ public final class NamedMachines implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
-    Request request = Request.of(command);
-    if (request == null) {
-      return keyValues.refusal(command, state);
+    if (StoreTransaction.isIn(command)) {
+      try {
+        return refusal(KvMessages.TRANSACTIONS.decode(command), state);
+      } catch (MalformedFrame e) {
+        return "a transaction cannot be read: " + e.reason();
+      }
     }
+    Request request = Request.of(command);
+    return request == null ? keyValues.refusal(command, state) : refusal(request, state);
+  }
+
+  private String refusal(StoreTransaction transaction, StateReader state) {
+    int steps = transaction.steps().size();
+    if (steps > StoreTransaction.STEPS_MAX) {
+      return "the transaction has %s jobs and messages; the limit is %s"
+          .formatted(steps, StoreTransaction.STEPS_MAX);
+    }
+    String refusal = keyValues.refusal(KvMessages.MUTATIONS.encode(transaction.keys()), state);
+    for (int i = 0; i < steps && refusal.isEmpty(); i++) {
+      refusal = refusal(Request.named(transaction.steps().get(i).command()), state);
+    }
+    return refusal;
+  }
+
+  private String refusal(Request request, StateReader state) {
     StateMachine machine = named.get(request.name);
     if (machine == null) {
       return request.absent("the leader");
@@ -203,6 +261,12 @@ public final class NamedMachines implements StateMachine {
           : new Request(
               new String(bytes, 2, end - 2, StandardCharsets.US_ASCII),
               Arrays.copyOfRange(bytes, end, bytes.length));
+    }
+
+    /// As [#of], of bytes that may not be for keys and values.
+    static Request named(byte[] bytes) {
+      Request request = of(bytes);
+      return request == null ? new Request("", bytes) : request;
     }
 
     KeySpace keys() {

@@ -23,6 +23,13 @@ class StoreBytesTest {
     }
     check("kv-mutation-", KvMessages.MUTATIONS, StoreSamples.mutations());
     check("kv-", KvMessages.ADDITIONS, Map.of("add", new KvAddition(new byte[] {'k'}, -300)));
+    KvMutation.Txn keys =
+        new KvMutation.Txn(List.of(), List.of(KvOp.Delete.of(new byte[] {'k'})), List.of());
+    StoreTransaction.Step step = new StoreTransaction.Step(new byte[] {0, 1, 'q'}, new byte[] {4});
+    check(
+        "kv-",
+        KvMessages.TRANSACTIONS,
+        Map.of("store-transaction", new StoreTransaction(keys, List.of(step))));
     check("kv-query-", KvMessages.QUERIES, StoreSamples.queries());
     check("kv-answer-", KvMessages.ANSWERS, StoreSamples.answers());
     for (Map.Entry<String, ClientMessage> each : StoreSamples.clientMessages().entrySet()) {

@@ -1,0 +1,26 @@
+package dev.dcore.kernel.store;
+
+import java.util.List;
+
+/// A transaction of keys together with commands to the [NamedMachines] of the same store, as one
+/// entry of the log: all of it takes effect, or none. It came with version 3 of the store.
+///
+/// The steps run only when the comparisons of `keys` hold. The answer is the [KvAnswer] of `keys`,
+/// or is empty when a step did not give its required answer.
+public record StoreTransaction(KvMutation.Txn keys, List<Step> steps) {
+  /// Some milliseconds of a replica's loop.
+  static final int STEPS_MAX = 1_000;
+
+  /// @param command a [NamedMachines#request]
+  /// @param required the answer without which the transaction is aborted; empty for any
+  public record Step(byte[] command, byte[] required) {}
+
+  public StoreTransaction {
+    steps = List.copyOf(steps);
+  }
+
+  /// Whether these bytes are meant as such a command.
+  static boolean isIn(byte[] command) {
+    return command.length > 0 && command[0] == KvMessages.TRANSACT;
+  }
+}
