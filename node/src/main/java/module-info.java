@@ -23,6 +23,8 @@ module dev.dcore.node {
   exports dev.dcore.node.junit;
   exports dev.dcore.node.monitoring;
   exports dev.dcore.node.storage;
+  exports dev.dcore.node.context to
+      dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class AnswerSource {
       ended = true;
       failure = failure.isEmpty() ? reason : failure;
       notifyAll();
-      boolean _ = Monitors.await(this, idle.toNanos(), () -> closed);
+      boolean _ = Scheduler.SYSTEM.await(this, idle.toNanos(), () -> closed);
     }
     close("it was not read to its end");
   }
@@ -86,7 +87,7 @@ final class AnswerSource {
   }
 
   private synchronized void add(byte[] answer) throws IOException, InterruptedException {
-    if (!Monitors.await(
+    if (!Scheduler.SYSTEM.await(
         this, idle.toNanos(), () -> closed || bytes == 0 || bytes + answer.length <= BYTES_MAX)) {
       throw new IOException("its reader took nothing for " + idle.toSeconds() + " s");
     }
@@ -99,7 +100,7 @@ final class AnswerSource {
   /// call may ask for the same turn meanwhile, when the connection of this one broke.
   synchronized AnswerBatch next(long askedTurn, long waitNanos) throws InterruptedException {
     boolean _ =
-        Monitors.await(
+        Scheduler.SYSTEM.await(
             this, waitNanos, () -> askedTurn <= turn || !ready.isEmpty() || ended || closed);
     if (askedTurn > turn) {
       last = new AnswerBatch(ready, ended || closed, failure);

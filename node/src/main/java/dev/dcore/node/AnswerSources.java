@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ final class AnswerSources {
     }
     long id = ThreadLocalRandom.current().nextLong();
     open.put(id, source);
-    Deliveries.CALLBACKS.execute(
+    Scheduler.SYSTEM.execute(
         () -> {
           try {
             source.run();

@@ -6,6 +6,7 @@ import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.Request;
 import dev.dcore.kernel.applications.Supervisor.Run;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -103,7 +104,7 @@ public final class ApplicationContext {
   ///
   /// @return false when one still runs
   boolean awaitThreads(long nanos) throws InterruptedException {
-    return Monitors.await(this, nanos, threads::isEmpty);
+    return Scheduler.SYSTEM.await(this, nanos, threads::isEmpty);
   }
 
   private synchronized void onThreadEnd() {

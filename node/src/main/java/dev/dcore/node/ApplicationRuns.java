@@ -5,6 +5,8 @@ import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.applications.Supervisor.Effect;
 import dev.dcore.kernel.applications.Supervisor.Run;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -172,7 +174,8 @@ final class ApplicationRuns {
     while (true) {
       try {
         boolean _ =
-            Monitors.await(this, Long.MAX_VALUE, () -> closed || supervisor.status().isEmpty());
+            Scheduler.SYSTEM.await(
+                this, Long.MAX_VALUE, () -> closed || supervisor.status().isEmpty());
         return;
       } catch (InterruptedException _) {
         cutShort(_ -> true);
@@ -210,7 +213,7 @@ final class ApplicationRuns {
       slots.clear();
       notifyAll();
     }
-    left.forEach(each -> Deliveries.CALLBACKS.execute(() -> stop(each.run, each.context)));
+    left.forEach(each -> Scheduler.SYSTEM.execute(() -> stop(each.run, each.context)));
   }
 
   // ------------------------------------------------------------------------------------------ runs
@@ -244,7 +247,8 @@ final class ApplicationRuns {
 
   /// The run, when it has begun; waits while it starts.
   synchronized ApplicationRun get(Run run) throws InterruptedException, ResourceRequest.Unhandled {
-    boolean _ = Monitors.await(this, PATIENCE.toNanos(), () -> closed || running(run) != null);
+    boolean _ =
+        Scheduler.SYSTEM.await(this, PATIENCE.toNanos(), () -> closed || running(run) != null);
     ApplicationRun running = running(run);
     if (running == null) {
       Supervisor.Status status = supervisor.status().get(run);
@@ -282,7 +286,7 @@ final class ApplicationRuns {
       notifyAll();
     }
     for (Effect effect : effects) {
-      Deliveries.CALLBACKS.execute(
+      Scheduler.SYSTEM.execute(
           () -> {
             switch (effect) {
               case Effect.Begin(Run run) -> begin(run);
@@ -316,7 +320,7 @@ final class ApplicationRuns {
                 List<Effect> effects = new ArrayList<>(supervisor.onBegun(run, now));
                 Throwable failure = slot.failure;
                 if (failure != null) {
-                  effects.addAll(supervisor.onFailed(run, Deliveries.lineOf(failure), now));
+                  effects.addAll(supervisor.onFailed(run, Failures.lineOf(failure), now));
                 }
                 return effects;
               });
@@ -330,7 +334,7 @@ final class ApplicationRuns {
           step(
               now -> {
                 slot.context = null;
-                return supervisor.onFailed(run, Deliveries.lineOf(e), now);
+                return supervisor.onFailed(run, Failures.lineOf(e), now);
               });
     }
   }
@@ -348,7 +352,7 @@ final class ApplicationRuns {
                 slot.failure = why;
                 return List.of();
               }
-              return supervisor.onFailed(context.run(), Deliveries.lineOf(why), now);
+              return supervisor.onFailed(context.run(), Failures.lineOf(why), now);
             });
   }
 
@@ -399,7 +403,7 @@ final class ApplicationRuns {
         };
     try {
       boolean _ =
-          Deliveries.supply(() -> context.call(stop)).get(stopNanos(), TimeUnit.NANOSECONDS);
+          Scheduler.SYSTEM.supply(() -> context.call(stop)).get(stopNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the application {} does not end as it should", context.run(), e);
     }

@@ -6,6 +6,8 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +131,7 @@ final class Arrivals implements Messenger.Application {
     switch (letter.name()) {
       // It waits for answers, and must not wait for other messages.
       case AnswerBatch.Next.NAME ->
-          Deliveries.CALLBACKS.execute(() -> answer(answerTo, sources.next(from, letter.body())));
+          Scheduler.SYSTEM.execute(() -> answer(answerTo, sources.next(from, letter.body())));
       case AnswerBatch.Begin.NAME -> {
         try {
           AnswerBatch.Begin begin = AnswerBatch.read(AnswerBatch.Begin.CODEC, letter.body());
@@ -160,7 +162,7 @@ final class Arrivals implements Messenger.Application {
           }
         };
     if (beside.contains(name)) {
-      Deliveries.CALLBACKS.execute(task);
+      Scheduler.SYSTEM.execute(task);
     } else if (!mailboxes.add(from.id(), letter.body().length, false, task)) {
       answer(answerTo, new Outcome.Rejected("too many messages of this member wait there"));
     }

@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.node.context.Failures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ final class AuthorityChange {
             node.messages().request(member, SUBJECT, body, byte[].class, TIMEOUT).join(),
             StandardCharsets.UTF_8);
       } catch (CompletionException e) {
-        failure = String.valueOf(Deliveries.causeOf(e).getMessage());
+        failure = String.valueOf(Failures.causeOf(e).getMessage());
       }
     }
     return failure;

@@ -12,6 +12,8 @@ import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -112,14 +114,14 @@ public final class Catalogue {
   /// Waits until all of it has been read once.
   synchronized Catalogue awaitRead() throws KvStoreFailed, InterruptedException {
     long end = System.nanoTime() + READ_TIMEOUT.toNanos();
-    if (!Monitors.await(this, READ_TIMEOUT.toNanos(), () -> read)) {
+    if (!Scheduler.SYSTEM.await(this, READ_TIMEOUT.toNanos(), () -> read)) {
       String why = control.join().trouble();
       throw new KvStoreFailed(
           "the service catalogue cannot be read" + (why.isEmpty() ? "" : ": " + why), false);
     }
     // A node that has just begun would call its own instances ill.
     long soon = Math.min(end, readNanos + FIRST_CHECKS.toNanos()) - System.nanoTime();
-    boolean _ = soon > 0 && Monitors.await(this, soon, () -> !hasUnchecked());
+    boolean _ = soon > 0 && Scheduler.SYSTEM.await(this, soon, () -> !hasUnchecked());
     return this;
   }
 
@@ -182,7 +184,7 @@ public final class Catalogue {
                 .filter(each -> each.registered() >= stored.revision())
                 .findFirst();
     BooleanSupplier checked = () -> known.get().filter(Catalogue::isChecked).isPresent();
-    boolean _ = Monitors.await(this, CHECKED_TIMEOUT.toNanos(), checked);
+    boolean _ = Scheduler.SYSTEM.await(this, CHECKED_TIMEOUT.toNanos(), checked);
     return known
         .get()
         .orElseThrow(() -> new KvStoreFailed("it was removed at once, or this node lags", true));
@@ -230,7 +232,7 @@ public final class Catalogue {
       throws KvStoreFailed, InterruptedException {
     BooleanSupplier gone =
         () -> instances(service).stream().filter(which).allMatch(it -> it.registered() > revision);
-    if (!Monitors.await(this, READ_TIMEOUT.toNanos(), gone)) {
+    if (!Scheduler.SYSTEM.await(this, READ_TIMEOUT.toNanos(), gone)) {
       throw new KvStoreFailed("it was removed, but this node lags and still lists it", true);
     }
   }
@@ -283,7 +285,7 @@ public final class Catalogue {
       while (wanted.get()) {
         told = awaitOther(service, told);
         if (wanted.get()) {
-          Node.call(listener, told);
+          Failures.callLogged(listener, told);
         }
       }
     } catch (InterruptedException _) {

@@ -5,6 +5,7 @@ import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.context.Feed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

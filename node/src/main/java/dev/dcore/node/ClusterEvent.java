@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.cluster.events.UserEvent;
 import java.util.Arrays;
 
 /// Something that an application told the cluster.
@@ -11,11 +10,6 @@ import java.util.Arrays;
 /// @param payload a copy of its own
 public record ClusterEvent(
     String name, byte[] payload, long time, String origin, boolean coalesced) {
-  static ClusterEvent of(UserEvent event, String origin) {
-    return new ClusterEvent(
-        event.name(), event.payload().clone(), event.time(), origin, event.coalesced());
-  }
-
   @Override
   public boolean equals(Object other) {
     return other instanceof ClusterEvent event

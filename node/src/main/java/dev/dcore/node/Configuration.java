@@ -22,6 +22,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.node.context.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

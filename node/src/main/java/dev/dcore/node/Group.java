@@ -27,7 +27,12 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
-import dev.dcore.node.Asked.Reader;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.LoopFuture;
+import dev.dcore.node.context.LoopFuture.Reader;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.ResponseRouter;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -66,7 +71,7 @@ public final class Group {
   private static final long HEARD_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final NodeLoop loop;
-  private final Deliveries deliveries;
+  private final ResponseRouter deliveries;
 
   /// Why it takes nothing, or empty.
   private final String refusal;
@@ -78,7 +83,7 @@ public final class Group {
 
   private volatile @Nullable WriteTraces traces;
 
-  Group(NodeLoop loop, Deliveries deliveries, String refusal, LongConsumer onWritten) {
+  Group(NodeLoop loop, ResponseRouter deliveries, String refusal, LongConsumer onWritten) {
     this.onWritten = onWritten;
     this.refusal = refusal;
     this.loop = loop;
@@ -350,7 +355,7 @@ public final class Group {
     return send(
         ticket -> new Command.Submit(ticket, command, timeout.toNanos()),
         told(true, reader),
-        cause -> failure.apply(Deliveries.ofWrite(cause, why -> new GroupFailed(why, true))));
+        cause -> failure.apply(Failures.ofWrite(cause, why -> new GroupFailed(why, true))));
   }
 
   <T> CompletableFuture<T> ask(
@@ -412,7 +417,7 @@ public final class Group {
   private <T> CompletableFuture<T> send(
       LongFunction<Command> command, Reader<Delivery, T> reader, UnaryOperator<Throwable> failure) {
     return refusal.isEmpty()
-        ? deliveries.ask(loop::submit, command, new Asked<>(reader, failure))
+        ? deliveries.ask(loop::submit, command, new LoopFuture<>(Scheduler.SYSTEM, reader, failure))
         : CompletableFuture.failedFuture(failure.apply(new GroupFailed(refusal, false)));
   }
 }

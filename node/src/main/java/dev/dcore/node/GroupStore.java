@@ -17,6 +17,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,7 +61,7 @@ final class GroupStore implements KvStore {
         .thenApply(KvAddition::sum)
         .exceptionallyCompose(
             failure ->
-                Deliveries.causeOf(failure) instanceof KvStoreFailed refused
+                Failures.causeOf(failure) instanceof KvStoreFailed refused
                         && !refused.indeterminate()
                         && KvAddition.isUnsupported(String.valueOf(refused.getMessage()))
                     ? CompletableFuture.completedFuture(OptionalLong.empty())

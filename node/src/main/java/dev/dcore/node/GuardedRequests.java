@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.resilience.CircuitBreaker;
 import dev.dcore.kernel.resilience.TokenBucket;
+import dev.dcore.node.context.Failures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +105,7 @@ public final class GuardedRequests implements AutoCloseable {
         .whenComplete((_, failure) -> target.ended(failure != null))
         .exceptionallyCompose(
             failure -> {
-              Throwable cause = Deliveries.causeOf(failure);
+              Throwable cause = Failures.causeOf(failure);
               long pause = ThreadLocalRandom.current().nextLong(PAUSE_NANOS << number);
               boolean again =
                   number < policy.attempts()

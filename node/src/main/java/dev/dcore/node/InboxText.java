@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.context.OrderlyStop;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class Insistence {
       try {
         return ask.answer();
       } catch (CompletionException e) {
-        Throwable why = Deliveries.causeOf(e);
+        Throwable why = Failures.causeOf(e);
         if (why instanceof IllegalStateException && !(why instanceof TooManyRequests)) {
           return null;
         }

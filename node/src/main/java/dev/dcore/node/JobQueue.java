@@ -7,6 +7,9 @@ import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.work.Worker;
 import java.io.IOException;
 import java.time.Duration;
@@ -112,7 +115,7 @@ public final class JobQueue<T> {
   public CompletableFuture<List<Job<T>>> take(int max, Duration time, Duration wait) {
     QueueCommand.Take take = new QueueCommand.Take(name, max, nanos(time));
     CompletableFuture<List<Job<T>>> wanted = new CompletableFuture<>();
-    Deliveries.CALLBACKS.execute(() -> take(take, wait, wanted));
+    Scheduler.SYSTEM.execute(() -> take(take, wait, wanted));
     return wanted;
   }
 
@@ -134,7 +137,7 @@ public final class JobQueue<T> {
       }
     } catch (RuntimeException e) {
       withdrawn.cancel(false);
-      wanted.completeExceptionally(Deliveries.causeOf(e));
+      wanted.completeExceptionally(Failures.causeOf(e));
     }
   }
 
@@ -176,7 +179,7 @@ public final class JobQueue<T> {
   }
 
   private static boolean isUnsupported(Throwable failure) {
-    return Deliveries.causeOf(failure) instanceof GroupFailed refused
+    return Failures.causeOf(failure) instanceof GroupFailed refused
         && QueueMachine.isUnsupported(String.valueOf(refused.getMessage()));
   }
 

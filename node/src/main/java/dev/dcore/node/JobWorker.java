@@ -1,5 +1,7 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.work.Worker;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -48,7 +50,7 @@ final class JobWorker<T> implements Worker.Jobs<Job<T>, RuntimeException> {
   /// @throws IllegalStateException when the node takes no new work
   Subscription start() {
     Subscription step = stop.add(OrderlyStop.Stage.WORK, this::finish);
-    Deliveries.CALLBACKS.execute(
+    Scheduler.SYSTEM.execute(
         () -> {
           try (step;
               OrderlyStop.Work admitted = stop.admit()) {

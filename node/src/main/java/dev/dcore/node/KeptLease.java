@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.OrderlyStop;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

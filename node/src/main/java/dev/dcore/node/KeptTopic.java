@@ -7,6 +7,10 @@ import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.topics.TopicFollower;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,7 +68,7 @@ public final class KeptTopic<T> {
         .submit(command, type)
         .exceptionallyCompose(
             failure ->
-                TopicMachine.NEEDS_UPGRADE.equals(Deliveries.causeOf(failure).getMessage())
+                TopicMachine.NEEDS_UPGRADE.equals(Failures.causeOf(failure).getMessage())
                     ? calls
                         .group()
                         .submit(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade()))
@@ -135,7 +139,7 @@ public final class KeptTopic<T> {
                 follower.join(); // The handler is interrupted too; then the progress is saved.
               }
             });
-    Deliveries.CALLBACKS.execute(
+    Scheduler.SYSTEM.execute(
         () -> {
           try (step) {
             follower.run();
@@ -176,7 +180,7 @@ public final class KeptTopic<T> {
                   var _ = reader.end();
                 }
               } catch (Throwable e) {
-                page.completeExceptionally(Deliveries.causeOf(e));
+                page.completeExceptionally(Failures.causeOf(e));
               }
             });
     var _ =

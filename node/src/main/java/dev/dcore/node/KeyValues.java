@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Failures;
 import dev.dcore.node.store.HotKeys;
 import java.io.IOException;
 import java.time.Duration;
@@ -205,7 +206,7 @@ public final class KeyValues {
       try {
         page = list(new byte[0], after, PAGE, ReadLevel.LOCAL).get();
       } catch (ExecutionException e) {
-        throw new IOException(Deliveries.causeOf(e).getMessage(), e);
+        throw new IOException(Failures.causeOf(e).getMessage(), e);
       }
       keys += page.items().size();
       if (!page.more()) {
@@ -309,7 +310,7 @@ public final class KeyValues {
                     new GroupFailed(
                         before
                             + " keys were deleted, and then: "
-                            + Deliveries.causeOf(failure).getMessage(),
+                            + Failures.causeOf(failure).getMessage(),
                         true)));
   }
 
@@ -329,7 +330,7 @@ public final class KeyValues {
     if (failure == null) {
       return value;
     }
-    Throwable cause = Deliveries.causeOf(failure);
+    Throwable cause = Failures.causeOf(failure);
     throw new CompletionException(
         cause instanceof KvStoreFailed failed
             ? new GroupFailed(String.valueOf(failed.getMessage()), failed.indeterminate())

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.letters.Letter;
+import dev.dcore.node.context.Failures;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class LargeMessage {
       }
     } catch (CompletionException e) {
       pieces.close();
-      throw new IOException("its pieces do not come: " + Deliveries.causeOf(e).getMessage(), e);
+      throw new IOException("its pieces do not come: " + Failures.causeOf(e).getMessage(), e);
     }
     return whole.toByteArray();
   }

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.context.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -41,8 +42,7 @@ final class Mailboxes {
     if (box == null) {
       Mailbox fresh = new Mailbox();
       busy.put(from, fresh);
-      Deliveries.CALLBACKS.execute(
-          () -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
+      Scheduler.SYSTEM.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
       box = fresh;
     }
     boolean full = box.waiting.size() >= MESSAGES_MAX || box.bytes + bytes > BYTES_MAX;

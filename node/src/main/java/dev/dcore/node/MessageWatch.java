@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,7 +63,7 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
     this.reader = reader;
     this.onClose = onClose;
     if (backlog.key != null) {
-      Deliveries.CALLBACKS.execute(() -> sort(backlog.key));
+      Scheduler.SYSTEM.execute(() -> sort(backlog.key));
     }
   }
 
@@ -141,7 +142,7 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
 
   private synchronized @Nullable Unconfirmed<T> readLatest(Duration timeout)
       throws InterruptedException {
-    boolean _ = Monitors.await(this, timeout.toNanos(), () -> closed || !latest.isEmpty());
+    boolean _ = Scheduler.SYSTEM.await(this, timeout.toNanos(), () -> closed || !latest.isEmpty());
     Map.Entry<Object, Published<T>> first = latest.pollFirstEntry();
     return first == null ? null : new Unconfirmed<>(first.getValue(), null);
   }

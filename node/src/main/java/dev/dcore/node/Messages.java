@@ -7,6 +7,9 @@ import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Question;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -216,7 +219,7 @@ public final class Messages {
         self.ask(
             new Messenger.Ask(member, letter, inTurn),
             outcome -> read(outcome, answer),
-            failure -> Deliveries.ofWrite(failure, why -> new MessageFailed(why, true)));
+            failure -> Failures.ofWrite(failure, why -> new MessageFailed(why, true)));
     if (LargeMessage.is(letter)) {
       var _ = answered.whenComplete((_, _) -> arrivals.sources().withdraw(letter.body()));
     }
@@ -319,7 +322,7 @@ public final class Messages {
 
   /// On the node's loop.
   void receive(Courier.Arrival arrival) {
-    Deliveries.CALLBACKS.execute(new ArrivalWork(this, channel(arrival.channel()), arrival));
+    Scheduler.SYSTEM.execute(new ArrivalWork(this, channel(arrival.channel()), arrival));
   }
 
   /// Messages of reliable channels that this node has given up.
@@ -385,7 +388,7 @@ public final class Messages {
         : self.ask(
             question,
             answer -> answer,
-            failure -> Deliveries.ofWrite(failure, why -> new MessageFailed(why, true)));
+            failure -> Failures.ofWrite(failure, why -> new MessageFailed(why, true)));
   }
 
   static String nameOf(Object message) {

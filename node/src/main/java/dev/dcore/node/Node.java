@@ -17,7 +17,6 @@ import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.cluster.swim.Evidence;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
@@ -25,7 +24,6 @@ import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupConfig;
-import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
@@ -35,6 +33,11 @@ import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicQuestion;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.ResponseRouter;
+import dev.dcore.node.context.Tracers;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -54,7 +57,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -73,9 +75,6 @@ import org.slf4j.LoggerFactory;
 /// }
 /// ```
 public final class Node implements AutoCloseable {
-  /// A step takes microseconds; a loop that has not answered by then hangs.
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
-
   /// Time that [#close] waits for the node to leave. The protocols' own limits are three seconds to
   /// give up a vote, and one to tell the others.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
@@ -84,8 +83,9 @@ public final class Node implements AutoCloseable {
 
   private final String name;
   private final NodeLoop loop;
-  private final Deliveries deliveries;
-  private final Tracers tracers;
+  private final ResponseRouter deliveries;
+  private final NodeContext context;
+  private final Features features;
   private final Cluster cluster;
   private final NodeStore store;
   private final @Nullable Group group;
@@ -103,7 +103,6 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable Security security;
   private volatile Applications applications = new Applications(this);
   private final Object tagsLock = new Object();
-  private volatile List<Member> lastMembers = List.of();
   private final AtomicBoolean leaving = new AtomicBoolean();
 
   /// Done when the node holds no locks and leases any more.
@@ -122,7 +121,7 @@ public final class Node implements AutoCloseable {
   Node(
       NodeLoop.Options options,
       NodeLoop loop,
-      Deliveries deliveries,
+      ResponseRouter deliveries,
       Tracers tracers,
       Messages messages,
       EntryTimes times,
@@ -130,9 +129,10 @@ public final class Node implements AutoCloseable {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
-    this.tracers = tracers;
+    this.features = new Features(options, loop, deliveries, tracers);
+    this.context = features.context;
     this.messages = messages;
-    this.stoppingMembers = new StoppingMembers(messages, deliveries.orderlyStop());
+    this.stoppingMembers = new StoppingMembers(messages, context.orderlyStop());
     GroupConfig config = options.group();
     boolean grouped = config != null;
     this.ownMachine = config != null && config.machine() instanceof UserMachine;
@@ -146,8 +146,9 @@ public final class Node implements AutoCloseable {
     this.writeTraces = new WriteTraces(this, times, loop::nowNanos);
     home().trace(writeTraces);
     OwnCopies _ = new OwnCopies(this, store.times());
-    this.cluster = new Cluster(this, options.cluster(), deliveries.stableViews());
-    Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, this::handOver);
+    this.cluster = new Cluster(this, options.cluster(), context.stableViews());
+    features.add(new Unmoved());
+    Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
   }
 
   public static NodeBuilder builder() {
@@ -473,12 +474,12 @@ public final class Node implements AutoCloseable {
 
   /// The node's own lifecycle.
   public Phase phase() {
-    return deliveries.phase();
+    return context.phase();
   }
 
   /// Why it is in this phase, in one sentence, or empty: why a seed refuses a joining node.
   public String phaseDetail() {
-    return deliveries.phaseDetail();
+    return context.phaseDetail();
   }
 
   /// A snapshot, this node first; of a stopped node, the last that was asked for.
@@ -486,24 +487,7 @@ public final class Node implements AutoCloseable {
   /// @throws IllegalStateException when the node lives but does not answer, or takes no more
   ///   requests ([TooManyRequests]): an old list would look like a new one
   public List<Member> members() {
-    if (!stopped.get()) {
-      try {
-        Delivery answer =
-            command(Command.ListMembers::new).get(ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        lastMembers = ((Delivery.Members) answer).members();
-      } catch (ExecutionException e) {
-        if (!loop.isStopped()) {
-          throw new IllegalStateException(Deliveries.lineOf(Deliveries.causeOf(e)), e);
-        }
-        return lastMembers;
-      } catch (TimeoutException e) {
-        throw new IllegalStateException("the node's loop does not answer", e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while asking the node's loop", e);
-      }
-    }
-    return lastMembers;
+    return context.members();
   }
 
   /// Numbers of frames and streams of others that this node refused since its start, by reason:
@@ -519,7 +503,7 @@ public final class Node implements AutoCloseable {
 
   /// Shows a tracer what this node does from now on, beside the one that it was built with.
   public Subscription trace(Tracer more) {
-    return tracers.add(more);
+    return context.trace(more);
   }
 
   /// Calls the listener for each request to [#replica] that is answered from now on.
@@ -541,12 +525,12 @@ public final class Node implements AutoCloseable {
 
   /// Watches the members at the watcher's own pace; close it when done.
   public Watch<MemberChange> events() {
-    return deliveries.watch(loop::submit);
+    return context.memberChanges();
   }
 
   /// As [#events], but it begins with this call, and without a snapshot.
   Watch<MemberChange> eventsFromNow() {
-    return deliveries.watchFromNow(loop::submit);
+    return context.memberChangesFromNow();
   }
 
   /// Calls the listener with every change, one at a time and in order, on a virtual thread of its
@@ -554,7 +538,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(Consumer<MemberChange> listener) {
-    return subscribe(events(), listener);
+    return context.subscribe(events(), listener);
   }
 
   /// Calls the listener with every stable view that this node comes to hold, the one that it holds
@@ -563,20 +547,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node is closed
   public Subscription subscribeStableView(Consumer<StableView> listener) {
-    return subscribe(cluster.stableViewEvents(), listener);
-  }
-
-  private <T> Subscription subscribe(Watch<T> events, Consumer<T> listener) {
-    if (stopped.get()) {
-      events.close();
-      throw orderlyStop().refusal();
-    }
-    AtomicBoolean wanted = new AtomicBoolean(true);
-    Thread.ofVirtual().name("dcore-listener").start(() -> pump(events, listener, wanted));
-    return () -> {
-      wanted.set(false);
-      events.close();
-    };
+    return context.subscribe(cluster.stableViewEvents(), listener);
   }
 
   /// Why this node believes what it believes of a member; it may ask another node for its record.
@@ -585,12 +556,12 @@ public final class Node implements AutoCloseable {
   /// @return empty when this node knows no such member; fails with `IllegalStateException` when the
   ///   node is stopped
   public CompletableFuture<Optional<Explanation>> explain(String member) {
-    return CompletableFuture.supplyAsync(() -> explainNow(member), Deliveries.CALLBACKS);
+    return CompletableFuture.supplyAsync(() -> explainNow(member), context.scheduler());
   }
 
   /// Sends a command to the node's loop, and brings its answer.
   CompletableFuture<Delivery> command(LongFunction<Command> command) {
-    return deliveries.ask(loop::submit, command);
+    return context.command(command);
   }
 
   /// Asks a service of this node, see [NodeBuilder#service].
@@ -598,42 +569,22 @@ public final class Node implements AutoCloseable {
   /// @return fails with `IllegalStateException` when no service answers such questions, and when
   ///   the node is stopped
   public <A> CompletableFuture<A> ask(Question<A> question) {
-    return ask(question, answer -> answer, failure -> failure);
+    return context.ask(question);
   }
 
   /// As [#ask(Question)], and fails with `TimeoutException` when the service has not answered in
   /// time. A later answer is dropped.
   public <A> CompletableFuture<A> ask(Question<A> question, Duration timeout) {
-    return deliveries.within(ask(question), timeout);
+    return context.ask(question, timeout);
   }
 
-  /// As [#ask(Question)], for a value that is made of the answer.
-  ///
-  /// @param failure makes the reason why there is none
-  @SuppressWarnings({"unchecked", "NullAway"}) // A question has the type of its answer, also null.
   <A, B> CompletableFuture<B> ask(
       Question<A> question, Function<A, B> reader, UnaryOperator<Throwable> failure) {
-    AtomicReference<@Nullable Object> answer = new AtomicReference<>();
-    return deliveries.ask(
-        loop::consult,
-        ticket -> new RuntimeInput.Consulted(ticket, question, answer::set),
-        new Asked<>(
-            delivery -> {
-              if (((Delivery.Completed) delivery).outcome() instanceof Outcome.Rejected(var why)) {
-                throw new IllegalStateException(why);
-              }
-              return reader.apply((A) answer.get());
-            },
-            failure));
+    return context.ask(question, reader, failure);
   }
 
-  /// As [#ask], for questions whose answer is not worth a future: none of the others has ticket 0.
-  ///
-  /// @param answer called on the loop
-  /// @return whether the node takes the question
-  @SuppressWarnings("unchecked") // A question has the type of its answer.
   <A> boolean tell(Question<A> question, Consumer<A> answer) {
-    return loop.consult(new RuntimeInput.Consulted(0, question, given -> answer.accept((A) given)));
+    return context.tell(question, answer);
   }
 
   /// Replaces what this node says of itself.
@@ -711,7 +662,7 @@ public final class Node implements AutoCloseable {
               describe(Metadata.of(tags()), phase == Phase.DRAINING);
               return phase;
             },
-            Deliveries.CALLBACKS);
+            context.scheduler());
   }
 
   /// Says on behalf of a member that is gone for good that it has left, so that no member waits for
@@ -739,15 +690,8 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws NodeFailed when the time is over or the node has stopped; says why
   public Node awaitUp(Duration timeout) throws NodeFailed, InterruptedException {
-    try {
-      deliveries.up().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-      return this;
-    } catch (ExecutionException e) {
-      throw NodeFailed.of(e);
-    } catch (TimeoutException _) {
-      String why = phaseDetail().isEmpty() ? "no seed has answered" : phaseDetail();
-      throw new NodeFailed(name + " is not up after " + timeout.toMillis() + " ms: " + why);
-    }
+    context.awaitUp(timeout);
+    return this;
   }
 
   /// Begins the orderly stop of [#close]. Done when the node has stopped; fails with [NodeFailed]
@@ -755,7 +699,7 @@ public final class Node implements AutoCloseable {
   public CompletableFuture<Void> leave() {
     if (leaving.compareAndSet(false, true)) {
       orderlyStop().begin();
-      Deliveries.CALLBACKS.execute(this::stopInOrder);
+      context.scheduler().execute(this::stopInOrder);
     }
     return left.copy();
   }
@@ -769,8 +713,16 @@ public final class Node implements AutoCloseable {
     return orderlyStop().add(OrderlyStop.Stage.WORK, action);
   }
 
+  NodeContext context() {
+    return context;
+  }
+
+  Features features() {
+    return features;
+  }
+
   OrderlyStop orderlyStop() {
-    return deliveries.orderlyStop();
+    return context.orderlyStop();
   }
 
   private void stopInOrder() {
@@ -781,15 +733,11 @@ public final class Node implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     try {
-      if (ended) {
-        CompletableFuture<?> revoked = KeptLease.revokeAll(leases);
-        coordination.close();
-        revoked.join();
-      } else {
+      if (!ended) {
         // No other node may get a lock at once while its holder here still runs.
         LOG.warn("{} stops while work still runs: its locks are left to expire", name);
-        coordination.abandon();
       }
+      features.release(ended);
       stoppingMembers.finishAndAwait(group);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -798,26 +746,59 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private void handOver() {
-    Resources own = resources;
-    applications.runs().leave();
-    if (own != null) {
-      own.close();
+  /// The stop of the parts that are no features yet.
+  private final class Unmoved implements Feature {
+    @Override
+    public void closing() {
+      if (chaos.enabled()) {
+        chaos.healAlone(); // A paused node cannot leave.
+      }
     }
-    applications.runs().awaitEnded();
+
+    @Override
+    public boolean awaitsCaller() {
+      Resources own = resources;
+      return own != null && own.awaitsCaller();
+    }
+
+    @Override
+    public void handOver() {
+      Resources own = resources;
+      applications.runs().leave();
+      if (own != null) {
+        own.close();
+      }
+      applications.runs().awaitEnded();
+    }
+
+    @Override
+    public void release(boolean workEnded) {
+      if (workEnded) {
+        CompletableFuture<?> revoked = KeptLease.revokeAll(leases);
+        coordination.close();
+        revoked.join();
+      } else {
+        coordination.abandon();
+      }
+    }
+
+    @Override
+    public void halt() {
+      coordination.abandon();
+    }
   }
 
   private CompletableFuture<Void> leaveNow() {
     if (!stopped.get()) {
       loop.submit(new Command.Leave());
     }
-    return deliveries.down().whenComplete((_, _) -> halt());
+    return context.whenDown().whenComplete((_, _) -> halt());
   }
 
   /// Done when this node has stopped, for whatever reason; fails with [NodeFailed] when that was by
   /// itself.
   public CompletableFuture<Void> whenDown() {
-    return deliveries.down().copy();
+    return context.whenDown();
   }
 
   /// Stops in order. The node takes no new work, lets running handlers end, and hands its resources
@@ -828,13 +809,10 @@ public final class Node implements AutoCloseable {
   /// A handler that calls this only begins the stop, which waits for that handler.
   @Override
   public void close() {
-    if (chaos.enabled()) {
-      chaos.healAlone(); // A paused node cannot leave.
-    }
+    features.closing();
     CompletableFuture<Void> down = leave();
-    Resources own = resources;
-    if (orderlyStop().awaitsCaller() || (own != null && own.awaitsCaller())) {
-      Deliveries.CALLBACKS.execute(this::close);
+    if (orderlyStop().awaitsCaller() || features.awaitsCaller()) {
+      context.scheduler().execute(this::close);
       return;
     }
     try {
@@ -861,7 +839,7 @@ public final class Node implements AutoCloseable {
   public void halt() {
     if (stopped.compareAndSet(false, true)) {
       orderlyStop().halt();
-      coordination.abandon();
+      features.halt();
       loop.close();
       deliveries.stop();
       orderlyStop().cutShort();
@@ -929,31 +907,5 @@ public final class Node implements AutoCloseable {
         "",
         null,
         "a node has no evidence about itself; ask another one");
-  }
-
-  /// @param wanted whether the subscription lasts: a closed watch still gives what came before
-  private static <T> void pump(Watch<T> events, Consumer<T> listener, AtomicBoolean wanted) {
-    try {
-      while (true) {
-        T change = events.poll(Duration.ofDays(1));
-        if (change != null && wanted.get()) {
-          call(listener, change);
-        } else if (events.isClosed()) {
-          return;
-        }
-      }
-    } catch (InterruptedException _) {
-      events.close();
-    }
-  }
-
-  /// What a listener throws is logged.
-  static <T> void call(Consumer<T> listener, T change) {
-    try {
-      listener.accept(change);
-    } catch (Throwable e) {
-      LOG.warn("a listener failed on {}", change, e);
-    }
-    boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
   }
 }

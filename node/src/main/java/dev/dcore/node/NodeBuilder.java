@@ -36,6 +36,10 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.ResponseRouter;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.context.Tracers;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -552,7 +556,7 @@ public final class NodeBuilder {
     if (joined != null && joined.awaitsVoters()) {
       requireNoStore(directory);
     }
-    Deliveries deliveries = new Deliveries(new OrderlyStop(stopTimeout));
+    ResponseRouter deliveries = new ResponseRouter(Scheduler.SYSTEM, stopTimeout);
     Tracers tracers = new Tracers(tracer());
     Messages messages = new Messages(codec);
     EntryTimes times = new EntryTimes();
@@ -611,6 +615,7 @@ public final class NodeBuilder {
       if (coordinator != null) {
         node.use(coordinator);
       }
+      node.features().start();
       booted = true;
     } catch (KvStoreFailed e) {
       throw new NodeFailed("the coordinator cannot be used: " + e.getMessage(), e);

@@ -13,6 +13,8 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvResult;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.ResponseRouter;
 import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 /// [#keyValues].
 public final class NodeStore {
   private final NodeLoop loop;
-  private final Deliveries deliveries;
+  private final ResponseRouter deliveries;
   private final Group alone;
   private final Path directory;
   private final KeyTimes times;
 
   /// @param refusal why it takes nothing, or empty
   /// @param directory of the node
-  NodeStore(NodeLoop loop, Deliveries deliveries, String refusal, Path directory) {
+  NodeStore(NodeLoop loop, ResponseRouter deliveries, String refusal, Path directory) {
     this.directory = directory;
     this.loop = loop;
     this.deliveries = deliveries;
@@ -193,7 +195,7 @@ public final class NodeStore {
             read.apply(ReadLevel.LINEARIZABLE)
                 .exceptionallyCompose(
                     failure ->
-                        Deliveries.causeOf(failure) instanceof GroupFailed
+                        Failures.causeOf(failure) instanceof GroupFailed
                             ? read.apply(ReadLevel.LOCAL)
                             : CompletableFuture.failedFuture(failure)));
   }
@@ -204,10 +206,10 @@ public final class NodeStore {
           .exceptionallyCompose(
               failure ->
                   CompletableFuture.failedFuture(
-                      Deliveries.causeOf(failure) instanceof GroupFailed failed
+                      Failures.causeOf(failure) instanceof GroupFailed failed
                           ? new StoreFailed(
                               String.valueOf(failed.getMessage()), failed.indeterminate())
-                          : Deliveries.causeOf(failure)));
+                          : Failures.causeOf(failure)));
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(new StoreFailed(String.valueOf(e.getMessage()), false));
     }

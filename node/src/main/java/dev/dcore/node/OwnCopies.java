@@ -8,6 +8,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvDeletions;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Failures;
 import dev.dcore.node.store.KeyTimes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class OwnCopies {
               .list(asked.prefix(), after, KEYS_MAX, ReadLevel.LINEARIZABLE)
               .get();
     } catch (ExecutionException e) {
-      return new Copies(List.of(), false, String.valueOf(Deliveries.causeOf(e).getMessage()));
+      return new Copies(List.of(), false, String.valueOf(Failures.causeOf(e).getMessage()));
     }
     List<Copy> copies = new ArrayList<>();
     long bytes = 0;
@@ -135,7 +136,7 @@ final class OwnCopies {
   private String outcome(
       Edit edit, KvAnswer.@Nullable Decided decided, @Nullable Throwable failure) {
     if (decided == null) {
-      return failure == null ? "" : String.valueOf(Deliveries.causeOf(failure).getMessage());
+      return failure == null ? "" : String.valueOf(Failures.causeOf(failure).getMessage());
     }
     if (!decided.succeeded()) {
       return "it was written meanwhile";

@@ -2,6 +2,8 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -108,7 +110,7 @@ public final class OwnedResource {
   ///
   /// @return false when it does not run here
   synchronized boolean enter() throws InterruptedException {
-    boolean _ = Monitors.await(this, STARTS_NANOS, () -> open || ended);
+    boolean _ = Scheduler.SYSTEM.await(this, STARTS_NANOS, () -> open || ended);
     return open && held() && requests.add(Thread.currentThread());
   }
 
@@ -157,14 +159,14 @@ public final class OwnedResource {
     try {
       while (held()) {
         long left = nanos - (System.nanoTime() - begun);
-        if (Monitors.await(monitor, Math.min(left, LOOK_NANOS), done)) {
+        if (Scheduler.SYSTEM.await(monitor, Math.min(left, LOOK_NANOS), done)) {
           return true;
         }
         if (left <= LOOK_NANOS) {
           return false;
         }
       }
-      return Monitors.await(monitor, LOST_NANOS, done);
+      return Scheduler.SYSTEM.await(monitor, LOST_NANOS, done);
     } catch (InterruptedException _) {
       return false;
     }

@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.letters.Messenger.Outgoing;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +120,7 @@ final class Postbox {
         messages.tell(new Messenger.Tell(() -> take(next)), atOnce -> onTold(next, atOnce));
     if (!taken && !messages.isDown()) {
       // The loop has no room for another question.
-      Deliveries.CALLBACKS.execute(
+      Scheduler.SYSTEM.execute(
           () -> {
             LockSupport.parkNanos(PAUSE_NANOS);
             callLoop(next);
@@ -175,7 +176,7 @@ final class Postbox {
       open.remove(this);
       if (refusal.isEmpty()) {
         known.put(to, members);
-        Deliveries.CALLBACKS.execute(() -> future.complete(answer.apply(members)));
+        Scheduler.SYSTEM.execute(() -> future.complete(answer.apply(members)));
       } else {
         taken = null;
         fail(new MessageFailed(refusal, false));
@@ -190,7 +191,7 @@ final class Postbox {
     }
 
     void fail(MessageFailed reason) {
-      Deliveries.CALLBACKS.execute(() -> future.completeExceptionally(reason));
+      Scheduler.SYSTEM.execute(() -> future.completeExceptionally(reason));
     }
   }
 }

@@ -7,6 +7,8 @@ import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
 import dev.dcore.kernel.reconciliation.Reconciliation;
 import dev.dcore.kernel.reconciliation.Rule;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ record Reconciler(Node node) {
           new IllegalStateException("all agents share one store, so nothing can diverge"));
     }
     return CompletableFuture.supplyAsync(
-        () -> stepNow(prefix, after, rule, write), Deliveries.CALLBACKS);
+        () -> stepNow(prefix, after, rule, write), Scheduler.SYSTEM);
   }
 
   private Reconciled stepNow(byte[] prefix, byte[] after, Rule rule, boolean write) {
@@ -66,7 +68,7 @@ record Reconciler(Node node) {
               silent.put(name, has.refusal());
             }
           } catch (CompletionException e) {
-            silent.put(name, String.valueOf(Deliveries.causeOf(e).getMessage()));
+            silent.put(name, String.valueOf(Failures.causeOf(e).getMessage()));
           }
         });
     Reconciliation plan = Reconciliation.of(copies, rule);
@@ -90,7 +92,7 @@ record Reconciler(Node node) {
             millis = Math.max(millis, each.getValue().join().getOrDefault(decision.key(), 0L));
           }
         } catch (CompletionException e) {
-          String why = Deliveries.lineOf(Deliveries.causeOf(e));
+          String why = Failures.lineOf(Failures.causeOf(e));
           unknown = each.getKey() + " does not say whether it has deleted it: " + why;
         }
       }
@@ -123,9 +125,9 @@ record Reconciler(Node node) {
                 for (int i = 0; i < keys.size(); i++) {
                   times.put(keys.get(i), found.millis().get(i));
                 }
-              } else if (!Deliveries.lineOf(Deliveries.causeOf(failure))
+              } else if (!Failures.lineOf(Failures.causeOf(failure))
                   .contains(Arrivals.NO_HANDLER)) {
-                throw new CompletionException(Deliveries.causeOf(failure));
+                throw new CompletionException(Failures.causeOf(failure));
               }
               return times;
             });
@@ -145,7 +147,7 @@ record Reconciler(Node node) {
           for (List<Edit> alike :
               all.stream().collect(Collectors.partitioningBy(Edit::deletes)).values()) {
             begun.add(
-                CompletableFuture.supplyAsync(() -> write(name, id, alike), Deliveries.CALLBACKS));
+                CompletableFuture.supplyAsync(() -> write(name, id, alike), Scheduler.SYSTEM));
           }
         });
     return begun.stream().flatMap(each -> each.join().stream()).toList();
@@ -171,7 +173,7 @@ record Reconciler(Node node) {
         outcomes =
             ask(id, request, new OwnCopies.Edits(part), OwnCopies.Done.class).join().failures();
       } catch (CompletionException e) {
-        String why = String.valueOf(Deliveries.causeOf(e).getMessage());
+        String why = String.valueOf(Failures.causeOf(e).getMessage());
         outcomes = part.stream().map(_ -> why).toList();
       }
       for (int i = 0; i < part.size(); i++) {

@@ -2,6 +2,8 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +74,7 @@ final class ReliableSends {
                 (sent, failure) -> {
                   Throwable refusal =
                       failure != null
-                          ? Deliveries.causeOf(failure)
+                          ? Failures.causeOf(failure)
                           : sent.refusal().isEmpty()
                               ? null
                               : new MessageFailed(sent.refusal(), false);
@@ -87,7 +89,7 @@ final class ReliableSends {
   /// Each on a thread of its own: a user's code may hang on it, and wait for another one.
   private static void complete(
       CompletableFuture<Long> number, long value, @Nullable Throwable refusal) {
-    Deliveries.CALLBACKS.execute(
+    Scheduler.SYSTEM.execute(
         () -> {
           if (refusal == null) {
             number.complete(value);

@@ -10,6 +10,7 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -97,7 +98,9 @@ final class Reports {
   }
 
   private static <T extends @Nullable Object> CompletableFuture<T> ask(Callable<T> statement) {
-    return Deliveries.supply(statement).orTimeout(STATEMENT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+    return Scheduler.SYSTEM
+        .supply(statement)
+        .orTimeout(STATEMENT_MAX.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static String failure(Throwable failure) {

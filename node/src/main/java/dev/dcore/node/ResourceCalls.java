@@ -3,6 +3,9 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -53,7 +56,7 @@ final class ResourceCalls {
 
   <A> CompletableFuture<A> request(
       String resource, String name, Object message, Class<A> answer, Duration timeout) {
-    return Deliveries.supply(
+    return Scheduler.SYSTEM.supply(
         () -> {
           try {
             byte[] body = node.messages().encode(message);
@@ -258,7 +261,7 @@ final class ResourceCalls {
       return ResourceRequest.Answer.of(node.messages().encode(answer));
     } catch (Throwable e) {
       return ResourceRequest.Answer.failed(
-          Deliveries.lineOf(e), e instanceof ResourceRequest.Unhandled);
+          Failures.lineOf(e), e instanceof ResourceRequest.Unhandled);
     }
   }
 }

@@ -14,6 +14,9 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -153,7 +156,7 @@ final class ResourceRuns {
   }
 
   void onDeleted(String name) {
-    Deliveries.CALLBACKS.execute(() -> unstored.forget(name));
+    Scheduler.SYSTEM.execute(() -> unstored.forget(name));
   }
 
   private static long revisionOf(@Nullable KvItem state) {
@@ -233,7 +236,7 @@ final class ResourceRuns {
   }
 
   private void run(String name, Work work) {
-    Deliveries.CALLBACKS.execute(
+    Scheduler.SYSTEM.execute(
         () -> {
           String failure = "";
           byte[] state = null;
@@ -242,7 +245,7 @@ final class ResourceRuns {
             state = work.run();
           } catch (Throwable e) {
             LOG.warn("a handler failed for the resource {}", name, e);
-            failure = Deliveries.lineOf(e);
+            failure = Failures.lineOf(e);
           }
           working.remove(Thread.currentThread());
           resources.done(name, failure, state);

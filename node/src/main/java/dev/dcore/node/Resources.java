@@ -26,6 +26,8 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +146,7 @@ public final class Resources {
         all.put(name, kept);
         Runnable first = whenUsed.getAndSet(null);
         if (first != null) {
-          Deliveries.CALLBACKS.execute(first);
+          Scheduler.SYSTEM.execute(first);
         }
       }
     } else {
@@ -443,7 +445,7 @@ public final class Resources {
 
   /// Waits until this node has heard of a write to the keys of resources, so that it reads its own.
   private void awaitReached(long revision) throws KvStoreFailed, InterruptedException {
-    if (!Monitors.await(changes, PLACED.toNanos(), () -> reached >= revision)) {
+    if (!Scheduler.SYSTEM.await(changes, PLACED.toNanos(), () -> reached >= revision)) {
       throw deaf();
     }
   }
@@ -700,7 +702,7 @@ public final class Resources {
 
   /// Looks again after each change.
   void awaitUntil(BooleanSupplier done, long millis) throws InterruptedException {
-    boolean _ = Monitors.await(changes, millis * 1_000_000, done);
+    boolean _ = Scheduler.SYSTEM.await(changes, millis * 1_000_000, done);
   }
 
   // -------------------------------------------------------------------------------------- requests

@@ -18,6 +18,8 @@ import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +130,7 @@ public final class Security {
   /// Answers a machine that has no certificate yet.
   CompletableFuture<byte[]> enrol(byte[] request) {
     return CompletableFuture.supplyAsync(
-        () -> Enrolment.Reply.CODEC.encode(signed(request, null)), Deliveries.CALLBACKS);
+        () -> Enrolment.Reply.CODEC.encode(signed(request, null)), Scheduler.SYSTEM);
   }
 
   /// The node has started.
@@ -140,7 +142,7 @@ public final class Security {
                 byte[].class,
                 (request, from) -> Enrolment.Reply.CODEC.encode(signed(request, from)));
     authorityChange.serve();
-    Deliveries.CALLBACKS.execute(this::look);
+    Scheduler.SYSTEM.execute(this::look);
   }
 
   // -------------------------------------------------------------------------------------- keys
@@ -589,7 +591,7 @@ public final class Security {
         return Enrolment.Reply.CODEC.decode(
             node.messages().request(issuer, SUBJECT, body, byte[].class, ANSWER_TIMEOUT).join());
       } catch (CompletionException e) {
-        last = issuer + ": " + Deliveries.causeOf(e).getMessage();
+        last = issuer + ": " + Failures.causeOf(e).getMessage();
       } catch (MalformedFrame e) {
         last = issuer + ": " + e.reason();
       }
@@ -618,8 +620,7 @@ public final class Security {
       // A node that does not answer now may do so in an hour.
       LOG.warn("{}", e.getMessage());
     }
-    CompletableFuture.delayedExecutor(
-            LOOK_PERIOD.toSeconds(), TimeUnit.SECONDS, Deliveries.CALLBACKS)
+    CompletableFuture.delayedExecutor(LOOK_PERIOD.toSeconds(), TimeUnit.SECONDS, Scheduler.SYSTEM)
         .execute(this::look);
   }
 
@@ -712,7 +713,7 @@ public final class Security {
     try {
       return node.ask(question).join();
     } catch (CompletionException e) {
-      throw new NodeFailed(String.valueOf(Deliveries.causeOf(e).getMessage()), e);
+      throw new NodeFailed(String.valueOf(Failures.causeOf(e).getMessage()), e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.context.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class SendCycles {
     CompletableFuture<A> told = done.copy();
     Runnable release =
         () -> {
-          var _ = queued.thenAcceptAsync(told::complete, Deliveries.CALLBACKS);
+          var _ = queued.thenAcceptAsync(told::complete, Scheduler.SYSTEM);
         };
     Waits waits = mailboxes.computeIfAbsent(sender.toString(), this::begin);
     if (waits.blocked.isDone()) {
@@ -88,7 +89,7 @@ final class SendCycles {
 
   private Waits begin(String sender) {
     Waits waits = new Waits();
-    Deliveries.CALLBACKS.execute(() -> chase(sender, waits));
+    Scheduler.SYSTEM.execute(() -> chase(sender, waits));
     return waits;
   }
 

@@ -7,6 +7,7 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.node.context.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -41,7 +42,7 @@ record ServedRequests(ApplicationContext.Answers answers, boolean local) impleme
     } catch (NoSuchElementException e) {
       throw new RequestRefused(UNKNOWN, String.valueOf(e.getMessage()));
     } catch (Exception e) {
-      Throwable cause = Deliveries.causeOf(e);
+      Throwable cause = Failures.causeOf(e);
       if (cause instanceof RuntimeException mistake && !(cause instanceof IllegalStateException)) {
         throw mistake; // Of the application: it is logged, and the client hears of an error.
       }

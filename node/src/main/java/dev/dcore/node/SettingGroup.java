@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,7 @@ final class SettingGroup {
                 running = null;
               }
             },
-            Deliveries.CALLBACKS);
+            Scheduler.SYSTEM);
   }
 
   void judge(byte[] proposed, Consumer<String> refusal) {
@@ -107,7 +108,7 @@ final class SettingGroup {
     if (Thread.currentThread().equals(running)) {
       return;
     }
-    if (!Monitors.await(this, most.toNanos(), () -> applied >= change)) {
+    if (!Scheduler.SYSTEM.await(this, most.toNanos(), () -> applied >= change)) {
       LOG.warn("the change {} of \"{}\" is in effect, but not yet in this program", change, key);
     }
   }

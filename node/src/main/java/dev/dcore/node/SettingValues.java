@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.node.context.JsonRecords;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.work.GuardedProcess;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +62,7 @@ public final class ShellCommand implements AutoCloseable {
     this.guarded = guarded;
     this.process = guarded.process();
     this.reader = Thread.ofPlatform().daemon().name("dcore-command").start(this::read);
-    var _ = process.onExit().thenRunAsync(guarded::detach, Deliveries.CALLBACKS);
+    var _ = process.onExit().thenRunAsync(guarded::detach, Scheduler.SYSTEM);
   }
 
   /// @param environment more variables than this program has

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.context.OrderlyStop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

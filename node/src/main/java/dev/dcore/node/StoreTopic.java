@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.topics.TopicSource;
 import java.time.Duration;
 import java.time.Instant;

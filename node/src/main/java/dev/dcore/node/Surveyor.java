@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.context.Failures;
 import dev.dcore.node.reconciliation.Conflicts;
 import java.io.IOException;
 import java.time.Duration;
@@ -85,7 +86,7 @@ record Surveyor(Node node) {
               asked.forEach(
                   (member, answer) -> {
                     if (answer.isCompletedExceptionally()) {
-                      Throwable why = Deliveries.causeOf(answer.exceptionNow());
+                      Throwable why = Failures.causeOf(answer.exceptionNow());
                       silent.put(member.name(), String.valueOf(why.getMessage()));
                     } else {
                       reports.add(answer.join());

@@ -1,5 +1,7 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,7 +52,7 @@ public final class Topic<T> {
   public Subscription subscribe(Backlog<T> backlog, Consumer<? super T> listener) {
     messages.orderlyStop().requireRunning();
     Pump pump = new Pump(watch(backlog), listener);
-    Deliveries.CALLBACKS.execute(pump);
+    Scheduler.SYSTEM.execute(pump);
     return pump;
   }
 

@@ -4,6 +4,8 @@ import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -80,12 +82,12 @@ final class TopicPublisher {
                     CompletableFuture<Long> kept = together.get(i).kept();
                     long place = i;
                     // What hangs on one may wait for the next.
-                    Deliveries.CALLBACKS.execute(
+                    Scheduler.SYSTEM.execute(
                         () -> {
                           if (failure == null) {
                             kept.complete(published.first() + place);
                           } else {
-                            kept.completeExceptionally(Deliveries.causeOf(failure));
+                            kept.completeExceptionally(Failures.causeOf(failure));
                           }
                         });
                   }

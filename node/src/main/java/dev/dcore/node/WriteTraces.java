@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.node.WriteTrace.Part;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.tracing.EntryTimes;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,7 +182,7 @@ public final class WriteTraces {
     }
     if (!collecting) {
       collecting = true;
-      Deliveries.CALLBACKS.execute(this::collect);
+      Scheduler.SYSTEM.execute(this::collect);
     }
   }
 

@@ -12,7 +12,9 @@ import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.node.OrderlyStop.Stage;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.OrderlyStop.Stage;
+import dev.dcore.node.context.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ class NodeStopTest {
     Node node = start(Duration.ZERO);
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Boolean> cutShort =
-        Deliveries.supply(
+        Scheduler.SYSTEM.supply(
             () -> {
               try (OrderlyStop.Work work = node.orderlyStop().track()) {
                 begun.countDown();

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.resources.ResourceType;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,7 +217,8 @@ class ResourcesTest {
       resources.takeAny();
       String name = "few-" + i;
       outcomes.add(
-          Deliveries.supply(() -> resources.create(name, ResourceSpec.of("few")))
+          Scheduler.SYSTEM
+              .supply(() -> resources.create(name, ResourceSpec.of("few")))
               .handle((_, failure) -> failure == null ? "made" : failure.getCause().getMessage()));
     }
     assertEquals(

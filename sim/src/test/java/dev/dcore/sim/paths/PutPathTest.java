@@ -59,7 +59,7 @@ final class PutPathTest {
               #   a majority has it            Replication.onAppended, Replication.advance
               #   it is carried out            GroupReplica.apply, ReplicatedState.apply, KvMachine.apply
               #   the answer                   GroupCallers.onApplied, GroupService.reply
-              # After it: Deliveries.deliver completes the future that KvRoutes.put waits for. The
+              # After it: ResponseRouter completes the future that KvRoutes.put waits for. The
               # followers carry it out when the next message of their leader says how far that is.
               #
               # PutPathTest regenerates this file and fails when it differs, or when it names a class or

@@ -1,7 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.persistence.broadcast.Cursor;
 import dev.dcore.kernel.persistence.broadcast.Reading;
+import dev.dcore.node.Watch;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -31,7 +32,7 @@ final class FeedWatch<T> implements Watch<T> {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    long begun = System.nanoTime();
+    long begun = feed.scheduler.nanoTime();
     synchronized (feed) {
       while (true) {
         T next = take();
@@ -40,7 +41,7 @@ final class FeedWatch<T> implements Watch<T> {
         }
         askForSnapshot();
         T state = take();
-        long left = timeout.toNanos() - (System.nanoTime() - begun);
+        long left = timeout.toNanos() - (feed.scheduler.nanoTime() - begun);
         if (state != null || left <= 0) {
           return state;
         }

@@ -1,6 +1,7 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.persistence.broadcast.BroadcastBuffer;
+import dev.dcore.node.Watch;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A snapshot is taken where things are published, so nothing is lost or seen twice.
-final class Feed<T> {
+public final class Feed<T> {
+  final Scheduler scheduler;
+
   // Guarded by this, which is notified of each change.
   final BroadcastBuffer<T> window;
   private final ToIntFunction<T> size;
@@ -26,12 +29,13 @@ final class Feed<T> {
   /// @param countMax a watcher that is this far behind is better served by the current state than
   ///   by all events that led to it
   /// @param size how much memory one of them takes, about
-  Feed(int countMax, long bytesMax, ToIntFunction<T> size) {
+  Feed(Scheduler scheduler, int countMax, long bytesMax, ToIntFunction<T> size) {
+    this.scheduler = scheduler;
     this.window = new BroadcastBuffer<>(0, countMax, bytesMax);
     this.size = size;
   }
 
-  synchronized Optional<T> latest() {
+  public synchronized Optional<T> latest() {
     return Optional.ofNullable(latest);
   }
 
@@ -54,7 +58,7 @@ final class Feed<T> {
 
   /// A watch that begins with the latest, if there is any. What is published is whole, so that the
   /// latest is the snapshot too.
-  FeedWatch<T> watchLatest() {
+  public Watch<T> watchLatest() {
     return watch(this::resyncWithLatest);
   }
 

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.runtime.Delivery;
 import java.util.concurrent.CompletableFuture;
@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 /// A future of an answer that comes from the node's loop. The loop wakes a thread that waits here,
 /// which then makes the value itself: that spares another thread for what may hang on the future,
 /// since the loop runs no code of users.
-final class Asked<A> extends CompletableFuture<A> {
+public final class LoopFuture<A> extends CompletableFuture<A> {
   /// Without an end: a timer for each request would cost as much as its answer.
   private static final long FOR_EVER = Long.MAX_VALUE;
 
   @FunctionalInterface
-  interface Reader<F, A> {
+  public interface Reader<F, A> {
     A read(F from) throws Exception;
   }
 
+  private final Scheduler scheduler;
   private final Reader<Delivery, A> reader;
   private final UnaryOperator<Throwable> failure;
   private final AtomicBoolean read = new AtomicBoolean();
@@ -36,7 +37,9 @@ final class Asked<A> extends CompletableFuture<A> {
   /// @param reader makes the value; what it throws fails the future
   /// @param failure makes the reason from that of the reader, or of the node when there is no
   ///   answer
-  Asked(Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+  public LoopFuture(
+      Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+    this.scheduler = scheduler;
     this.reader = reader;
     this.failure = failure;
   }
@@ -61,7 +64,7 @@ final class Asked<A> extends CompletableFuture<A> {
       try {
         complete(reader.read(answer));
       } catch (Throwable e) {
-        fail(Deliveries.causeOf(e));
+        fail(Failures.causeOf(e));
       }
     }
   }
@@ -79,12 +82,12 @@ final class Asked<A> extends CompletableFuture<A> {
         var _ = whenComplete((_, _) -> wake());
       }
     }
-    long began = System.nanoTime();
+    long began = scheduler.nanoTime();
     while (delivery == null && !isDone() && !Thread.currentThread().isInterrupted()) {
       if (nanos == FOR_EVER) {
         LockSupport.park(this);
-      } else if (System.nanoTime() - began < nanos) {
-        LockSupport.parkNanos(this, nanos - (System.nanoTime() - began));
+      } else if (scheduler.nanoTime() - began < nanos) {
+        LockSupport.parkNanos(this, nanos - (scheduler.nanoTime() - began));
       } else {
         break;
       }
@@ -116,8 +119,8 @@ final class Asked<A> extends CompletableFuture<A> {
   @Override
   public A get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long until = System.nanoTime() + unit.toNanos(timeout);
+    long until = scheduler.nanoTime() + unit.toNanos(timeout);
     hold(unit.toNanos(timeout));
-    return super.get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
+    return super.get(Math.max(0, until - scheduler.nanoTime()), TimeUnit.NANOSECONDS);
   }
 }

@@ -1,10 +1,11 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.Watch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ class FeedTest {
   private static final Duration NOW = Duration.ofMillis(1);
   private static final Duration EVER = Duration.ofDays(1);
 
-  private final Feed<String> feed = new Feed<>(COUNT_MAX, 1_000, String::length);
+  private final Feed<String> feed = new Feed<>(Scheduler.SYSTEM, COUNT_MAX, 1_000, String::length);
   private int wishes;
   private boolean grantsWishes = true;
   private final FeedWatch<String> watch = feed.watch(this::wish);

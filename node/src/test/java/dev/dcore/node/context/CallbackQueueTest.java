@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CallbackQueueTest {
   private static final int CALLBACKS = 1_000;
 
-  private final CallbackQueue queue = new CallbackQueue();
+  private final CallbackQueue queue = new CallbackQueue(Scheduler.SYSTEM);
 
   @Test
   void callbacksThatBlockDelayNoOther() throws InterruptedException {

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,21 +17,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class AskedTest {
+class LoopFutureTest {
   private static final Delivery ANSWER = new Delivery.Failed("an answer");
 
-  private static Asked<String> asked() {
-    return new Asked<>(Delivery::toString, failure -> failure);
+  private static LoopFuture<String> asked() {
+    return new LoopFuture<>(Scheduler.SYSTEM, Delivery::toString, failure -> failure);
   }
 
   @Test
   void allThatWaitGetTheValueAndNoneOfThemRunsWhereItIsAnswered() throws Exception {
     for (int i = 0; i < 2_000; i++) {
-      Asked<String> asked = asked();
+      LoopFuture<String> asked = asked();
       AtomicReference<Thread> ran = new AtomicReference<>();
       List<CompletableFuture<String>> waiting = new ArrayList<>();
       for (int j = 0; j < i % 4; j++) {
-        waiting.add(CompletableFuture.supplyAsync(asked::join, Deliveries.CALLBACKS));
+        waiting.add(CompletableFuture.supplyAsync(asked::join, Scheduler.SYSTEM));
       }
       CompletableFuture<String> next =
           asked.thenApply(
@@ -39,7 +39,7 @@ class AskedTest {
                 ran.set(Thread.currentThread());
                 return value;
               });
-      asked.answer(ANSWER, Deliveries.CALLBACKS);
+      asked.answer(ANSWER, Scheduler.SYSTEM);
       for (CompletableFuture<String> each : waiting) {
         assertEquals(ANSWER.toString(), each.get());
       }
@@ -52,7 +52,7 @@ class AskedTest {
   @Test
   void anAnswerIsNotLostWithTheThreadThatNoLongerWaits() throws Exception {
     for (int i = 0; i < 2_000; i++) {
-      Asked<String> asked = asked();
+      LoopFuture<String> asked = asked();
       CompletableFuture<Object> impatient =
           CompletableFuture.supplyAsync(
               () -> {
@@ -64,8 +64,8 @@ class AskedTest {
                   throw new IllegalStateException(e);
                 }
               },
-              Deliveries.CALLBACKS);
-      asked.answer(ANSWER, Deliveries.CALLBACKS);
+              Scheduler.SYSTEM);
+      asked.answer(ANSWER, Scheduler.SYSTEM);
       assertEquals(ANSWER.toString(), asked.thenApply(value -> value).get());
       impatient.get();
     }
@@ -76,16 +76,17 @@ class AskedTest {
     assertThrows(
         CompletionException.class, () -> asked().orTimeout(10, TimeUnit.MILLISECONDS).join());
     assertEquals("late", asked().completeOnTimeout("late", 10, TimeUnit.MILLISECONDS).join());
-    Asked<String> broken =
-        new Asked<>(
+    LoopFuture<String> broken =
+        new LoopFuture<>(
+            Scheduler.SYSTEM,
             _ -> {
               throw new IllegalStateException("unreadable");
             },
             failure -> failure);
-    broken.answer(ANSWER, Deliveries.CALLBACKS);
+    broken.answer(ANSWER, Scheduler.SYSTEM);
     CompletionException failed = assertThrows(CompletionException.class, broken::join);
     assertInstanceOf(IllegalStateException.class, failed.getCause());
-    Asked<String> interrupted = asked();
+    LoopFuture<String> interrupted = asked();
     Thread thread =
         Thread.ofVirtual().start(() -> assertThrows(InterruptedException.class, interrupted::get));
     thread.interrupt();

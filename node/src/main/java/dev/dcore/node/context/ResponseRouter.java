@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
@@ -6,33 +6,27 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
+import dev.dcore.node.ClusterEvent;
+import dev.dcore.node.MemberChange;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.RequestListener;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.Watch;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Hands deliveries of the loop to their receivers, and never runs receivers' code on the loop.
-final class Deliveries implements Outlet {
-  private static final ThreadFactory THREADS = Thread.ofVirtual().name("dcore-callback").factory();
-
-  /// Runs users' code.
-  static final Executor CALLBACKS = task -> THREADS.newThread(task).start();
-
+public final class ResponseRouter implements Outlet {
   /// Some 256 bytes each, for a watcher that is behind by some seconds of a large cluster's
   /// changes.
   private static final int CHANGES_MAX = 1_024;
@@ -47,14 +41,13 @@ final class Deliveries implements Outlet {
 
   private static final int VIEW_MEMBER_BYTES = 32;
 
-  private final Feed<MemberChange> changes =
-      new Feed<>(CHANGES_MAX, (long) CHANGES_MAX * CHANGE_BYTES, Deliveries::size);
-  private final Map<Long, Asked<?>> asked = new ConcurrentHashMap<>();
+  private final Scheduler scheduler;
+  private final Feed<MemberChange> changes;
+  private final Map<Long, LoopFuture<?>> asked = new ConcurrentHashMap<>();
   private final Map<Long, FeedWatch<MemberChange>> snapshots = new ConcurrentHashMap<>();
-  private final Feed<StableView> stableViews =
-      new Feed<>(VIEWS_MAX, VIEWS_BYTES_MAX, view -> VIEW_MEMBER_BYTES * view.members().size());
+  private final Feed<StableView> stableViews;
   private final List<RequestListener> listeners = new CopyOnWriteArrayList<>();
-  private final CallbackQueue answers = new CallbackQueue();
+  private final CallbackQueue answers;
   private final AtomicLong nextTicket = new AtomicLong(1);
   private final CompletableFuture<Void> booted = new CompletableFuture<>();
   private final CompletableFuture<Void> up = new CompletableFuture<>();
@@ -67,11 +60,26 @@ final class Deliveries implements Outlet {
 
   private final OrderlyStop orderlyStop;
 
-  Deliveries(OrderlyStop orderlyStop) {
-    this.orderlyStop = orderlyStop;
+  /// @param stopTimeout of each stage of the [OrderlyStop]
+  public ResponseRouter(Scheduler scheduler, Duration stopTimeout) {
+    this.scheduler = scheduler;
+    this.orderlyStop = new OrderlyStop(scheduler, stopTimeout);
+    this.answers = new CallbackQueue(scheduler);
+    this.changes =
+        new Feed<>(scheduler, CHANGES_MAX, (long) CHANGES_MAX * CHANGE_BYTES, ResponseRouter::size);
+    this.stableViews =
+        new Feed<>(
+            scheduler,
+            VIEWS_MAX,
+            VIEWS_BYTES_MAX,
+            view -> VIEW_MEMBER_BYTES * view.members().size());
   }
 
-  OrderlyStop orderlyStop() {
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public OrderlyStop orderlyStop() {
     return orderlyStop;
   }
 
@@ -85,7 +93,7 @@ final class Deliveries implements Outlet {
     return phaseDetail;
   }
 
-  CompletableFuture<Void> booted() {
+  public CompletableFuture<Void> booted() {
     return booted;
   }
 
@@ -98,66 +106,19 @@ final class Deliveries implements Outlet {
     return down;
   }
 
-  /// The node took a command, and stopped before it was answered.
-  private static final class StoppedMeanwhile extends IllegalStateException {
-    private static final long serialVersionUID = 1;
-
-    StoppedMeanwhile(String sentence) {
-      super(sentence);
-    }
-  }
-
-  /// A write that was under way when the node stopped may be in the log, and so may yet be done.
-  ///
-  /// @param unknown makes the exception of such a write from a sentence
-  static Throwable ofWrite(Throwable cause, Function<String, Exception> unknown) {
-    return cause instanceof StoppedMeanwhile
-        ? unknown.apply(String.valueOf(cause.getMessage()))
-        : cause;
-  }
-
-  /// The failure of a future, taken out of the exception that its dependents get.
-  static Throwable causeOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException || failure instanceof ExecutionException
-            ? failure.getCause()
-            : null;
-    return cause == null ? failure : cause;
-  }
-
-  /// Runs work that may block on a thread of its own. What it throws fails the future.
-  static <T extends @Nullable Object> CompletableFuture<T> supply(Callable<T> work) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return work.call();
-          } catch (RuntimeException e) {
-            throw e;
-          } catch (Exception e) {
-            throw new CompletionException(e);
-          }
-        },
-        CALLBACKS);
-  }
-
-  /// The first line of what users' code threw, or else its kind.
-  static String lineOf(Throwable failure) {
-    String message = failure.getMessage();
-    String line = message == null ? "" : message.lines().findFirst().orElse("");
-    return line.isEmpty() ? failure.getClass().getSimpleName() : line;
-  }
-
   /// Sends a command that is answered once.
   ///
   /// @param loop whether it takes the command
   /// @return fails with `IllegalStateException` when the node is stopped or stops before, and with
   ///   [TooManyRequests]
-  <C> CompletableFuture<Delivery> ask(Predicate<C> loop, LongFunction<C> command) {
-    return ask(loop, command, new Asked<>(delivery -> delivery, failure -> failure));
+  public <C> CompletableFuture<Delivery> ask(Predicate<C> loop, LongFunction<C> command) {
+    return ask(
+        loop, command, new LoopFuture<>(scheduler, delivery -> delivery, failure -> failure));
   }
 
   /// As [#ask(Predicate, LongFunction)], for a future with a value of its own.
-  <C, A> CompletableFuture<A> ask(Predicate<C> loop, LongFunction<C> command, Asked<A> answer) {
+  public <C, A> CompletableFuture<A> ask(
+      Predicate<C> loop, LongFunction<C> command, LoopFuture<A> answer) {
     if (asked.size() >= TooManyRequests.REQUESTS_MAX) {
       answer.fail(new TooManyRequests());
     } else if (!send(loop, command, asked, answer)) {
@@ -168,29 +129,29 @@ final class Deliveries implements Outlet {
 
   /// Fails an answer of [#ask] when the time is over. It then no longer counts as an open request.
   <A> CompletableFuture<A> within(CompletableFuture<A> answer, Duration timeout) {
-    long ticket = ((Asked<A>) answer).ticket;
+    long ticket = ((LoopFuture<A>) answer).ticket;
     // The timer's thread serves the whole process, and must not run what hangs on the future.
-    return answer
-        .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-        .whenCompleteAsync((_, _) -> asked.remove(ticket), CALLBACKS);
+    return scheduler
+        .timeout(answer, timeout)
+        .whenCompleteAsync((_, _) -> asked.remove(ticket), scheduler);
   }
 
   Feed<StableView> stableViews() {
     return stableViews;
   }
 
-  Subscription listen(RequestListener listener) {
+  public Subscription listen(RequestListener listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }
 
-  void answered(boolean write, Outcome outcome, long tookNanos) {
+  public void answered(boolean write, Outcome outcome, long tookNanos) {
     for (RequestListener each : listeners) {
       try {
         each.answered(write, outcome, tookNanos);
       } catch (RuntimeException e) {
         // The request itself has its outcome all the same.
-        LoggerFactory.getLogger(Deliveries.class).warn("a listener of requests failed", e);
+        LoggerFactory.getLogger(ResponseRouter.class).warn("a listener of requests failed", e);
       }
     }
   }
@@ -211,14 +172,14 @@ final class Deliveries implements Outlet {
   public void deliver(Delivery delivery) {
     switch (delivery) {
       case Delivery.MemberChanged(var event) ->
-          changes.publish(new MemberChange.Changed(Instant.now(), event));
+          changes.publish(new MemberChange.Changed(scheduler.now(), event));
       case Delivery.PhaseChanged(Phase next, String detail) -> onPhase(next, detail);
       case Delivery.JoinRefused(String reason) ->
-          changes.publish(new MemberChange.JoinRefused(Instant.now(), reason));
+          changes.publish(new MemberChange.JoinRefused(scheduler.now(), reason));
       case Delivery.Members members -> {
         FeedWatch<MemberChange> watch = snapshots.remove(members.ticket());
         if (watch != null) {
-          changes.resync(watch, new MemberChange.Resync(Instant.now(), members.members()));
+          changes.resync(watch, new MemberChange.Resync(scheduler.now(), members.members()));
         } else {
           answer(members.ticket(), members);
         }
@@ -230,7 +191,15 @@ final class Deliveries implements Outlet {
       case Delivery.Health health -> answer(health.ticket(), health);
       case Delivery.EventSent sent -> answer(sent.ticket(), sent);
       case Delivery.EventHappened(var event, String origin) ->
-          changes.publish(new MemberChange.Told(Instant.now(), ClusterEvent.of(event, origin)));
+          changes.publish(
+              new MemberChange.Told(
+                  scheduler.now(),
+                  new ClusterEvent(
+                      event.name(),
+                      event.payload().clone(),
+                      event.time(),
+                      origin,
+                      event.coalesced())));
       case Delivery.StoreAnswered answered -> answer(answered.ticket(), answered);
       case Delivery.GroupAnswered answered -> answer(answered.ticket(), answered);
       case Delivery.Completed completed -> answer(completed.ticket(), completed);
@@ -251,7 +220,7 @@ final class Deliveries implements Outlet {
   }
 
   /// The loop is gone: nothing will be answered any more.
-  void stop() {
+  public void stop() {
     end("the node is stopped");
     down.complete(null);
     up.completeExceptionally(new NodeFailed("the node is stopped"));
@@ -263,10 +232,10 @@ final class Deliveries implements Outlet {
     phase = Phase.DOWN;
     flush();
     for (Long ticket : List.copyOf(asked.keySet())) {
-      Asked<?> waiting = asked.remove(ticket);
+      LoopFuture<?> waiting = asked.remove(ticket);
       if (waiting != null) {
-        IllegalStateException why = new StoppedMeanwhile(stopped);
-        CALLBACKS.execute(() -> waiting.fail(why));
+        IllegalStateException why = new Failures.StoppedInFlight(stopped);
+        scheduler.execute(() -> waiting.fail(why));
       }
     }
     changes.stop();
@@ -288,7 +257,7 @@ final class Deliveries implements Outlet {
   private void onFailed(String reason, @Nullable Throwable cause) {
     phaseDetail = reason;
     end("the node is stopped: " + reason);
-    CALLBACKS.execute(
+    scheduler.execute(
         () -> {
           NodeFailed failed =
               cause == null ? new NodeFailed(reason) : new NodeFailed(reason, cause);
@@ -299,7 +268,7 @@ final class Deliveries implements Outlet {
   }
 
   private void answer(long ticket, Delivery delivery) {
-    Asked<?> waiting = asked.remove(ticket);
+    LoopFuture<?> waiting = asked.remove(ticket);
     if (waiting != null) {
       waiting.answer(delivery, answers::add);
     }
@@ -312,7 +281,7 @@ final class Deliveries implements Outlet {
   private <C, T> boolean send(
       Predicate<C> loop, LongFunction<C> command, Map<Long, ? super T> waiting, T waiter) {
     long ticket = nextTicket.getAndIncrement();
-    if (waiter instanceof Asked<?> answer) {
+    if (waiter instanceof LoopFuture<?> answer) {
       answer.ticket = ticket;
     }
     waiting.put(ticket, waiter);
@@ -329,9 +298,9 @@ final class Deliveries implements Outlet {
         : CHANGE_BYTES;
   }
 
-  private static void completeOffLoop(CompletableFuture<Void> future) {
+  private void completeOffLoop(CompletableFuture<Void> future) {
     if (!future.isDone()) {
-      CALLBACKS.execute(() -> future.complete(null));
+      scheduler.execute(() -> future.complete(null));
     }
   }
 }

@@ -1,7 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.node.Codec;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -44,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 /// value of another type than the field's is refused, and not taken for 0 or nothing.
 ///
 /// Dates and times are texts in ISO 8601. An `Optional` is its value, or null.
-final class JsonRecords implements Codec {
+public final class JsonRecords implements Codec {
   /// Else decimals would be rounded to a `double` before the field's type is known.
-  static final JSON EXACT =
+  public static final JSON EXACT =
       JSON.std
           .with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS)
           .with(JSON.Feature.WRITE_NULL_PROPERTIES)
@@ -121,11 +122,11 @@ final class JsonRecords implements Codec {
       };
 
   /// Whether values of this type are texts in JSON.
-  static boolean isText(Class<?> type) {
+  public static boolean isText(Class<?> type) {
     return TEXTS.containsKey(type);
   }
 
-  static boolean isOptional(Class<?> type) {
+  public static boolean isOptional(Class<?> type) {
     return OPTIONALS.contains(type);
   }
 
@@ -222,7 +223,7 @@ final class JsonRecords implements Codec {
   ///
   /// @param json as [#EXACT] reads it
   @SuppressWarnings({"unchecked", "NullAway"}) // As for decode; and null is refused.
-  static <T> T withoutNulls(@Nullable Object json, Class<T> type) throws IOException {
+  public static <T> T withoutNulls(@Nullable Object json, Class<T> type) throws IOException {
     return (T) read(json, new Bound(type, Map.of(), false), "it");
   }
 

@@ -1,13 +1,13 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.store.NamedRules;
 
 /// Names that become parts of keys in the store.
-final class Names {
+public final class Names {
   private Names() {}
 
   /// @throws IllegalArgumentException in one sentence, when the name is not legal
-  static String require(String what, String name) {
+  public static String require(String what, String name) {
     String refusal = NamedRules.name(what, name);
     if (!refusal.isEmpty()) {
       throw new IllegalArgumentException(refusal);

@@ -1,5 +1,6 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
+import dev.dcore.node.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,16 +18,16 @@ import org.slf4j.LoggerFactory;
 ///
 /// The [stages][Stage] run one after the other. Each waits for its [work][Work] until the timeout,
 /// then interrupts what still runs, and waits [#CLEANUP] more.
-final class OrderlyStop {
+public final class OrderlyStop {
   /// Long enough for most jobs, and half of what Kubernetes gives a pod by default.
-  static final Duration TIMEOUT = Duration.ofSeconds(15);
+  public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /// Time for interrupted work to end and to record that in the store; longer than an election.
-  static final Duration CLEANUP = Duration.ofSeconds(3);
+  public static final Duration CLEANUP = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
 
-  enum Stage {
+  public enum Stage {
     /// Workers, readers and servers take nothing new, and finish what they have begun.
     WORK,
     /// Other nodes take over what this one owns.
@@ -33,7 +35,7 @@ final class OrderlyStop {
   }
 
   /// Something that runs on one thread, and that the stop waits for.
-  final class Work implements AutoCloseable {
+  public final class Work implements AutoCloseable {
     private final Thread thread;
     private volatile boolean cutShort;
     private boolean ended;
@@ -43,7 +45,7 @@ final class OrderlyStop {
     }
 
     /// Whether the stop has interrupted it. Then a failure is not the fault of the work.
-    boolean isCutShort() {
+    public boolean isCutShort() {
       return cutShort;
     }
 
@@ -72,6 +74,7 @@ final class OrderlyStop {
 
   private record Step(Stage stage, AutoCloseable action, long number) {}
 
+  private final Scheduler scheduler;
   private final Duration timeout;
   private final Set<Work> running = ConcurrentHashMap.newKeySet();
   private volatile boolean begun;
@@ -84,23 +87,29 @@ final class OrderlyStop {
   private long stepsAdded;
 
   /// @param timeout of each stage
-  OrderlyStop(Duration timeout) {
+  public OrderlyStop(Scheduler scheduler, Duration timeout) {
+    this.scheduler = scheduler;
     this.timeout = timeout;
   }
 
   /// Whether the node takes no new work, because it stops or has stopped.
-  boolean hasBegun() {
+  public boolean hasBegun() {
     return begun;
   }
 
+  /// Whether the node is gone.
+  public boolean isHalted() {
+    return halted;
+  }
+
   /// @throws IllegalStateException when the node takes no new work
-  void requireRunning() {
+  public void requireRunning() {
     if (begun) {
       throw refusal();
     }
   }
 
-  IllegalStateException refusal() {
+  public IllegalStateException refusal() {
     return new IllegalStateException(halted ? "the node is stopped" : "the node is stopping");
   }
 
@@ -108,7 +117,7 @@ final class OrderlyStop {
   /// returns when what it stops has ended. An interrupt says that the time is over.
   ///
   /// @throws IllegalStateException when the node takes no new work
-  synchronized Subscription add(Stage stage, AutoCloseable action) {
+  public synchronized Subscription add(Stage stage, AutoCloseable action) {
     requireRunning();
     Step step = new Step(stage, action, stepsAdded++);
     steps.add(step);
@@ -122,7 +131,7 @@ final class OrderlyStop {
   /// Begins work on the calling thread.
   ///
   /// @return null when the node takes no new work
-  @Nullable Work admit() {
+  public @Nullable Work admit() {
     // Tracked first: either this sees that the stop has begun, or the stop sees the work.
     Work work = track();
     if (begun) {
@@ -134,52 +143,52 @@ final class OrderlyStop {
 
   /// As [#admit], for work that may also begin during the stop. A stage waits for the work that
   /// runs when the stage begins.
-  Work track() {
+  public Work track() {
     Work work = new Work(Thread.currentThread());
     running.add(work);
     return work;
   }
 
   /// Whether the stop would wait for the calling thread.
-  boolean awaitsCaller() {
+  public boolean awaitsCaller() {
     return running.stream().anyMatch(work -> work.thread.equals(Thread.currentThread()));
   }
 
   /// Time that work gets to end, before it is interrupted.
-  long timeoutNanos() {
-    return JobQueue.nanos(timeout);
+  public long timeoutNanos() {
+    return TimeUnit.NANOSECONDS.convert(timeout);
   }
 
   /// Time that the work of a resource gets after its interrupt, before the next owner begins.
-  long interruptedNanos() {
+  public long interruptedNanos() {
     return Math.max(timeoutNanos(), CLEANUP.toNanos());
   }
 
   /// Time until the current stage interrupts its work.
-  long nanosLeft() {
-    return Math.max(0, timeoutNanos() - (System.nanoTime() - stageBegunNanos));
+  public long nanosLeft() {
+    return Math.max(0, timeoutNanos() - (scheduler.nanoTime() - stageBegunNanos));
   }
 
   /// Whether the stop has lasted for the timeouts of all stages.
-  boolean isOverdue() {
-    return (System.nanoTime() - begunNanos) / Stage.values().length >= timeoutNanos();
+  public boolean isOverdue() {
+    return (scheduler.nanoTime() - begunNanos) / Stage.values().length >= timeoutNanos();
   }
 
   /// From now on the node takes no new work.
-  synchronized void begin() {
-    begunNanos = System.nanoTime();
+  public synchronized void begin() {
+    begunNanos = scheduler.nanoTime();
     begun = true;
   }
 
   /// The node is gone: no further stage begins, and nothing is waited for.
-  synchronized void halt() {
+  public synchronized void halt() {
     begun = true;
     halted = true;
     notifyAll();
   }
 
   /// Interrupts the work of a node that is gone, except the caller's own.
-  void cutShort() {
+  public void cutShort() {
     running.stream()
         .filter(work -> !work.thread.equals(Thread.currentThread()))
         .forEach(Work::cutShort);
@@ -188,7 +197,7 @@ final class OrderlyStop {
   /// Runs the stages, after [#begin].
   ///
   /// @return whether all their work has ended
-  boolean run() throws InterruptedException {
+  public boolean run() throws InterruptedException {
     List<Work> awaited = new ArrayList<>();
     for (Stage stage : Stage.values()) {
       List<Work> work = start(stage);
@@ -207,7 +216,7 @@ final class OrderlyStop {
 
   /// @return all work that runs now
   private synchronized List<Work> start(Stage stage) {
-    stageBegunNanos = System.nanoTime();
+    stageBegunNanos = scheduler.nanoTime();
     List<Work> work = new ArrayList<>(running);
     for (Step step : steps) {
       if (step.stage() == stage && !halted) {
@@ -219,7 +228,7 @@ final class OrderlyStop {
 
   private Work start(AutoCloseable action) {
     CompletableFuture<Work> own = new CompletableFuture<>();
-    Deliveries.CALLBACKS.execute(
+    scheduler.execute(
         () -> {
           try (Work work = track()) {
             own.complete(work);
@@ -234,7 +243,7 @@ final class OrderlyStop {
   }
 
   private boolean awaitEnd(List<Work> work, long nanos) throws InterruptedException {
-    return Monitors.await(this, nanos, () -> halted || work.stream().noneMatch(running::contains));
+    return scheduler.await(this, nanos, () -> halted || work.stream().noneMatch(running::contains));
   }
 
   private synchronized void wake() {

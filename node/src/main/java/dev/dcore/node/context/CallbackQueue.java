@@ -1,7 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Runs a burst of callbacks on few threads. One that blocks delays no other: while any waits, a
@@ -9,6 +10,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class CallbackQueue {
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean called = new AtomicBoolean();
+  private final Executor threads;
+
+  CallbackQueue(Executor threads) {
+    this.threads = threads;
+  }
 
   /// @param callback runs after the next [#release] at the latest
   void add(Runnable callback) {
@@ -17,7 +23,7 @@ final class CallbackQueue {
 
   void release() {
     if (!called.get() && !waiting.isEmpty() && called.compareAndSet(false, true)) {
-      Deliveries.CALLBACKS.execute(this::drain);
+      threads.execute(this::drain);
     }
   }
 

@@ -1,7 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
+import dev.dcore.node.Subscription;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Shows a node's trace events to several tracers, each only those that it wants. They are called
 /// within the node's steps, which their exceptions must not end. The first failure of each is
 /// logged.
-final class Tracers implements Tracer {
+public final class Tracers implements Tracer {
   private static final Logger LOG = LoggerFactory.getLogger(Tracers.class);
 
   private static final class Entry {
@@ -31,11 +32,11 @@ final class Tracers implements Tracer {
 
   private final List<Entry> all = new CopyOnWriteArrayList<>();
 
-  Tracers(Tracer first) {
+  public Tracers(Tracer first) {
     all.add(new Entry(first));
   }
 
-  Subscription add(Tracer tracer) {
+  public Subscription add(Tracer tracer) {
     Entry added = new Entry(tracer);
     all.add(added);
     return () -> all.remove(added);

@@ -1,0 +1,96 @@
+package dev.dcore.node;
+
+import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.RuntimeInput;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.ResponseRouter;
+import dev.dcore.node.context.Tracers;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The features of one node, from the bottom up: each is made of the context and of those before
+/// it. They start in this order, and stop in reverse.
+final class Features implements Feature {
+  private final List<Feature> all = new ArrayList<>();
+
+  final NodeContext context;
+
+  Features(NodeLoop.Options options, NodeLoop loop, ResponseRouter router, Tracers tracers) {
+    context =
+        new NodeContext(
+            options.name(), options.dataDirectory(), new RealLoop(loop), router, tracers);
+  }
+
+  <F extends Feature> F add(F feature) {
+    all.add(feature);
+    return feature;
+  }
+
+  List<Feature> all() {
+    return List.copyOf(all);
+  }
+
+  @Override
+  public void start() throws NodeFailed, InterruptedException {
+    for (Feature each : all) {
+      each.start();
+    }
+  }
+
+  @Override
+  public void closing() {
+    all.reversed().forEach(Feature::closing);
+  }
+
+  @Override
+  public boolean awaitsCaller() {
+    return all.stream().anyMatch(Feature::awaitsCaller);
+  }
+
+  @Override
+  public void handOver() {
+    all.reversed().forEach(Feature::handOver);
+  }
+
+  @Override
+  public void release(boolean workEnded) throws InterruptedException {
+    for (Feature each : all.reversed()) {
+      each.release(workEnded);
+    }
+  }
+
+  @Override
+  public void halt() {
+    all.reversed().forEach(Feature::halt);
+  }
+
+  private record RealLoop(NodeLoop loop) implements NodeContext.Loop {
+    @Override
+    public Address address() {
+      return loop.address();
+    }
+
+    @Override
+    public long nowNanos() {
+      return loop.nowNanos();
+    }
+
+    @Override
+    public boolean submit(Command command) {
+      return loop.submit(command);
+    }
+
+    @Override
+    public boolean consult(RuntimeInput.Consulted question) {
+      return loop.consult(question);
+    }
+
+    @Override
+    public boolean isStopped() {
+      return loop.isStopped();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.dcore.node.context;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The only source of threads, clocks, timers and random numbers for features, so that a simulator
+/// can replace them all. Thread-safe.
+public interface Scheduler extends Executor {
+  /// Virtual threads and the clocks of this machine.
+  @SuppressWarnings("ClassInitializationDeadlock") // Only this line initializes that class.
+  Scheduler SYSTEM = new SystemScheduler();
+
+  /// The monotonic clock.
+  long nanoTime();
+
+  /// The wall clock.
+  Instant now();
+
+  /// For the calling thread only, and not for secrets.
+  RandomGenerator random();
+
+  /// A thread that is not started yet.
+  Thread thread(String name, Runnable task);
+
+  void sleep(Duration time) throws InterruptedException;
+
+  /// Runs each task after the delay, on a thread of its own.
+  Executor after(Duration delay);
+
+  /// Fails the future with `TimeoutException` unless it is done in time. What depends on it may
+  /// then run on the timer's thread, and must not block there.
+  ///
+  /// @return the same future
+  <T extends @Nullable Object> CompletableFuture<T> timeout(
+      CompletableFuture<T> future, Duration time);
+
+  /// Runs a task that may block, such as a user's callback, on a thread of its own.
+  @Override
+  default void execute(Runnable task) {
+    thread("dcore-callback", task).start();
+  }
+
+  /// The wall clock, in milliseconds since 1970.
+  default long currentMillis() {
+    return now().toEpochMilli();
+  }
+
+  default Thread start(String name, Runnable task) {
+    Thread thread = thread(name, task);
+    thread.start();
+    return thread;
+  }
+
+  /// As [#execute], for work with a result. What it throws fails the future.
+  default <T extends @Nullable Object> CompletableFuture<T> supply(Callable<T> work) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return work.call();
+          } catch (RuntimeException e) {
+            throw e;
+          } catch (Exception e) {
+            throw new CompletionException(e);
+          }
+        },
+        this);
+  }
+
+  /// Waits at the monitor of an object until a condition holds.
+  ///
+  /// @param condition tested with the monitor held, at first and after each notification
+  /// @return false when the time is over and the condition does not hold
+  default boolean await(Object monitor, long nanos, BooleanSupplier condition)
+      throws InterruptedException {
+    long begun = nanoTime();
+    synchronized (monitor) {
+      while (!condition.getAsBoolean()) {
+        long passed = nanoTime() - begun;
+        if (passed >= nanos) {
+          return false;
+        }
+        TimeUnit.NANOSECONDS.timedWait(monitor, nanos - passed);
+      }
+      return true;
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package dev.dcore.node.context;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The JDK's virtual threads, timer and clocks.
+final class SystemScheduler implements Scheduler {
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+
+  @Override
+  public long currentMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return ThreadLocalRandom.current();
+  }
+
+  @Override
+  public Thread thread(String name, Runnable task) {
+    return Thread.ofVirtual().name(name).unstarted(task);
+  }
+
+  @Override
+  public void sleep(Duration time) throws InterruptedException {
+    Thread.sleep(time);
+  }
+
+  @Override
+  public Executor after(Duration delay) {
+    return CompletableFuture.delayedExecutor(
+        TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS, this);
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> timeout(
+      CompletableFuture<T> future, Duration time) {
+    return future.orTimeout(TimeUnit.NANOSECONDS.convert(time), TimeUnit.NANOSECONDS);
+  }
+}
