@@ -25,6 +25,8 @@ module dev.dcore.node {
   exports dev.dcore.node.storage;
   exports dev.dcore.node.context to
       dev.dcore.cli;
+  exports dev.dcore.node.remote to
+      dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

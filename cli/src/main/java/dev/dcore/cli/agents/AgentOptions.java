@@ -10,8 +10,9 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.remote.Failover;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,13 +35,6 @@ import picocli.CommandLine.Option;
 /// Chooses the running agent that a command asks, and asks it: the agent named by `--agent` or
 /// `DCORE_AGENT`, the one with the given data directory, or any of the cluster recorded there.
 public final class AgentOptions {
-  /// An agent that runs answers within milliseconds; one that is frozen shall not hold up a command
-  /// that others can answer.
-  private static final Duration GREETING_TIMEOUT = Duration.ofMillis(1_500);
-
-  /// For an agent that no other can stand in for: a busy machine holds one up for seconds.
-  private static final Duration LAST_GREETING_TIMEOUT = Duration.ofSeconds(10);
-
   /// For an insecure agent on another machine, where an authority is known that it does not have.
   private static final String HTTP = "http://";
 
@@ -56,7 +50,6 @@ public final class AgentOptions {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final int BAD_REQUEST = 400;
-  private static final int UNAUTHORIZED = 401;
   private static final int TOO_LARGE = 413;
 
   /// Begins the error of a write that may have been done, here and in the answers of agents.
@@ -202,6 +195,39 @@ public final class AgentOptions {
         : ofStore(lastChoice);
   }
 
+  /// A client with failover among the agents that share the store of [#ofStore]; to be closed.
+  public DcoreClient store() throws CommandFailed {
+    return client(this::ofStore);
+  }
+
+  /// As [#store], for [#ofKeys].
+  public DcoreClient keys() throws CommandFailed {
+    return client(this::ofKeys);
+  }
+
+  private interface Choice {
+    AdminClient of(String lastChoice) throws CommandFailed;
+  }
+
+  private DcoreClient client(Choice choice) throws CommandFailed {
+    try {
+      return DcoreClient.of(() -> chosenFirst(choice));
+    } catch (IOException e) {
+      throw e.getCause() instanceof CommandFailed failed
+          ? failed
+          : new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private List<AdminClient> chosenFirst(Choice choice) throws IOException {
+    try {
+      AdminClient chosen = choice.of("");
+      return meanOne() ? List.of(chosen) : first(chosen);
+    } catch (CommandFailed e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
   /// As [#askStore(Question)], of [#ofKeys].
   public <T> T askKeys(Question<T> question) throws CommandFailed, InterruptedException {
     return askStore(ofKeys(""), question);
@@ -248,30 +274,18 @@ public final class AgentOptions {
                         + ", or name one with --agent"));
   }
 
-  /// The first of the recorded agents that answers, whatever `--agent` says. An agent that is
-  /// leaving refuses writes, and one that is shut out reaches nobody, so these are chosen only when
-  /// no other answers.
+  /// The recorded agent that [Failover#choose] picks, whatever `--agent` says.
   ///
   /// @param lastChoice a name: this one only when no other answers
   public Optional<AdminClient> answering(String lastChoice) throws CommandFailed {
     List<AdminClient> inOrder = new ArrayList<>(recorded());
     inOrder.sort(
         (a, b) -> Boolean.compare(a.name().equals(lastChoice), b.name().equals(lastChoice)));
-    AdminClient leaving = null;
-    for (AdminClient client : inOrder) {
-      JsonObject status = status(client, GREETING_TIMEOUT);
-      if (status != null && isOutside(status)) {
-        leaving = client;
-      } else if (status != null) {
-        return Optional.of(client);
-      }
+    try {
+      return Failover.choose(inOrder);
+    } catch (AdminClient.Refused e) {
+      throw refused(e);
     }
-    if (leaving != null) {
-      return Optional.of(leaving);
-    }
-    return !inOrder.isEmpty() && status(inOrder.getFirst(), LAST_GREETING_TIMEOUT) != null
-        ? Optional.of(inOrder.getFirst())
-        : Optional.empty();
   }
 
   /// Whether one agent is meant and no other: by its name, or because the data directory is its
@@ -357,10 +371,10 @@ public final class AgentOptions {
   /// As [#recorded], but if one is named it comes first, and alone when it is not recorded.
   public List<AdminClient> namedFirst() throws CommandFailed {
     String named = named();
-    if (named == null) {
-      return recorded();
-    }
-    AdminClient first = named(named);
+    return named == null ? recorded() : first(named(named));
+  }
+
+  private List<AdminClient> first(AdminClient first) throws CommandFailed {
     List<AdminClient> all = new ArrayList<>(beside(first));
     all.removeIf(each -> each.address().equals(first.address()));
     all.addFirst(first);
@@ -387,7 +401,7 @@ public final class AgentOptions {
   public AdminClient named(String named) throws CommandFailed {
     AdminClient client = named.indexOf(':') >= 0 ? atAddress(named) : ofName(named);
     try {
-      client.within(LAST_GREETING_TIMEOUT).get("/v1/status");
+      client.within(Failover.LAST_GREETING_TIMEOUT).get("/v1/status");
       return client;
     } catch (AdminClient.Refused e) {
       throw new CommandFailed("the agent " + named + " refuses: " + e.getMessage(), e);
@@ -551,26 +565,6 @@ public final class AgentOptions {
             + " holds no token: name the file "
             + AdminServer.TOKEN_FILE
             + " of the agent's directory");
-  }
-
-  private static boolean isOutside(JsonObject status) {
-    Object phase = status.get("phase");
-    return "leaving".equals(phase) || "down".equals(phase) || status.containsKey("rejection");
-  }
-
-  /// @return null if the agent does not answer
-  private static @Nullable JsonObject status(AdminClient client, Duration timeout)
-      throws CommandFailed {
-    try {
-      return client.within(timeout).get("/v1/status");
-    } catch (AdminClient.Refused e) {
-      if (e.status() == UNAUTHORIZED) {
-        throw new CommandFailed("the agent " + client.name() + " refuses: " + e.getMessage(), e);
-      }
-      return null;
-    } catch (IOException _) {
-      return null;
-    }
   }
 
   /// The facts of the agent, when the data directory is that of one agent.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A write that gets no answer has an unknown outcome, while one that cannot connect has certainly
 /// not happened. So a connection is reused only if it has just answered and the agent has not
 /// closed it since, and no request is sent a second time.
-public final class AdminConnections {
+public final class AdminConnections implements AutoCloseable {
   /// Long enough for calls in a loop. After a longer pause the agent's machine may be gone without
   /// a sign, which a new connection finds out before anything is sent.
   private static final Duration IDLE_MAX = Duration.ofMillis(250);
@@ -45,6 +45,7 @@ public final class AdminConnections {
   private final Deque<Kept> kept = new ArrayDeque<>();
 
   private boolean sweeping;
+  private boolean closed;
 
   public AdminConnections() {
     this(IDLE_MAX);
@@ -107,7 +108,7 @@ public final class AdminConnections {
 
   /// @return false when there is no room, and the caller closes it
   synchronized boolean keep(AdminClient agent, Socket socket) {
-    if (kept.size() == KEPT_MAX) {
+    if (closed || kept.size() == KEPT_MAX) {
       return false;
     }
     kept.addFirst(new Kept(agent, socket, System.nanoTime()));
@@ -132,6 +133,14 @@ public final class AdminConnections {
       }
       stale.forEach(AdminConnections::close);
     }
+  }
+
+  /// Closes the idle connections, and keeps no more.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    kept.forEach(AdminConnections::close);
+    kept.clear();
   }
 
   private boolean isStale(Kept connection) {

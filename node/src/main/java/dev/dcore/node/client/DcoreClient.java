@@ -1,8 +1,7 @@
 package dev.dcore.node.client;
 
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Codec;
@@ -11,11 +10,11 @@ import dev.dcore.node.Job;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
-import dev.dcore.node.admin.AdminClient.Unanswered;
-import dev.dcore.node.admin.AdminConnections;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.Failover;
 import dev.dcore.node.topics.TopicFollower;
 import dev.dcore.node.topics.remote.AgentMessages;
 import dev.dcore.node.topics.remote.AgentTopic;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// client.put("greeting", "hello");
 /// String answer = client.request("n2", new Greet("you"), String.class, Duration.ofSeconds(1));
 /// ```
-public final class DcoreClient {
+public final class DcoreClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreClient.class);
 
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
@@ -58,21 +56,8 @@ public final class DcoreClient {
   /// handlers.
   private static final Duration STOP_TIME = Duration.ofSeconds(15);
 
-  /// How often a client that is in use asks whether its agent drains, and how long it waits for the
-  /// answer.
-  private static final Duration DRAIN_CHECK = Duration.ofSeconds(1);
-
-  /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
-  private static final Duration HURRIED = Duration.ofSeconds(3);
-
-  /// Of all clients of this program.
-  private static final AdminConnections CONNECTIONS = new AdminConnections();
-
   private static final long PAUSE_MILLIS = 500;
-  private static final int UNAVAILABLE = 503;
-  private static final int NOT_KNOWN = 500;
   private static final int ABSENT = 404;
-  private static final int UNAUTHORIZED = 401;
 
   /// An agent's admin API.
   ///
@@ -80,34 +65,27 @@ public final class DcoreClient {
   /// @param token from the file `token` in the agent's data directory, or one that was granted
   public record Agent(String address, String token) {}
 
-  @FunctionalInterface
-  interface Call<T> {
-    T ask(AdminClient agent) throws IOException;
-  }
-
   /// Finds the agents that run now, and their tokens, which change with each start.
   @FunctionalInterface
   public interface Directory {
     List<AdminClient> agents() throws IOException;
   }
 
-  private final Directory directory;
+  private final Failover failover;
   private final Codec codec;
   private final Duration storeTimeout;
-  private volatile List<AdminClient> agents;
 
-  /// The agent that answered last.
-  private volatile int last;
-
-  private final AtomicLong drainCheckedNanos =
-      new AtomicLong(System.nanoTime() - DRAIN_CHECK.toNanos());
-
-  private DcoreClient(
-      Directory directory, List<AdminClient> agents, Codec codec, Duration storeTimeout) {
-    this.directory = directory;
-    this.agents = agents;
+  private DcoreClient(Failover failover, Codec codec, Duration storeTimeout) {
+    this.failover = failover;
     this.codec = codec;
     this.storeTimeout = storeTimeout;
+  }
+
+  private DcoreClient(List<AdminClient> agents, Directory directory) {
+    this(
+        new Failover(agents, directory::agents, Scheduler.SYSTEM),
+        Codec.JSON_RECORDS,
+        STORE_TIMEOUT);
   }
 
   /// A client of the agents that `dcore up` started, or of the one with this data directory.
@@ -158,8 +136,7 @@ public final class DcoreClient {
   ///
   /// @throws IOException when there are none now
   public static DcoreClient of(Directory directory) throws IOException {
-    return new DcoreClient(
-        directory, List.copyOf(directory.agents()), Codec.JSON_RECORDS, STORE_TIMEOUT);
+    return new DcoreClient(directory.agents(), directory);
   }
 
   private static DcoreClient connect(@Nullable Trust trust, List<Agent> agents) {
@@ -167,21 +144,18 @@ public final class DcoreClient {
     for (Agent each : agents) {
       all.add(new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
     }
-    if (all.isEmpty()) {
-      throw new IllegalArgumentException("name at least one agent");
-    }
-    return new DcoreClient(() -> all, all, Codec.JSON_RECORDS, STORE_TIMEOUT);
+    return new DcoreClient(all, () -> all);
   }
 
   /// The same client with the codec of the nodes' programs.
   public DcoreClient withCodec(Codec other) {
-    return new DcoreClient(directory, agents, other, storeTimeout);
+    return new DcoreClient(failover, other, storeTimeout);
   }
 
   /// The same client, which waits so long for an agent's answer about the store before it asks the
   /// next: 30 s unless given, since a store that opens replays its log first.
   public DcoreClient within(Duration longest) {
-    return new DcoreClient(directory, agents, codec, longest);
+    return new DcoreClient(failover, codec, longest);
   }
 
   // ------------------------------------------------------------------------------ keys and values
@@ -321,11 +295,10 @@ public final class DcoreClient {
 
   private void read(AgentMessages messages, AgentMessages.Handler<IOException> handler) {
     while (!messages.isStopped() && !Thread.currentThread().isInterrupted()) {
-      List<AdminClient> known = agents;
       try {
-        messages.read(known.get(last % known.size()), handler);
+        messages.read(failover.current(), handler);
       } catch (IOException _) {
-        leaveAgent();
+        failover.leave();
         pause();
       }
     }
@@ -376,7 +349,7 @@ public final class DcoreClient {
       Duration stopTime) {
     TopicFollower<AgentTopic.Message> follower =
         new TopicFollower<>(
-            new ClientTopic(this, topic, subscriber, time, storeTimeout),
+            new ClientTopic(failover, topic, subscriber, time, storeTimeout),
             message -> listener.accept(codec.decode(bytes(message.json(), "body"), type)),
             Job::delayAfter);
     Thread.ofVirtual().name("dcore-subscriber").start(follower::run);
@@ -393,117 +366,22 @@ public final class DcoreClient {
 
   // --------------------------------------------------------------------------------------- agents
 
-  /// @param repeatable whether doing it twice is the same as once
-  <T> T ask(boolean repeatable, Duration timeout, Call<T> call) throws ClientFailed {
-    if (timeout.compareTo(HURRIED) > 0) {
-      avoidDraining();
-    }
-    List<AdminClient> known = agents;
+  /// Closes the connections of this client, and of those that [#withCodec] and [#within] made.
+  @Override
+  public void close() {
+    failover.close();
+  }
+
+  <T> T ask(boolean idempotent, Duration timeout, Failover.Attempt<T> attempt) throws ClientFailed {
     try {
-      return ask(known, repeatable, timeout, call);
-    } catch (ClientFailed e) {
-      List<AdminClient> now = agentsNow(known);
-      if (now.equals(known) || (e.indeterminate() && !repeatable)) {
-        throw e;
-      }
-      agents = now;
-      last = 0;
-      return ask(now, repeatable, timeout, call);
+      return failover.ask(idempotent, timeout, attempt);
+    } catch (IOException e) {
+      throw new ClientFailed(ErrorCode.of(e), String.valueOf(e.getMessage()), e);
     }
   }
 
-  /// Moves away from an agent that drains, so that no call is in flight when it stops. Stays where
-  /// keys or leases are the agent's own.
-  private void avoidDraining() {
-    List<AdminClient> known = agents;
-    long checked = drainCheckedNanos.get();
-    long now = System.nanoTime();
-    if (known.size() < 2
-        || now - checked < DRAIN_CHECK.toNanos()
-        || !drainCheckedNanos.compareAndSet(checked, now)) {
-      return;
-    }
-    AdminClient current = known.get(last % known.size());
-    if (!isIn("draining", current) || !isReplaceable(current)) {
-      return;
-    }
-    List<AdminClient> running = agentsNow(known);
-    for (int i = 0; i < running.size(); i++) {
-      if (isIn("up", running.get(i))) {
-        agents = running;
-        last = i;
-        return;
-      }
-    }
-  }
-
-  private static boolean isIn(String phase, AdminClient agent) {
-    try {
-      return agent.within(DRAIN_CHECK).get("/v1/status").text("phase").equals(phase);
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  private static boolean isReplaceable(AdminClient agent) {
-    try {
-      JsonObject coordinator = agent.within(DRAIN_CHECK).get("/v1/coordinator");
-      return coordinator.flag("shared")
-          && coordinator.text("leases").equals(Guarantees.Leases.SHARED.name());
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  private List<AdminClient> agentsNow(List<AdminClient> known) {
-    try {
-      return List.copyOf(directory.agents());
-    } catch (IOException _) {
-      return known;
-    }
-  }
-
-  private <T> T ask(List<AdminClient> among, boolean repeatable, Duration timeout, Call<T> call)
-      throws ClientFailed {
-    int first = last;
-    ClientFailed failure = null;
-    for (int i = 0; i < among.size(); i++) {
-      int index = (first + i) % among.size();
-      AdminClient agent = among.get(index).within(timeout);
-      try {
-        T answer = CONNECTIONS.use(() -> call.ask(agent));
-        if (i > 0) { // Otherwise it would undo the move of another thread.
-          last = index;
-        }
-        return answer;
-      } catch (Refused e) {
-        failure = new ClientFailed(String.valueOf(e.getMessage()), e.status() == NOT_KNOWN, e);
-        boolean another =
-            e.status() == UNAVAILABLE
-                || e.status() == UNAUTHORIZED
-                || (repeatable && e.status() == NOT_KNOWN);
-        if (!another) {
-          throw failure;
-        }
-      } catch (IOException e) {
-        boolean unknown = e instanceof Unanswered;
-        String sentence = "the agent " + agent.name() + " does not answer: " + e.getMessage();
-        failure = new ClientFailed(sentence, unknown, e);
-        if (Thread.currentThread().isInterrupted()) {
-          throw failure; // The interrupt closed the socket: the agent is not to blame.
-        }
-        if (unknown && !repeatable) {
-          last = (index + 1) % among.size(); // It may stand still.
-          throw failure;
-        }
-      }
-    }
-    throw Invariant.present(failure, "there is an agent");
-  }
-
-  /// Has the next request go to another agent.
   void leaveAgent() {
-    last = (last + 1) % agents.size();
+    failover.leave();
   }
 
   private byte[] encode(Object message) throws ClientFailed {

@@ -1,0 +1,283 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AdminClient.Refused;
+import dev.dcore.node.admin.AdminConnections;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends each call to one of a cluster's agents. It stays with the agent that answered last, and
+/// moves on when that one drains, leaves or fails. Thread-safe.
+///
+/// A call goes to the next agent only if it had no effect or is idempotent. It fails with [Refused]
+/// or [NoAnswer], and after [#close] with `IllegalStateException`.
+public final class Failover implements AutoCloseable {
+  /// A running agent answers within milliseconds. A frozen one must not hold up a command that
+  /// others can answer.
+  private static final Duration GREETING_TIMEOUT = Duration.ofMillis(1_500);
+
+  /// For an agent that no other can replace: a busy machine holds one up for seconds.
+  public static final Duration LAST_GREETING_TIMEOUT = Duration.ofSeconds(10);
+
+  /// How often a client in use asks whether its agent drains, and how long it waits for the answer.
+  private static final Duration DRAIN_CHECK = Duration.ofSeconds(1);
+
+  /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
+  private static final Duration HURRIED = Duration.ofSeconds(3);
+
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+
+  private static final int UNAUTHORIZED = 401;
+  private static final int FAILED = 500;
+  private static final int UNAVAILABLE = 503;
+
+  /// Finds the agents that run now, and their tokens, which change with each start.
+  @FunctionalInterface
+  public interface Directory {
+    List<AdminClient> agents() throws IOException;
+  }
+
+  /// One attempt at one agent.
+  @FunctionalInterface
+  public interface Attempt<T> {
+    T at(AdminClient agent) throws IOException;
+  }
+
+  /// The known agents, and the index of the one that is asked first.
+  private record Choice(List<AdminClient> agents, int index) {
+    AdminClient agent() {
+      return agents.get(index);
+    }
+
+    Choice next() {
+      return new Choice(agents, (index + 1) % agents.size());
+    }
+  }
+
+  private final Directory directory;
+  private final Scheduler scheduler;
+  private final AdminConnections connections = new AdminConnections();
+  private final AtomicLong drainCheckedNanos;
+  private volatile Choice choice;
+  private volatile boolean closed;
+
+  /// @param agents at least one; the first is asked first
+  /// @param directory asked when none of the known agents answers
+  public Failover(List<AdminClient> agents, Directory directory, Scheduler scheduler) {
+    if (agents.isEmpty()) {
+      throw new IllegalArgumentException("name at least one agent");
+    }
+    this.directory = directory;
+    this.scheduler = scheduler;
+    this.choice = new Choice(List.copyOf(agents), 0);
+    this.drainCheckedNanos = new AtomicLong(scheduler.nanoTime() - DRAIN_CHECK.toNanos());
+  }
+
+  /// The first of these agents that answers, for a short command. One that is leaving refuses
+  /// writes, and one that is shut out reaches nobody, so these are chosen only when no other
+  /// answers.
+  ///
+  /// @throws Refused when an agent does not accept the token
+  public static Optional<AdminClient> choose(List<AdminClient> agents) throws Refused {
+    AdminClient outside = null;
+    for (AdminClient agent : agents) {
+      JsonObject status = greet(agent, GREETING_TIMEOUT);
+      if (status != null && isOutside(status)) {
+        outside = agent;
+      } else if (status != null) {
+        return Optional.of(agent);
+      }
+    }
+    if (outside != null || agents.isEmpty()) {
+      return Optional.ofNullable(outside);
+    }
+    AdminClient first = agents.getFirst();
+    return greet(first, LAST_GREETING_TIMEOUT) == null ? Optional.empty() : Optional.of(first);
+  }
+
+  private static boolean isOutside(JsonObject status) {
+    Object phase = status.get("phase");
+    return "leaving".equals(phase) || "down".equals(phase) || status.containsKey("rejection");
+  }
+
+  /// @return null if the agent does not answer
+  private static @Nullable JsonObject greet(AdminClient agent, Duration timeout) throws Refused {
+    try {
+      return agent.within(timeout).get("/v1/status");
+    } catch (Refused e) {
+      if (e.status() == UNAUTHORIZED) {
+        throw new Refused(e.status(), "the agent " + agent.name() + " refuses: " + e.getMessage());
+      }
+      return null;
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  /// The agent that is asked next.
+  public AdminClient current() {
+    return choice.agent();
+  }
+
+  /// Sends the next call to another agent.
+  public void leave() {
+    choice = choice.next();
+  }
+
+  /// Tries each known agent once, and then those that the directory has now.
+  ///
+  /// @param timeout for each agent's answer
+  public <T> T ask(boolean idempotent, Duration timeout, Attempt<T> attempt) throws IOException {
+    if (closed) {
+      throw closed();
+    }
+    if (timeout.compareTo(HURRIED) > 0) {
+      avoidDraining();
+    }
+    Choice known = choice;
+    try {
+      return askEach(known, idempotent, timeout, attempt);
+    } catch (IOException e) {
+      if (!mayMoveOn(e, idempotent)) {
+        throw e;
+      }
+      List<AdminClient> now = agentsNow(known.agents);
+      if (now.equals(known.agents)) {
+        throw e;
+      }
+      Choice found = new Choice(now, 0);
+      choice = found;
+      return askEach(found, idempotent, timeout, attempt);
+    }
+  }
+
+  /// Repeats an idempotent call with backoff until an agent answers it.
+  ///
+  /// @param onFailure gets the first failure
+  public <T> T retry(Duration timeout, Attempt<T> attempt, Consumer<IOException> onFailure)
+      throws InterruptedException {
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, () -> scheduler.random().nextLong());
+    for (boolean first = true; ; first = false) {
+      try {
+        return ask(true, timeout, attempt);
+      } catch (IOException e) {
+        if (first && !Thread.currentThread().isInterrupted()) {
+          onFailure.accept(e);
+        }
+        scheduler.sleep(backoff.next());
+      }
+    }
+  }
+
+  private <T> T askEach(Choice first, boolean idempotent, Duration timeout, Attempt<T> attempt)
+      throws IOException {
+    IOException failure = null;
+    Choice next = first;
+    for (int i = 0; i < first.agents.size(); i++, next = next.next()) {
+      AdminClient agent = next.agent().within(timeout);
+      try {
+        T answer = connections.use(() -> attempt.at(agent));
+        if (i > 0) { // Otherwise it would undo the move of another thread.
+          choice = next;
+        }
+        return answer;
+      } catch (Refused e) {
+        failure = e;
+      } catch (IOException e) {
+        failure = new NoAnswer(agent, e);
+        if (!Thread.currentThread().isInterrupted() && !mayMoveOn(failure, idempotent)) {
+          choice = next.next(); // The agent may be frozen.
+        }
+      }
+      if (!mayMoveOn(failure, idempotent)) {
+        break;
+      }
+    }
+    throw Invariant.present(failure, "there is an agent");
+  }
+
+  /// Whether another agent may get the call after this failure.
+  private boolean mayMoveOn(IOException failure, boolean idempotent) {
+    if (closed || Thread.currentThread().isInterrupted()) {
+      return false; // This side closed the socket: the agent is not to blame.
+    }
+    return failure instanceof Refused refused
+        ? refused.status() == UNAVAILABLE
+            || refused.status() == UNAUTHORIZED
+            || (idempotent && refused.status() == FAILED)
+        : idempotent || !ErrorCode.of(failure).indeterminate();
+  }
+
+  /// Moves away from an agent that drains, so that no call is in flight when it stops. Stays where
+  /// keys or leases are the agent's own.
+  private void avoidDraining() {
+    Choice known = choice;
+    long checked = drainCheckedNanos.get();
+    long now = scheduler.nanoTime();
+    if (known.agents.size() < 2
+        || now - checked < DRAIN_CHECK.toNanos()
+        || !drainCheckedNanos.compareAndSet(checked, now)
+        || !isIn("draining", known.agent())
+        || !isReplaceable(known.agent())) {
+      return;
+    }
+    List<AdminClient> running = agentsNow(known.agents);
+    for (int i = 0; i < running.size(); i++) {
+      if (isIn("up", running.get(i))) {
+        choice = new Choice(running, i);
+        return;
+      }
+    }
+  }
+
+  private boolean isIn(String phase, AdminClient agent) {
+    try {
+      return connections.use(
+          () -> agent.within(DRAIN_CHECK).get("/v1/status").text("phase").equals(phase));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private static boolean isReplaceable(AdminClient agent) {
+    try {
+      JsonObject coordinator = agent.within(DRAIN_CHECK).get("/v1/coordinator");
+      return coordinator.flag("shared")
+          && coordinator.text("leases").equals(Guarantees.Leases.SHARED.name());
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private List<AdminClient> agentsNow(List<AdminClient> known) {
+    try {
+      List<AdminClient> found = List.copyOf(directory.agents());
+      return found.isEmpty() ? known : found;
+    } catch (IOException _) {
+      return known;
+    }
+  }
+
+  static IllegalStateException closed() {
+    return new IllegalStateException("the client is closed");
+  }
+
+  /// Closes the idle connections, and each of the others when its call has ended.
+  @Override
+  public void close() {
+    closed = true;
+    connections.close();
+  }
+}

@@ -1,0 +1,23 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.admin.AdminClient;
+import java.io.IOException;
+
+/// An agent could not be reached, or its answer did not come.
+public final class NoAnswer extends IOException implements Coded {
+  private static final long serialVersionUID = 1;
+  private final ErrorCode code;
+
+  NoAnswer(AdminClient agent, IOException cause) {
+    super("the agent " + agent.name() + " does not answer: " + cause.getMessage(), cause);
+    this.code =
+        cause instanceof AdminClient.Unanswered ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
+  }
+}

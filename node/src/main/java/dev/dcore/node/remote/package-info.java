@@ -1,0 +1,6 @@
+/// A cluster as a program sees it that is no member: the choice of an agent, failover, and the
+/// store's ports over the admin API, with the routes that serve them. Start with [Failover].
+///
+/// Invariant: this package never repeats a call that may have had an effect, unless it is
+/// idempotent.
+package dev.dcore.node.remote;
