@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @SuppressWarnings("module") // The command line is compiled after this module.
 module dev.dcore.node {
-  requires static transitive org.jspecify;
+  requires transitive org.jspecify;
   requires transitive dev.dcore.kernel;
   requires transitive dev.dcore.io;
   requires com.fasterxml.jackson.jr.ob;
@@ -26,6 +26,8 @@ module dev.dcore.node {
   exports dev.dcore.node.context to
       dev.dcore.cli;
   exports dev.dcore.node.remote to
+      dev.dcore.cli;
+  exports dev.dcore.node.api to
       dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;

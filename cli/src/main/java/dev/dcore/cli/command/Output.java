@@ -3,6 +3,7 @@ package dev.dcore.cli.command;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -26,6 +27,12 @@ public final class Output extends HelpOption {
     String of(JsonObject answer) throws E;
   }
 
+  /// A typed answer as text for people.
+  @FunctionalInterface
+  public interface TextOf<A, E extends Exception> {
+    String of(A answer) throws E;
+  }
+
   public boolean json() {
     return json;
   }
@@ -45,6 +52,29 @@ public final class Output extends HelpOption {
   public <E extends Exception> int lines(JsonObject answer, Text<E> text) throws E {
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(answer));
     return 0;
+  }
+
+  /// Prints a record on one line.
+  ///
+  /// @param text gets the answer as [#shown] makes it
+  /// @return the exit code 0
+  public <A extends Record, E extends Exception> int line(A answer, TextOf<A, E> text) throws E {
+    System.out.println(json ? json(answer) : text.of(shown(answer)));
+    return 0;
+  }
+
+  /// Prints a record on several lines.
+  ///
+  /// @param text gets the answer as [#shown] makes it, and ends with a line break
+  /// @return the exit code 0
+  public <A extends Record, E extends Exception> int lines(A answer, TextOf<A, E> text) throws E {
+    System.out.print(json ? prettyJson(answer) + "\n" : text.of(shown(answer)));
+    return 0;
+  }
+
+  /// A copy of a text, record, list or map for people: no text in it does anything to a terminal.
+  public static <A> A shown(A answer) {
+    return Json.shown(answer);
   }
 
   /// Prints one of many lines as it comes.
@@ -85,7 +115,8 @@ public final class Output extends HelpOption {
   /// On one line, nulls included.
   public static String json(@Nullable Object value) {
     try {
-      return ShownText.json(JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(value));
+      return ShownText.json(
+          JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(Json.tree(value)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -97,7 +128,7 @@ public final class Output extends HelpOption {
       return ShownText.json(
           JSON.std
               .with(JSON.Feature.WRITE_NULL_PROPERTIES, JSON.Feature.PRETTY_PRINT_OUTPUT)
-              .asString(value));
+              .asString(Json.tree(value)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

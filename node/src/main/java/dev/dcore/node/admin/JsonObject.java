@@ -2,11 +2,10 @@ package dev.dcore.node.admin;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.api.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -75,11 +74,7 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
 
   /// Null for bytes that are not UTF-8.
   static @Nullable String textOrNull(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException _) {
-      return null;
-    }
+    return Json.textOrNull(bytes);
   }
 
   /// An object or a list of some, on a line of its own in UTF-8. A large answer is held once.

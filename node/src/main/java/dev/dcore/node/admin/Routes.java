@@ -11,6 +11,8 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import dev.dcore.node.WriteTraces;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,8 +56,6 @@ public final class Routes implements RequestHandler, AutoCloseable {
 
   /// Tells clients of a stream that the agent lives.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
-
-  private static final int CITED_CHARS_MAX = 200;
 
   private static final int FORBIDDEN = 403;
   private static final int FAILED = 500;
@@ -160,6 +160,21 @@ public final class Routes implements RequestHandler, AutoCloseable {
     Route route = new Route(parameters, bodyBytesMax, handler, role);
     byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>()).put(method, route);
     return route;
+  }
+
+  /// Adds routes by their declarations.
+  Server server() {
+    return new Server(this, this::add);
+  }
+
+  private void add(Endpoint<?, ?> endpoint, BodyHandler handler) {
+    int bodyBytesMax = endpoint.bodyBytesMax() == 0 ? BODY_BYTES_MAX : endpoint.bodyBytesMax();
+    Route route =
+        add(endpoint.method(), endpoint.prefix(), endpoint.parameters(), bodyBytesMax, handler);
+    route.role = endpoint.role();
+    route.open = endpoint.openTo() == Endpoint.Open.EVERYBODY;
+    route.openHere = endpoint.openTo() == Endpoint.Open.THIS_MACHINE;
+    route.whileLeaving = endpoint.isServedWhileLeaving();
   }
 
   /// The parameters of each route, by `METHOD PATH`.
@@ -387,8 +402,6 @@ public final class Routes implements RequestHandler, AutoCloseable {
 
   /// So much of a text that a sentence with it can still be read.
   static String cut(String text) {
-    return text.length() <= CITED_CHARS_MAX
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, CITED_CHARS_MAX / 2)) + "…";
+    return Server.cut(text);
   }
 }

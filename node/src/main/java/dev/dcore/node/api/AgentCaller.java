@@ -1,0 +1,47 @@
+package dev.dcore.node.api;
+
+import dev.dcore.node.admin.AdminClient;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the endpoints of one agent.
+record AgentCaller(AdminClient agent) implements Caller {
+  @Override
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request) throws IOException {
+    String target = endpoint.target(request);
+    return endpoint.read(
+        endpoint.form == Endpoint.Form.LIST
+            ? agent.list(target)
+            : agent.send(endpoint.method(), target, endpoint.body(request)));
+  }
+
+  @Override
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+      throws IOException {
+    return endpoint.read(agent.postUntil(withdrawn, endpoint.target(request)));
+  }
+
+  @Override
+  public <Q, E> Events<E> stream(Endpoint<Q, Events<E>> endpoint, Q request) throws IOException {
+    AdminClient.Events lines = agent.stream(endpoint.target(request));
+    return new Events<>() {
+      @Override
+      public @Nullable E next(long deadlineNanos) throws IOException {
+        String line = lines.next(deadlineNanos);
+        return line == null ? null : Endpoint.parseEvent(endpoint, line);
+      }
+
+      @Override
+      public void close() {
+        lines.close();
+      }
+    };
+  }
+
+  @Override
+  public <Q> void copy(Endpoint<Q, Media> endpoint, Q request, OutputStream to) throws IOException {
+    agent.copy(endpoint.target(request), to);
+  }
+}
