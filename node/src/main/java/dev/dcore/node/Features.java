@@ -1,13 +1,9 @@
 package dev.dcore.node;
 
 import dev.dcore.io.runtime.NodeLoop;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.RuntimeInput;
-import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
-import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.context.Tracers;
+import dev.dcore.node.messaging.MessagingFeature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,11 +13,12 @@ final class Features implements Feature {
   private final List<Feature> all = new ArrayList<>();
 
   final NodeContext context;
+  final MessagingFeature messaging;
 
-  Features(NodeLoop.Options options, NodeLoop loop, ResponseRouter router, Tracers tracers) {
-    context =
-        new NodeContext(
-            options.name(), options.dataDirectory(), new RealLoop(loop), router, tracers);
+  Features(
+      NodeLoop.Options options, NodeLoop loop, NodeContext context, MessagingFeature messaging) {
+    this.context = context;
+    this.messaging = add(messaging);
   }
 
   <F extends Feature> F add(F feature) {
@@ -65,32 +62,5 @@ final class Features implements Feature {
   @Override
   public void halt() {
     all.reversed().forEach(Feature::halt);
-  }
-
-  private record RealLoop(NodeLoop loop) implements NodeContext.Loop {
-    @Override
-    public Address address() {
-      return loop.address();
-    }
-
-    @Override
-    public long nowNanos() {
-      return loop.nowNanos();
-    }
-
-    @Override
-    public boolean submit(Command command) {
-      return loop.submit(command);
-    }
-
-    @Override
-    public boolean consult(RuntimeInput.Consulted question) {
-      return loop.consult(question);
-    }
-
-    @Override
-    public boolean isStopped() {
-      return loop.isStopped();
-    }
   }
 }

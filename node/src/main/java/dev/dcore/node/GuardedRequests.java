@@ -1,69 +1,82 @@
 package dev.dcore.node;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resilience.CircuitBreaker;
 import dev.dcore.kernel.resilience.TokenBucket;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessageBus;
+import dev.dcore.node.messaging.Payloads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Requests as by [Messages#request], which are sent again when they failed, and fail at once when
-/// the member does not answer or gets too many. Thread-safe.
+/// Requests as by [Messages#request], with retries, a rate limit and a circuit breaker: they fail
+/// at once when the member does not answer or gets too many. Thread-safe.
 ///
 /// A member that others suspect counts as one that does not answer, until it refutes that.
 public final class GuardedRequests implements AutoCloseable {
-  private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-  private static final double REPEATED = 0.1;
-  private static final double REPETITIONS_MAX = 10;
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(40);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(10);
+
+  /// Retries that each request earns, and the most that are saved up.
+  private static final double RETRY_SHARE = 0.1;
+
+  private static final double RETRIES_MAX = 10;
 
   /// Each guarded by itself.
-  private static final class Target {
+  private final class Target {
     final CircuitBreaker breaker;
     final TokenBucket rate;
 
-    Target(RequestPolicy policy) {
+    Target() {
       double perSecond = Math.min(policy.perSecond(), 1e12);
       breaker = new CircuitBreaker(policy.failuresMax(), policy.rest().toNanos());
-      rate = new TokenBucket(perSecond, Math.max(1, perSecond / 10), System.nanoTime());
+      rate = new TokenBucket(perSecond, Math.max(1, perSecond / 10), scheduler.nanoTime());
     }
 
-    synchronized String refusal(String member) {
-      long now = System.nanoTime();
+    synchronized @Nullable MessageFailed refusal(String member) {
+      long now = scheduler.nanoTime();
       if (!rate.take(now)) {
-        return "too many requests a second to " + member;
+        return new MessageFailed(ErrorCode.OVERLOADED, "too many requests a second to " + member);
       }
-      return breaker.allows(now) ? "" : member + " does not answer; it is tried again soon";
+      return breaker.allows(now)
+          ? null
+          : new MessageFailed(
+              ErrorCode.UNAVAILABLE, member + " does not answer; it is tried again soon");
     }
 
     synchronized void ended(boolean failed) {
       if (failed) {
-        breaker.failed(System.nanoTime());
+        breaker.failed(scheduler.nanoTime());
       } else {
         breaker.succeeded();
       }
     }
 
     synchronized void accused() {
-      breaker.accused(System.nanoTime());
+      breaker.accused(scheduler.nanoTime());
     }
   }
 
-  private final Messages messages;
+  private final MessageBus bus;
+  private final Scheduler scheduler;
   private final RequestPolicy policy;
   private final Map<String, Target> targets = new ConcurrentHashMap<>();
-  private final TokenBucket repetitions = new TokenBucket(0, REPETITIONS_MAX, System.nanoTime());
+  private final TokenBucket retries;
   private final Subscription members;
 
-  GuardedRequests(Messages messages, RequestPolicy policy, Node node) {
-    this.messages = messages;
+  GuardedRequests(MessageBus bus, RequestPolicy policy) {
+    this.bus = bus;
     this.policy = policy;
-    this.members = node.subscribe(this::onChange);
+    this.scheduler = bus.scheduler();
+    this.retries = new TokenBucket(0, RETRIES_MAX, scheduler.nanoTime());
+    this.members = bus.context().subscribe(bus.context().memberChanges(), this::onChange);
   }
 
   private void onChange(MemberChange change) {
@@ -86,45 +99,51 @@ public final class GuardedRequests implements AutoCloseable {
   /// @param timeout for all attempts together
   public <A> CompletableFuture<A> request(
       String member, Object message, Class<A> answer, Duration timeout) {
-    synchronized (repetitions) {
-      repetitions.add(REPEATED);
+    synchronized (retries) {
+      retries.add(RETRY_SHARE);
     }
-    return attempt(1, member, message, answer, System.nanoTime() + Messages.nanos(timeout));
+    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    return attempt(
+        1, backoff, member, message, answer, scheduler.nanoTime() + MessageBus.nanos(timeout));
   }
 
   private <A> CompletableFuture<A> attempt(
-      int number, String member, Object message, Class<A> answer, long untilNanos) {
-    Target target = targets.computeIfAbsent(member, _ -> new Target(policy));
-    String refusal = target.refusal(member);
-    if (!refusal.isEmpty()) {
-      return CompletableFuture.failedFuture(new MessageFailed(refusal, false));
+      int number,
+      Backoff backoff,
+      String member,
+      Object message,
+      Class<A> answer,
+      long untilNanos) {
+    Target target = targets.computeIfAbsent(member, _ -> new Target());
+    MessageFailed refusal = target.refusal(member);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
     }
-    Duration left = Duration.ofNanos(Math.max(1, untilNanos - System.nanoTime()));
-    return messages
-        .request(member, message, answer, left)
+    Duration left = Duration.ofNanos(Math.max(1, untilNanos - scheduler.nanoTime()));
+    return bus.request(member, Payloads.nameOf(message), message, answer, left)
         .whenComplete((_, failure) -> target.ended(failure != null))
         .exceptionallyCompose(
             failure -> {
               Throwable cause = Failures.causeOf(failure);
-              long pause = ThreadLocalRandom.current().nextLong(PAUSE_NANOS << number);
+              Duration pause = backoff.next();
               boolean again =
                   number < policy.attempts()
                       && cause instanceof MessageFailed failed
                       && (policy.repeatable() || !failed.indeterminate())
-                      && System.nanoTime() + pause < untilNanos
-                      && mayRepeat();
+                      && scheduler.nanoTime() + pause.toNanos() < untilNanos
+                      && mayRetry();
               if (!again) {
                 return CompletableFuture.failedFuture(cause);
               }
-              Executor later = CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS);
-              return CompletableFuture.runAsync(() -> {}, later)
-                  .thenCompose(_ -> attempt(number + 1, member, message, answer, untilNanos));
+              return CompletableFuture.runAsync(() -> {}, scheduler.after(pause))
+                  .thenCompose(
+                      _ -> attempt(number + 1, backoff, member, message, answer, untilNanos));
             });
   }
 
-  private boolean mayRepeat() {
-    synchronized (repetitions) {
-      return repetitions.take(System.nanoTime());
+  private boolean mayRetry() {
+    synchronized (retries) {
+      return retries.take(scheduler.nanoTime());
     }
   }
 

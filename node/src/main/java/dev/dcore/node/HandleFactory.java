@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.node.context.Handles;
+import dev.dcore.node.messaging.MessageBus;
 import java.util.Set;
 
 /// Calls the hidden constructors of this package. [Handles] loads it by name.
@@ -19,5 +20,10 @@ final class HandleFactory extends Handles {
   @Override
   public TextKeyValues textKeyValues(KeyValues bytes, Set<KeptLease> leases) {
     return new TextKeyValues(bytes, leases);
+  }
+
+  @Override
+  public Messages messages(MessageBus bus) {
+    return new Messages(bus);
   }
 }

@@ -37,7 +37,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.context.Tracers;
+import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -122,16 +122,16 @@ public final class Node implements AutoCloseable {
       NodeLoop.Options options,
       NodeLoop loop,
       ResponseRouter deliveries,
-      Tracers tracers,
-      Messages messages,
+      NodeContext context,
+      MessagingFeature messaging,
       EntryTimes times,
       @Nullable Faults faults) {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
-    this.features = new Features(options, loop, deliveries, tracers);
-    this.context = features.context;
-    this.messages = messages;
+    this.features = new Features(options, loop, context, messaging);
+    this.context = context;
+    this.messages = messaging.messages();
     this.stoppingMembers = new StoppingMembers(messages, context.orderlyStop());
     GroupConfig config = options.group();
     boolean grouped = config != null;

@@ -11,7 +11,6 @@ import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.LocalMembers;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
-import dev.dcore.io.runtime.StartFailed;
 import dev.dcore.io.runtime.StateKind;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
@@ -21,11 +20,9 @@ import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -36,10 +33,12 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.context.Tracers;
+import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -329,7 +328,7 @@ public final class NodeBuilder {
   }
 
   /// All services of the node: others that look for a group hear of its.
-  private List<Service.Factory> services(@Nullable GroupConfig group, Messages messages) {
+  private List<Service.Factory> services(@Nullable GroupConfig group, MessagingFeature messaging) {
     List<Service.Factory> all = new ArrayList<>(services);
     if (group != null && group.awaitsVoters()) {
       all.add(Founding.of(expected));
@@ -338,14 +337,8 @@ public final class NodeBuilder {
     } else {
       all.add(Founding.withoutReplica());
     }
-    all.add(host -> new Messenger(host, messages.application()));
-    all.add(host -> new Courier(host, messages::receive, waitingBytesMax()));
+    all.addAll(messaging.services());
     return all;
-  }
-
-  /// An eighth of the heap, and enough for some minutes in a small one.
-  private static long waitingBytesMax() {
-    return Math.max(32L << 20, Runtime.getRuntime().maxMemory() / 8);
   }
 
   /// Before others count on this node. A founding that was cut off has left its own files as well.
@@ -558,7 +551,9 @@ public final class NodeBuilder {
     }
     ResponseRouter deliveries = new ResponseRouter(Scheduler.SYSTEM, stopTimeout);
     Tracers tracers = new Tracers(tracer());
-    Messages messages = new Messages(codec);
+    RealLoop bridge = new RealLoop();
+    NodeContext context = new NodeContext(checkedName, directory, bridge, deliveries, tracers);
+    MessagingFeature messaging = new MessagingFeature(context, codec);
     EntryTimes times = new EntryTimes();
     Subscription _ = tracers.add(times); // It lasts as long as the node.
     Faults faults = chaos ? new Faults(checkedName) : null;
@@ -577,12 +572,11 @@ public final class NodeBuilder {
             directory,
             joined,
             kind,
-            services(joined, messages),
+            services(joined, messaging),
             tracers,
             deliveries);
-    NodeLoop loop = startLoop(options, faults);
-    Node node = new Node(options, loop, deliveries, tracers, messages, times, faults);
-    messages.begin(node);
+    NodeLoop loop = bridge.start(options, faults);
+    Node node = new Node(options, loop, deliveries, context, messaging, times, faults);
     listeners.forEach(node::subscribe);
     if (certified != null) {
       node.secure(certified, protection, hosts());
@@ -634,15 +628,6 @@ public final class NodeBuilder {
               + "with: give it a join token, which a member makes, or "
               + "start it as insecure, and anyone on that network can read and forge its "
               + "messages");
-    }
-  }
-
-  private static NodeLoop startLoop(NodeLoop.Options options, @Nullable Faults faults)
-      throws NodeFailed {
-    try {
-      return NodeLoop.start(options, faults);
-    } catch (StartFailed e) {
-      throw new NodeFailed(String.valueOf(e.getMessage()), e);
     }
   }
 

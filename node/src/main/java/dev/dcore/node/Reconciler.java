@@ -9,6 +9,7 @@ import dev.dcore.kernel.reconciliation.Reconciliation;
 import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.InboundDispatcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ record Reconciler(Node node) {
                   times.put(keys.get(i), found.millis().get(i));
                 }
               } else if (!Failures.lineOf(Failures.causeOf(failure))
-                  .contains(Arrivals.NO_HANDLER)) {
+                  .contains(InboundDispatcher.NO_HANDLER)) {
                 throw new CompletionException(Failures.causeOf(failure));
               }
               return times;

@@ -1,17 +1,16 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.kernel.delivery.Item;
-import dev.dcore.kernel.letters.Letter;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.node.messaging.Channel;
+import dev.dcore.node.messaging.MessageBus;
+import dev.dcore.node.messaging.Payloads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 
 /// Messages that arrive although both ends crash, in the order in which each member has sent them
 /// to another. Thread-safe.
@@ -29,36 +28,20 @@ import java.util.concurrent.Semaphore;
 public final class ReliableChannel {
   private static final Duration DAY = Duration.ofDays(1);
 
-  record Handling<M>(Class<M> type, ReliableHandler<? super M> handler) {}
-
-  /// What all uses of the same name share.
-  static final class Shared {
-    final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
-    final ReliableSends sends;
-
-    /// Held from the first look at a value until what the handler has written is saved. It belongs
-    /// to no thread, since a handler may use several.
-    final Semaphore values = new Semaphore(1, true);
-
-    Shared(Messages messages, String name) {
-      this.sends = new ReliableSends(messages, name);
-    }
-  }
-
-  private final Messages messages;
+  private final MessageBus bus;
   private final String name;
-  private final Shared shared;
   private final Duration timeout;
+  private final Channel channel;
 
-  ReliableChannel(Messages messages, String name, Shared shared) {
-    this(messages, name, shared, DAY);
+  ReliableChannel(MessageBus bus, String name) {
+    this(bus, name, DAY);
   }
 
-  private ReliableChannel(Messages messages, String name, Shared shared, Duration timeout) {
-    this.messages = messages;
+  private ReliableChannel(MessageBus bus, String name, Duration timeout) {
+    this.bus = bus;
     this.name = name;
-    this.shared = shared;
     this.timeout = timeout;
+    this.channel = bus.channel(name);
   }
 
   /// The same channel, whose messages are given up when they are not handled within this time, or
@@ -67,7 +50,7 @@ public final class ReliableChannel {
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException("the time must be positive");
     }
-    return new ReliableChannel(messages, name, shared, time);
+    return new ReliableChannel(bus, name, time);
   }
 
   /// Handles messages of this type. [Node#close] waits for a call that runs, and saves its result.
@@ -81,12 +64,7 @@ public final class ReliableChannel {
   ///
   /// @param type `byte[]` takes what was sent as it is
   public <M> Subscription on(String kind, Class<M> type, ReliableHandler<? super M> handler) {
-    Letter.requireName(kind);
-    Handling<M> handling = new Handling<>(type, handler);
-    if (shared.handlers.putIfAbsent(kind, handling) != null) {
-      throw new IllegalArgumentException("there is a handler for \"" + kind + "\" already");
-    }
-    return () -> shared.handlers.remove(kind, handling);
+    return channel.on(kind, type, handler);
   }
 
   /// Sends a message.
@@ -95,19 +73,12 @@ public final class ReliableChannel {
   /// @return the message's number, as soon as the message cannot be lost any more; fails with
   ///   [MessageFailed]
   public CompletableFuture<Long> send(String member, Object message) {
-    return send(member, Messages.nameOf(message), message);
+    return send(member, Payloads.nameOf(message), message);
   }
 
   /// As [#send(String, Object)], under a name of its own.
   public CompletableFuture<Long> send(String member, String kind, Object message) {
-    byte[] body;
-    try {
-      Letter.requireName(kind);
-      body = messages.encode(message, Courier.BODY_BYTES_MAX);
-    } catch (IOException | IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(Messages.unsendable(kind, e));
-    }
-    return shared.sends.send(member, Messages.nanos(timeout), new Item(0, kind, body));
+    return channel.send(member, kind, message, timeout);
   }
 
   /// Waits until a message was handled. A dead letter that was deleted or sent again counts as
@@ -116,32 +87,33 @@ public final class ReliableChannel {
   /// @param number as [#send] has it
   /// @return fails with [MessageFailed] when the message was given up
   public CompletableFuture<Void> handled(long number) {
-    return messages
+    return bus.context()
         .ask(new Courier.Await(number))
         .thenCompose(
             reason ->
                 reason.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(new MessageFailed(reason, true)));
+                    : CompletableFuture.failedFuture(
+                        new MessageFailed(ErrorCode.INDETERMINATE, reason)));
   }
 
   /// Says where a message is and what delays it, in one sentence for people.
   ///
   /// @return empty when this node has sent none with this number
   public CompletableFuture<String> explain(long number) {
-    return messages.ask(new Courier.Explain(number));
+    return bus.context().ask(new Courier.Explain(number));
   }
 
   /// Reads a value that handlers on this node have written.
   public <V> CompletableFuture<Optional<V>> get(String key, Class<V> type) {
-    return messages
+    return bus.context()
         .ask(Courier.Read.ofKey(name, key.getBytes(StandardCharsets.UTF_8)))
         .thenApply(found -> found.stream().findFirst().map(each -> value(key, each, type)));
   }
 
   private <V> V value(String key, Entry found, Class<V> type) {
     try {
-      return messages.decode(found.value(), type);
+      return bus.payloads().decode(found.value(), type);
     } catch (IOException e) {
       throw new IllegalArgumentException("the value of \"" + key + "\" is another: " + e, e);
     }

@@ -6,6 +6,7 @@ import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -198,7 +199,7 @@ final class ResourceCalls {
       byte[] answer =
           node.messages().request(owner, ResourceRequest.NAME, body, byte[].class, left).join();
       answered.put(owner, System.nanoTime());
-      return AnswerBatch.read(ResourceRequest.Answer.CODEC, answer);
+      return Payloads.read(ResourceRequest.Answer.CODEC, answer);
     } catch (CompletionException e) {
       if (e.getCause() instanceof MessageFailed failed && !failed.indeterminate()) {
         return null;
@@ -211,7 +212,7 @@ final class ResourceCalls {
 
   private byte[] answer(byte[] body) throws IOException {
     return ResourceRequest.Answer.CODEC.encode(
-        answer(AnswerBatch.read(ResourceRequest.Call.CODEC, body)));
+        answer(Payloads.read(ResourceRequest.Call.CODEC, body)));
   }
 
   /// @return null when it does not run here

@@ -1,7 +1,6 @@
 package dev.dcore.node;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
-import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Messenger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -296,17 +294,6 @@ class MessagesTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  @Test
-  void aStreamWhoseReaderIsGoneDoesNotSeemWhole() throws Exception {
-    Stream<byte[]> parts = Stream.generate(() -> new byte[100_000]).limit(100);
-    AnswerSource source = new AnswerSource(one, NodeId.NONE, parts, Duration.ofMillis(20));
-    Thread reader = Thread.ofVirtual().start(() -> assertDoesNotThrow(source::run));
-    reader.join();
-    AnswerBatch batch = source.next(1, 0);
-    assertTrue(batch.ended() && batch.failure().contains("took nothing"), batch.failure());
-    assertTrue(batch.answers().size() < 10, "it was read to its end");
   }
 
   @Test

@@ -204,7 +204,7 @@ class NodeStopTest {
     try (Node node = start(PATIENCE)) {
       // This stands for a write that is under way: the loop takes it, and never answers.
       long number = node.messages().reliable("sales").send("n2", "first").get();
-      CompletableFuture<?> sent = node.messages().write(new Courier.Await(number));
+      CompletableFuture<?> sent = node.features().messaging.bus().write(new Courier.Await(number));
       node.halt();
 
       Throwable why = assertThrows(ExecutionException.class, sent::get).getCause();

@@ -1,8 +1,8 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.node.MessageWatch;
 import dev.dcore.node.Published;
 import dev.dcore.node.Watch;
+import dev.dcore.node.messaging.TopicBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +21,7 @@ final class ConfirmedMessages {
   private final Map<Long, Awaited> awaited = new ConcurrentHashMap<>();
 
   /// @param confirms whether the client does; else a message is confirmed when it was written
-  Watch<JsonObject> stream(MessageWatch<byte[]> watch, boolean confirms) {
+  Watch<JsonObject> stream(TopicBuffer<byte[]> watch, boolean confirms) {
     return new Stream(watch, confirms);
   }
 
@@ -35,11 +35,11 @@ final class ConfirmedMessages {
   }
 
   private final class Stream implements Watch<JsonObject> {
-    private final MessageWatch<byte[]> watch;
+    private final TopicBuffer<byte[]> watch;
     private final boolean confirms;
-    private MessageWatch.@Nullable Unconfirmed<byte[]> written;
+    private TopicBuffer.@Nullable Unconfirmed<byte[]> written;
 
-    Stream(MessageWatch<byte[]> watch, boolean confirms) {
+    Stream(TopicBuffer<byte[]> watch, boolean confirms) {
       this.watch = watch;
       this.confirms = confirms;
     }
@@ -49,7 +49,7 @@ final class ConfirmedMessages {
       if (written != null) {
         written.confirm();
       }
-      MessageWatch.Unconfirmed<byte[]> next = watch.pollUnconfirmed(timeout);
+      TopicBuffer.Unconfirmed<byte[]> next = watch.pollUnconfirmed(timeout);
       written = confirms ? null : next;
       if (next == null) {
         return null;

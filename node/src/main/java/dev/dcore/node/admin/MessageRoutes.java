@@ -172,7 +172,7 @@ final class MessageRoutes {
       throw new RequestRefused(400, "confirm must be true or false");
     }
     return routes.stream(
-        () -> streams.stream(topic.watch(), confirm.equals("true")),
+        () -> streams.stream(topic.watch().buffer(), confirm.equals("true")),
         _ -> List.of(new JsonObject().with("type", "begin").with("name", node.name())),
         json -> json);
   }

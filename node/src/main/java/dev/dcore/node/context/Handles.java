@@ -4,7 +4,9 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.Messages;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.messaging.MessageBus;
 import java.util.Set;
 
 /// The constructors of the public handles and exceptions. These types are in the exported root
@@ -37,4 +39,6 @@ public abstract class Handles {
 
   /// @param leases collects the leases that are kept alive, for the owner to revoke when it closes
   public abstract TextKeyValues textKeyValues(KeyValues bytes, Set<KeptLease> leases);
+
+  public abstract Messages messages(MessageBus bus);
 }

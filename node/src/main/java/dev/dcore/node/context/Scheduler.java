@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -51,6 +52,20 @@ public interface Scheduler extends Executor {
   /// The wall clock, in milliseconds since 1970.
   default long currentMillis() {
     return now().toEpochMilli();
+  }
+
+  /// The pauses of one retry loop.
+  default Backoff backoff(Duration first, Duration max) {
+    return new Backoff(first, max, () -> random().nextLong());
+  }
+
+  /// Sleeps unless the thread is interrupted, and keeps the interrupt.
+  default void pause(Duration time) {
+    try {
+      sleep(time);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   default Thread start(String name, Runnable task) {

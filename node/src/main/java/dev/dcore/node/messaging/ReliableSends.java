@@ -1,9 +1,11 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.context.Failures;
-import dev.dcore.node.context.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,14 +33,14 @@ final class ReliableSends {
     }
   }
 
-  private final Messages messages;
+  private final MessageBus bus;
   private final String channel;
 
   /// By member, until the loop takes them.
   private final Map<String, Together> waiting = new HashMap<>();
 
-  ReliableSends(Messages messages, String channel) {
-    this.messages = messages;
+  ReliableSends(MessageBus bus, String channel) {
+    this.bus = bus;
     this.channel = channel;
   }
 
@@ -66,8 +68,7 @@ final class ReliableSends {
 
   private void callLoop(String member, Together together) {
     var _ =
-        messages
-            .write(
+        bus.write(
                 new Courier.Send(
                     channel, member, together.timeoutNanos, () -> take(member, together)))
             .whenComplete(
@@ -77,7 +78,7 @@ final class ReliableSends {
                           ? Failures.causeOf(failure)
                           : sent.refusal().isEmpty()
                               ? null
-                              : new MessageFailed(sent.refusal(), false);
+                              : new MessageFailed(ErrorCode.FAILED_PRECONDITION, sent.refusal());
                   long first = refusal == null ? sent.number() : 0;
                   int count = take(member, together).size();
                   for (int i = 0; i < count; i++) {
@@ -87,16 +88,16 @@ final class ReliableSends {
   }
 
   /// Each on a thread of its own: a user's code may hang on it, and wait for another one.
-  private static void complete(
-      CompletableFuture<Long> number, long value, @Nullable Throwable refusal) {
-    Scheduler.SYSTEM.execute(
-        () -> {
-          if (refusal == null) {
-            number.complete(value);
-          } else {
-            number.completeExceptionally(refusal);
-          }
-        });
+  private void complete(CompletableFuture<Long> number, long value, @Nullable Throwable refusal) {
+    bus.scheduler()
+        .execute(
+            () -> {
+              if (refusal == null) {
+                number.complete(value);
+              } else {
+                number.completeExceptionally(refusal);
+              }
+            });
   }
 
   /// No more are added to them.

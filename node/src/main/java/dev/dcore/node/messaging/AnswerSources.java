@@ -1,16 +1,14 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,12 +32,12 @@ final class AnswerSources {
   private static final long OFFERED_BYTES_MAX =
       Math.max(LargeMessage.BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
 
-  private final Messages messages;
+  private final MessageBus bus;
   private final Map<Long, AnswerSource> open = new ConcurrentHashMap<>();
   private final AtomicLong offeredBytes = new AtomicLong();
 
-  AnswerSources(Messages messages) {
-    this.messages = messages;
+  AnswerSources(MessageBus bus) {
+    this.bus = bus;
   }
 
   /// Begins to read what a handler has answered.
@@ -47,7 +45,7 @@ final class AnswerSources {
   /// @return the request for the first answers
   byte[] begin(Member from, @Nullable Object answer) throws IOException {
     Stream<?> answers = answer instanceof Stream<?> stream ? stream : Stream.ofNullable(answer);
-    return add(new AnswerSource(messages, from.id(), answers, ANSWERS_IDLE));
+    return add(new AnswerSource(bus.scheduler(), bus.payloads(), from.id(), answers, ANSWERS_IDLE));
   }
 
   /// Offers a large message to its receiver, piece by piece.
@@ -62,7 +60,8 @@ final class AnswerSources {
         IntStream.iterate(0, at -> at < message.length, at -> at + PIECE_BYTES)
             .mapToObj(
                 at -> Arrays.copyOfRange(message, at, Math.min(message.length, at + PIECE_BYTES)));
-    AnswerSource source = new AnswerSource(messages, receiver, pieces, MESSAGE_IDLE);
+    AnswerSource source =
+        new AnswerSource(bus.scheduler(), bus.payloads(), receiver, pieces, MESSAGE_IDLE);
     var _ = source.done().thenRun(() -> offeredBytes.addAndGet(-message.length));
     return add(source);
   }
@@ -72,24 +71,25 @@ final class AnswerSources {
       source.close("there is no room for it");
       throw new IOException(STREAMS_MAX + " streams are open there, which is its limit");
     }
-    long id = ThreadLocalRandom.current().nextLong();
+    long id = bus.scheduler().random().nextLong();
     open.put(id, source);
-    Scheduler.SYSTEM.execute(
-        () -> {
-          try {
-            source.run();
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          } finally {
-            open.remove(id);
-          }
-        });
+    bus.scheduler()
+        .execute(
+            () -> {
+              try {
+                source.run();
+              } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+              } finally {
+                open.remove(id);
+              }
+            });
     return AnswerBatch.Next.CODEC.encode(new AnswerBatch.Next(id, 0, 0));
   }
 
   Outcome next(Member from, byte[] request) {
     try {
-      AnswerBatch.Next next = AnswerBatch.read(AnswerBatch.Next.CODEC, request);
+      AnswerBatch.Next next = Payloads.read(AnswerBatch.Next.CODEC, request);
       AnswerSource source = open.get(next.stream());
       if (source == null || !source.isFor(from.id())) {
         return new Outcome.Rejected("the stream has ended there");
@@ -127,7 +127,7 @@ final class AnswerSources {
 
   private @Nullable AnswerSource source(byte[] first) {
     try {
-      return open.get(AnswerBatch.read(AnswerBatch.Next.CODEC, first).stream());
+      return open.get(Payloads.read(AnswerBatch.Next.CODEC, first).stream());
     } catch (IOException e) {
       throw new IllegalArgumentException(e);
     }

@@ -1,5 +1,6 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Courier;
@@ -8,6 +9,9 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Question;
+import dev.dcore.node.NotReady;
+import dev.dcore.node.Received;
+import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.context.OrderlyStop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +34,13 @@ final class ArrivalWork implements Runnable {
   /// After a crash, handlers see as much again as they handle in this time.
   private static final long SAVE_NANOS = Duration.ofMillis(20).toNanos();
 
-  private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
+  /// Of the retries when the loop has no room for a question.
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(5);
 
-  /// A node that is only overloaded takes it within this time.
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(130);
+
+  /// Attempts to give messages back, for about a minute: a node that is only overloaded takes one.
   private static final int GIVEN_BACK_MAX = 600;
-
-  private static final long GIVEN_BACK_NANOS = Duration.ofMillis(100).toNanos();
 
   /// Written by several handlers before it is saved. With what the next one may write, it fits a
   /// write of the node.
@@ -45,8 +49,8 @@ final class ArrivalWork implements Runnable {
   /// Of a key beside its text and its value.
   private static final int KEY_BYTES = 32;
 
-  private final Messages messages;
-  private final ReliableChannel.Shared channel;
+  private final MessageBus bus;
+  private final Channel channel;
   private final Courier.Arrival arrival;
 
   /// Written since the last save; null for a deleted key.
@@ -55,18 +59,19 @@ final class ArrivalWork implements Runnable {
   private int writtenBytes;
   private boolean holdsValues;
   private long handled;
-  private long savedNanos = System.nanoTime();
+  private long savedNanos;
 
-  ArrivalWork(Messages messages, ReliableChannel.Shared channel, Courier.Arrival arrival) {
-    this.messages = messages;
+  ArrivalWork(MessageBus bus, Channel channel, Courier.Arrival arrival) {
+    this.bus = bus;
     this.channel = channel;
     this.arrival = arrival;
+    this.savedNanos = bus.scheduler().nanoTime();
   }
 
   @Override
   public void run() {
     String failure = "";
-    try (OrderlyStop.Work work = messages.orderlyStop().track()) {
+    try (OrderlyStop.Work work = bus.context().orderlyStop().track()) {
       handleAll(work);
     } catch (Throwable e) {
       // When the node stops or its disk fails, the rest comes again after the next start.
@@ -82,23 +87,26 @@ final class ArrivalWork implements Runnable {
 
   /// What is not handled comes again, so that the sender does not wait for ever.
   private void giveBack(String reason) {
-    for (int i = 0; i < GIVEN_BACK_MAX && !messages.isDown(); i++) {
+    Backoff backoff = bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    for (int i = 0; i < GIVEN_BACK_MAX && !bus.isDown(); i++) {
       try {
-        messages.ask(new Courier.Handled(arrival.ticket(), 0, List.of(), true, 0, reason)).join();
+        bus.context()
+            .ask(new Courier.Handled(arrival.ticket(), 0, List.of(), true, 0, reason))
+            .join();
         return;
       } catch (RuntimeException _) {
-        LockSupport.parkNanos(GIVEN_BACK_NANOS);
+        bus.scheduler().pause(backoff.next());
       }
     }
   }
 
   private void handleAll(OrderlyStop.Work work) {
     for (Item item : arrival.items()) {
-      if (messages.orderlyStop().hasBegun()) {
-        save(true, 0, Messages.STOPPING);
+      if (bus.context().orderlyStop().hasBegun()) {
+        save(true, 0, MessageBus.STOPPING);
         return;
       }
-      ReliableChannel.Handling<?> handling = channel.handlers.get(item.name());
+      Channel.Handling<?> handling = channel.handlers.get(item.name());
       if (handling == null) {
         save(true, 0, "it has no handler for \"" + item.name() + "\"");
         return;
@@ -110,7 +118,7 @@ final class ArrivalWork implements Runnable {
         return;
       } catch (Throwable e) {
         if (work.isCutShort()) {
-          save(true, 0, Messages.STOPPING);
+          save(true, 0, MessageBus.STOPPING);
           return;
         }
         LOG.warn("The handler for \"{}\" failed", item.name(), e);
@@ -118,7 +126,7 @@ final class ArrivalWork implements Runnable {
         return;
       }
       handled = item.number();
-      boolean late = System.nanoTime() - savedNanos > SAVE_NANOS;
+      boolean late = bus.scheduler().nanoTime() - savedNanos > SAVE_NANOS;
       if (late || writtenBytes > WRITTEN_BYTES_MAX) {
         save(false, 0, "");
       }
@@ -126,9 +134,9 @@ final class ArrivalWork implements Runnable {
     save(true, 0, "");
   }
 
-  private <M> void handle(ReliableChannel.Handling<M> handling, Item item) throws Exception {
+  private <M> void handle(Channel.Handling<M> handling, Item item) throws Exception {
     Values values = new Values(item);
-    M message = messages.decode(item.body(), handling.type());
+    M message = bus.payloads().decode(item.body(), handling.type());
     try {
       handling.handler().handle(message, values);
     } finally {
@@ -147,7 +155,7 @@ final class ArrivalWork implements Runnable {
     }
     written.clear();
     writtenBytes = 0;
-    savedNanos = System.nanoTime();
+    savedNanos = bus.scheduler().nanoTime();
     releaseValues();
   }
 
@@ -160,14 +168,15 @@ final class ArrivalWork implements Runnable {
 
   /// The rest of the node may have so many questions open that there is no room for another.
   private <A> A ask(Question<A> question) {
+    Backoff backoff = bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       try {
-        return messages.ask(question).join();
+        return bus.context().ask(question).join();
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof TooManyRequests)) {
           throw e;
         }
-        LockSupport.parkNanos(PAUSE_NANOS);
+        bus.scheduler().pause(backoff.next());
       }
     }
   }
@@ -232,7 +241,7 @@ final class ArrivalWork implements Runnable {
               ? own.get(key)
               : written.containsKey(key) ? written.get(key) : saved(key);
       try {
-        return value == null ? null : messages.decode(value, type);
+        return value == null ? null : bus.payloads().decode(value, type);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -264,7 +273,7 @@ final class ArrivalWork implements Runnable {
     public synchronized void put(String key, Object value) {
       lock();
       try {
-        own.put(key, messages.encode(value, Courier.BODY_BYTES_MAX));
+        own.put(key, bus.payloads().encode(value, Courier.BODY_BYTES_MAX));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
@@ -24,7 +24,8 @@ final class AnswerSource {
   /// Of an element beside its body, on the way and in memory.
   private static final int OVERHEAD_BYTES = 16;
 
-  private final Messages messages;
+  private final Scheduler scheduler;
+  private final Payloads payloads;
   private final NodeId receiver;
   private final Stream<?> answers;
   private final Duration idle;
@@ -43,8 +44,10 @@ final class AnswerSource {
   private String failure = "";
 
   /// @param idle after which a receiver that takes nothing is given up
-  AnswerSource(Messages messages, NodeId receiver, Stream<?> answers, Duration idle) {
-    this.messages = messages;
+  AnswerSource(
+      Scheduler scheduler, Payloads payloads, NodeId receiver, Stream<?> answers, Duration idle) {
+    this.scheduler = scheduler;
+    this.payloads = payloads;
     this.receiver = receiver;
     this.answers = answers;
     this.idle = idle;
@@ -68,7 +71,7 @@ final class AnswerSource {
     try (answers) {
       Iterator<?> each = answers.iterator();
       while (!isClosed() && each.hasNext()) {
-        add(messages.encode(each.next(), ANSWER_BYTES_MAX));
+        add(payloads.encode(each.next(), ANSWER_BYTES_MAX));
       }
     } catch (IOException | RuntimeException | Error e) {
       reason = "the stream failed: " + e;
@@ -77,7 +80,7 @@ final class AnswerSource {
       ended = true;
       failure = failure.isEmpty() ? reason : failure;
       notifyAll();
-      boolean _ = Scheduler.SYSTEM.await(this, idle.toNanos(), () -> closed);
+      boolean _ = scheduler.await(this, idle.toNanos(), () -> closed);
     }
     close("it was not read to its end");
   }
@@ -87,7 +90,7 @@ final class AnswerSource {
   }
 
   private synchronized void add(byte[] answer) throws IOException, InterruptedException {
-    if (!Scheduler.SYSTEM.await(
+    if (!scheduler.await(
         this, idle.toNanos(), () -> closed || bytes == 0 || bytes + answer.length <= BYTES_MAX)) {
       throw new IOException("its reader took nothing for " + idle.toSeconds() + " s");
     }
@@ -100,7 +103,7 @@ final class AnswerSource {
   /// call may ask for the same turn meanwhile, when the connection of this one broke.
   synchronized AnswerBatch next(long askedTurn, long waitNanos) throws InterruptedException {
     boolean _ =
-        Scheduler.SYSTEM.await(
+        scheduler.await(
             this, waitNanos, () -> askedTurn <= turn || !ready.isEmpty() || ended || closed);
     if (askedTurn > turn) {
       last = new AnswerBatch(ready, ended || closed, failure);

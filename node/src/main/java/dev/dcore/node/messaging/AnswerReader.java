@@ -1,5 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.MessageFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -8,38 +11,41 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 
 /// The answers of another member's stream. While some are read, the next are on their way. Confined
 /// to one thread.
 final class AnswerReader<A> implements Iterator<A> {
-  private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(500);
 
-  private final Messages messages;
+  private final MessageBus bus;
   private final String member;
   private final Class<A> type;
   private final Duration timeout;
   private final long stream;
   private final Deque<AnswerBatch.Answer> read = new ArrayDeque<>();
+  private final Backoff backoff;
   private long turn = 1;
   private CompletableFuture<byte[]> coming;
-  private long heardNanos = System.nanoTime();
+  private long heardNanos;
   private boolean ended;
   private String failure = "";
 
-  AnswerReader(Messages messages, String member, Class<A> type, Duration timeout, long stream) {
-    this.messages = messages;
+  AnswerReader(MessageBus bus, String member, Class<A> type, Duration timeout, long stream) {
+    this.bus = bus;
     this.member = member;
     this.type = type;
     this.timeout = timeout;
     this.stream = stream;
+    this.backoff = bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    this.heardNanos = bus.scheduler().nanoTime();
     this.coming = ask(turn);
   }
 
   private CompletableFuture<byte[]> ask(long ofTurn) {
     AnswerBatch.Next next =
-        new AnswerBatch.Next(stream, ofTurn, Messages.nanos(timeout.dividedBy(2)));
-    return messages.request(
+        new AnswerBatch.Next(stream, ofTurn, MessageBus.nanos(timeout.dividedBy(2)));
+    return bus.request(
         member, AnswerBatch.Next.NAME, AnswerBatch.Next.CODEC.encode(next), byte[].class, timeout);
   }
 
@@ -49,29 +55,32 @@ final class AnswerReader<A> implements Iterator<A> {
   public boolean hasNext() {
     while (read.isEmpty() && !ended) {
       try {
-        onBatch(AnswerBatch.read(AnswerBatch.CODEC, coming.join()));
+        onBatch(Payloads.read(AnswerBatch.CODEC, coming.join()));
       } catch (CompletionException e) {
         boolean again =
             e.getCause() instanceof MessageFailed failed
                 && failed.indeterminate()
-                && System.nanoTime() - heardNanos < timeout.toNanos();
+                && bus.scheduler().nanoTime() - heardNanos < timeout.toNanos();
         if (!again) {
           throw e;
         }
-        LockSupport.parkNanos(PAUSE_NANOS);
+        bus.scheduler()
+            .pause(
+                backoff.next(heardNanos + MessageBus.nanos(timeout) - bus.scheduler().nanoTime()));
         coming = ask(turn);
       } catch (IOException e) {
-        throw Messages.failed(String.valueOf(e.getMessage()), true);
+        throw MessageBus.failed(ErrorCode.INDETERMINATE, String.valueOf(e.getMessage()));
       }
     }
     if (read.isEmpty() && !failure.isEmpty()) {
-      throw Messages.failed(failure, true);
+      throw MessageBus.failed(ErrorCode.INDETERMINATE, failure);
     }
     return !read.isEmpty();
   }
 
   private void onBatch(AnswerBatch batch) {
-    heardNanos = System.nanoTime();
+    heardNanos = bus.scheduler().nanoTime();
+    backoff.reset();
     read.addAll(batch.answers());
     ended = batch.ended();
     failure = batch.failure();
@@ -88,9 +97,10 @@ final class AnswerReader<A> implements Iterator<A> {
       throw new NoSuchElementException();
     }
     try {
-      return messages.decode(read.remove().body(), type);
+      return bus.payloads().decode(read.remove().body(), type);
     } catch (IOException | RuntimeException e) {
-      throw Messages.failed("an answer is no " + type.getSimpleName() + Messages.why(e), true);
+      throw MessageBus.failed(
+          ErrorCode.INDETERMINATE, "an answer is no " + type.getSimpleName() + Payloads.why(e));
     }
   }
 

@@ -1,11 +1,11 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.node.context.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,12 @@ final class Mailboxes {
 
   private final Map<NodeId, Mailbox> busy = new TreeMap<>();
   private final ScopedValue<NodeId> sender = ScopedValue.newInstance();
+  private final Executor threads;
   private boolean ended;
+
+  Mailboxes(Executor threads) {
+    this.threads = threads;
+  }
 
   /// @param bounded whether the sender sees to it that not too many wait
   /// @return whether there was room
@@ -42,7 +47,7 @@ final class Mailboxes {
     if (box == null) {
       Mailbox fresh = new Mailbox();
       busy.put(from, fresh);
-      Scheduler.SYSTEM.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
+      threads.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
       box = fresh;
     }
     boolean full = box.waiting.size() >= MESSAGES_MAX || box.bytes + bytes > BYTES_MAX;

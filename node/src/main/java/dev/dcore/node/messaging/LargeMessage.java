@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.letters.Letter;
@@ -33,11 +33,11 @@ final class LargeMessage {
   }
 
   /// The body of any message; blocks for a large one.
-  static byte[] body(Messages messages, Member from, Letter letter) throws IOException {
+  static byte[] body(MessageBus bus, Member from, Letter letter) throws IOException {
     if (!is(letter)) {
       return letter.body();
     }
-    AnswerReader<byte[]> pieces = pieces(messages, from, letter);
+    AnswerReader<byte[]> pieces = pieces(bus, from, letter);
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     try {
       while (pieces.hasNext()) {
@@ -55,17 +55,17 @@ final class LargeMessage {
   }
 
   /// Tells the sender that the message is not wanted here.
-  static void refuse(Messages messages, Member from, Letter letter) {
+  static void refuse(MessageBus bus, Member from, Letter letter) {
     try {
-      pieces(messages, from, letter).close();
+      pieces(bus, from, letter).close();
     } catch (IOException _) {
       // It has another form, so there are no pieces.
     }
   }
 
-  private static AnswerReader<byte[]> pieces(Messages messages, Member from, Letter letter)
+  private static AnswerReader<byte[]> pieces(MessageBus bus, Member from, Letter letter)
       throws IOException {
-    long stream = AnswerBatch.read(AnswerBatch.Next.CODEC, letter.body()).stream();
-    return new AnswerReader<>(messages, from.id().toString(), byte[].class, TIMEOUT, stream);
+    long stream = Payloads.read(AnswerBatch.Next.CODEC, letter.body()).stream();
+    return new AnswerReader<>(bus, from.id().toString(), byte[].class, TIMEOUT, stream);
   }
 }

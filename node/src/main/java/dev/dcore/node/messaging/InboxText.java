@@ -1,14 +1,14 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.Messages;
+import dev.dcore.node.NotReady;
+import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// A text of the reliable channel [Messages#INBOX] on its way to the watchers of that topic. Its
 /// sender keeps it until one of them has confirmed it.
@@ -19,19 +19,19 @@ final class InboxText {
   /// Between two looks for watchers that have come or gone.
   private static final Duration LOOK = Duration.ofMillis(20);
 
-  private final CountDownLatch confirmed = new CountDownLatch(1);
-  private final Set<MessageWatch<?>> takers = ConcurrentHashMap.newKeySet();
-  private final Set<MessageWatch<?>> losers = ConcurrentHashMap.newKeySet();
+  private volatile boolean confirmed;
+  private final Set<TopicBuffer<?>> takers = ConcurrentHashMap.newKeySet();
+  private final Set<TopicBuffer<?>> losers = ConcurrentHashMap.newKeySet();
 
   /// Returns when a watcher has confirmed the text.
   ///
   /// @throws NotReady when it is to come again
-  void deliver(Arrivals arrivals, OrderlyStop stop, Member from, byte[] body)
+  void deliver(InboundDispatcher inbound, NodeContext context, Member from, byte[] body)
       throws NotReady, InterruptedException {
-    Set<MessageWatch<?>> given = new HashSet<>();
+    Set<TopicBuffer<?>> given = new HashSet<>();
     do {
-      List<MessageWatch<?>> watchers = List.copyOf(arrivals.watches(Messages.INBOX));
-      if (confirmed.getCount() == 0) {
+      List<TopicBuffer<?>> watchers = List.copyOf(inbound.watches(Messages.INBOX));
+      if (confirmed) {
         return; // Its watcher may have closed since.
       }
       if (watchers.isEmpty()) {
@@ -40,24 +40,25 @@ final class InboxText {
       if (losers.containsAll(watchers)) {
         throw new IllegalStateException("its readers take another type, or have no room for it");
       }
-      if (stop.hasBegun() && watchers.stream().noneMatch(takers::contains)) {
-        throw new NotReady(Messages.STOPPING);
+      if (context.orderlyStop().hasBegun() && watchers.stream().noneMatch(takers::contains)) {
+        throw new NotReady(MessageBus.STOPPING);
       }
       if (watchers.stream().allMatch(each -> each.waiting() < UNREAD_MAX)) {
         watchers.stream().filter(given::add).forEach(each -> each.add(from, body, this));
       }
-    } while (!confirmed.await(LOOK.toNanos(), TimeUnit.NANOSECONDS));
+    } while (!context.scheduler().await(this, LOOK.toNanos(), () -> confirmed));
   }
 
-  void onTaken(MessageWatch<?> by) {
+  void onTaken(TopicBuffer<?> by) {
     takers.add(by);
   }
 
-  void onLost(MessageWatch<?> by) {
+  void onLost(TopicBuffer<?> by) {
     losers.add(by);
   }
 
-  void confirm() {
-    confirmed.countDown();
+  synchronized void confirm() {
+    confirmed = true;
+    notifyAll();
   }
 }

@@ -1,8 +1,6 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
-import java.io.IOException;
 import java.util.List;
 
 /// Answers of a stream that travel together, and what is said to get them.
@@ -48,14 +46,5 @@ record AnswerBatch(List<Answer> answers, boolean ended, String failure) {
             .number(2, Next::turn)
             .number(3, Next::waitNanos)
             .build(in -> new Next(in.number(1), in.number(2), in.number(3)));
-  }
-
-  /// @throws IOException in one sentence
-  static <T> T read(RecordCodec<T> codec, byte[] bytes) throws IOException {
-    try {
-      return codec.decode(bytes);
-    } catch (MalformedFrame e) {
-      throw new IOException(e.reason(), e);
-    }
   }
 }

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -6,8 +6,9 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.node.MessageHandler;
+import dev.dcore.node.Subscription;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Brings messages from other members to their handlers and watches. Thread-safe.
-final class Arrivals implements Messenger.Application {
-  private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
+public final class InboundDispatcher implements Messenger.Application {
+  private static final Logger LOG = LoggerFactory.getLogger(InboundDispatcher.class);
 
   /// Begins the refusal of an unknown name, in all releases.
-  static final String NO_HANDLER = "it has no handler for \"";
+  public static final String NO_HANDLER = "it has no handler for \"";
 
   private static final byte[] NOTHING = {};
 
@@ -40,26 +41,27 @@ final class Arrivals implements Messenger.Application {
 
   private record Handling<M>(Class<M> type, MessageHandler<? super M> handler) {}
 
-  private final Messages messages;
+  private final MessageBus bus;
   private final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
-  private final Set<String> beside = ConcurrentHashMap.newKeySet();
-  private final Map<String, List<MessageWatch<?>>> watches = new ConcurrentHashMap<>();
-  private final Mailboxes mailboxes = new Mailboxes();
+  private final Set<String> unordered = ConcurrentHashMap.newKeySet();
+  private final Map<String, List<TopicBuffer<?>>> watches = new ConcurrentHashMap<>();
+  private final Mailboxes mailboxes;
   private final AnswerSources sources;
   private volatile boolean ended;
 
   /// Up to where each sender knows that its letters were handled.
   private final Map<Messenger.Lane, Long> handled = new ConcurrentHashMap<>();
 
-  Arrivals(Messages messages) {
-    this.messages = messages;
-    this.sources = new AnswerSources(messages);
+  InboundDispatcher(MessageBus bus) {
+    this.bus = bus;
+    this.mailboxes = new Mailboxes(bus.scheduler());
+    this.sources = new AnswerSources(bus);
   }
 
   /// Handles messages of a name as they come, whatever else their senders wait for.
-  void onBeside(String name, MessageHandler<byte[]> handler) {
+  void onUnordered(String name, MessageHandler<byte[]> handler) {
     handlers.put(name, new Handling<>(byte[].class, handler));
-    beside.add(name);
+    unordered.add(name);
   }
 
   /// The member whose later messages wait for the calling thread, or null.
@@ -67,8 +69,8 @@ final class Arrivals implements Messenger.Application {
     return mailboxes.sender();
   }
 
-  boolean isBeside(String name) {
-    return beside.contains(name);
+  boolean isUnordered(String name) {
+    return unordered.contains(name);
   }
 
   /// @throws IllegalArgumentException when another handler has the name already
@@ -80,19 +82,21 @@ final class Arrivals implements Messenger.Application {
     return () -> handlers.remove(name, handling);
   }
 
-  <T> MessageWatch<T> watch(String topic, Backlog<T> backlog, MessageWatch.Reader<T> reader) {
-    MessageWatch<T> watch = new MessageWatch<>(backlog, reader, closed -> forget(topic, closed));
+  <T> TopicBuffer<T> watch(
+      String topic, TopicBuffer.Overflow<T> backlog, TopicBuffer.Reader<T> reader) {
+    TopicBuffer<T> watch =
+        new TopicBuffer<>(bus.scheduler(), backlog, reader, closed -> forget(topic, closed));
     watches.compute(
         topic,
         (_, others) -> {
-          List<MessageWatch<?>> all = others == null ? new CopyOnWriteArrayList<>() : others;
+          List<TopicBuffer<?>> all = others == null ? new CopyOnWriteArrayList<>() : others;
           all.add(watch);
           return all;
         });
     return watch;
   }
 
-  private void forget(String topic, MessageWatch<?> closed) {
+  private void forget(String topic, TopicBuffer<?> closed) {
     watches.computeIfPresent(
         topic,
         (_, all) -> {
@@ -101,7 +105,7 @@ final class Arrivals implements Messenger.Application {
         });
   }
 
-  List<MessageWatch<?>> watches(String topic) {
+  List<TopicBuffer<?>> watches(String topic) {
     return watches.getOrDefault(topic, List.of());
   }
 
@@ -112,7 +116,7 @@ final class Arrivals implements Messenger.Application {
 
   /// The node is stopped.
   void end() {
-    watches.values().forEach(all -> all.forEach(MessageWatch::close));
+    watches.values().forEach(all -> all.forEach(TopicBuffer::close));
     ended = true;
     mailboxes.end();
     sources.end();
@@ -120,7 +124,7 @@ final class Arrivals implements Messenger.Application {
 
   @Override
   public void onChange(MemberEvent event) {
-    messages.onMembers();
+    bus.onMembers();
     if (event.kind() == MemberEvent.Kind.RESTARTED || !event.member().state().participates()) {
       sources.onGone(event.member().id());
     }
@@ -131,10 +135,10 @@ final class Arrivals implements Messenger.Application {
     switch (letter.name()) {
       // It waits for answers, and must not wait for other messages.
       case AnswerBatch.Next.NAME ->
-          Scheduler.SYSTEM.execute(() -> answer(answerTo, sources.next(from, letter.body())));
+          bus.scheduler().execute(() -> answer(answerTo, sources.next(from, letter.body())));
       case AnswerBatch.Begin.NAME -> {
         try {
-          AnswerBatch.Begin begin = AnswerBatch.read(AnswerBatch.Begin.CODEC, letter.body());
+          AnswerBatch.Begin begin = Payloads.read(AnswerBatch.Begin.CODEC, letter.body());
           long timeout = letter.timeoutNanos();
           Letter inner = new Letter(begin.name(), false, begin.message(), timeout);
           receive(from, inner, answerTo, true);
@@ -153,16 +157,16 @@ final class Arrivals implements Messenger.Application {
       answer(answerTo, unknown(name));
       return;
     }
-    long arrived = System.nanoTime();
+    long arrived = bus.scheduler().nanoTime();
     Runnable task =
         () -> {
-          if (System.nanoTime() - arrived <= letter.timeoutNanos()) {
+          if (bus.scheduler().nanoTime() - arrived <= letter.timeoutNanos()) {
             Encoder encoder = many ? answer -> sources.begin(from, answer) : this::encode;
             handle(from, letter, encoder, outcome -> answer(answerTo, outcome, many));
           }
         };
-    if (beside.contains(name)) {
-      Scheduler.SYSTEM.execute(task);
+    if (unordered.contains(name)) {
+      bus.scheduler().execute(task);
     } else if (!mailboxes.add(from.id(), letter.body().length, false, task)) {
       answer(answerTo, new Outcome.Rejected("too many messages of this member wait there"));
     }
@@ -173,7 +177,7 @@ final class Arrivals implements Messenger.Application {
       answers.close();
       throw new IOException("it answers with a stream, which Messages.stream reads");
     }
-    return messages.encode(answer);
+    return bus.payloads().encode(answer);
   }
 
   @Override
@@ -211,9 +215,9 @@ final class Arrivals implements Messenger.Application {
     } else if (name.startsWith(OWN_PREFIX)) {
       then.accept(handle(handling, from, letter, encoder));
     } else {
-      try (OrderlyStop.Work work = messages.orderlyStop().admit()) {
+      try (OrderlyStop.Work work = bus.context().orderlyStop().admit()) {
         if (work == null) {
-          refuse(from, letter, new Outcome.Rejected(Messages.STOPPING), then);
+          refuse(from, letter, new Outcome.Rejected(MessageBus.STOPPING), then);
         } else {
           then.accept(handle(handling, from, letter, encoder));
         }
@@ -224,7 +228,7 @@ final class Arrivals implements Messenger.Application {
   private void refuse(Member from, Letter letter, Outcome why, Consumer<Outcome> then) {
     then.accept(why);
     if (LargeMessage.is(letter)) {
-      LargeMessage.refuse(messages, from, letter);
+      LargeMessage.refuse(bus, from, letter);
     }
   }
 
@@ -240,17 +244,17 @@ final class Arrivals implements Messenger.Application {
     boolean asked = letter.name().equals(Messenger.SETTLE);
     if (asked || restarted || letter.position() - told >= Messenger.HANDLED_COST) {
       handled.put(lane, letter.position());
-      boolean _ = messages.tell(new Messenger.Handled(lane, letter.position()), _ -> {});
+      boolean _ = bus.context().tell(new Messenger.Handled(lane, letter.position()), _ -> {});
     }
   }
 
   private <M> Outcome handle(Handling<M> handling, Member from, Letter letter, Encoder encoder) {
     M message;
     try {
-      message = messages.decode(LargeMessage.body(messages, from, letter), handling.type());
+      message = bus.payloads().decode(LargeMessage.body(bus, from, letter), handling.type());
     } catch (Throwable e) {
       return new Outcome.Rejected(
-          "what was sent is no " + handling.type().getSimpleName() + Messages.why(e));
+          "what was sent is no " + handling.type().getSimpleName() + Payloads.why(e));
     }
     try {
       return new Outcome.Ok(encoder.encode(handling.handler().handle(message, from)));
@@ -268,12 +272,13 @@ final class Arrivals implements Messenger.Application {
   /// @param many whether the outcome begins a stream of answers
   private void answer(long answerTo, Outcome outcome, boolean many) {
     boolean _ =
-        messages.tell(
-            new Messenger.Answer(answerTo, outcome),
-            waits -> {
-              if (!waits && many && outcome instanceof Outcome.Ok(byte[] first)) {
-                sources.withdraw(first);
-              }
-            });
+        bus.context()
+            .tell(
+                new Messenger.Answer(answerTo, outcome),
+                waits -> {
+                  if (!waits && many && outcome instanceof Outcome.Ok(byte[] first)) {
+                    sources.withdraw(first);
+                  }
+                });
   }
 }

@@ -1,9 +1,13 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.letters.Messenger.Outgoing;
-import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While nothing has to wait for a receiver, a message to a known member counts as on its way at
 /// once: its future is done, and costs nothing.
-final class Postbox {
+final class SendQueue {
   /// Above this, senders learn when the loop has taken their messages.
   private static final long PROMPT_BYTES_MAX = 4 << 20;
 
@@ -29,7 +32,8 @@ final class Postbox {
   /// Of a message beside its body.
   private static final int MESSAGE_BYTES = 1 << 10;
 
-  private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(5);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(50);
   private static final Messenger.Sent SILENT = (_, _) -> {};
 
   private static final class Batch {
@@ -37,7 +41,7 @@ final class Postbox {
     long bytes;
   }
 
-  private final Messages messages;
+  private final MessageBus bus;
 
   /// The number of members that get what is sent under a name, for the names in use.
   private final Map<String, Integer> known = new ConcurrentHashMap<>();
@@ -49,14 +53,14 @@ final class Postbox {
   private long waitingBytes;
   private String stopped = "";
 
-  Postbox(Messages messages) {
-    this.messages = messages;
+  SendQueue(MessageBus bus) {
+    this.bus = bus;
   }
 
   /// @param to as [Outgoing#to]
   /// @param answer makes it of the number of members that get the message
   /// @param taken completed, perhaps on the loop, when the message is on its way or queued
-  /// @return fails with [MessageFailed], and as [Messages#ask]
+  /// @return fails with [MessageFailed], and as [NodeContext#ask]
   <A> CompletableFuture<A> post(
       String to,
       Letter letter,
@@ -105,7 +109,7 @@ final class Postbox {
       }
     }
     if (first) {
-      callLoop(added);
+      callLoop(added, null);
     }
     return null;
   }
@@ -115,16 +119,15 @@ final class Postbox {
     batch = null;
   }
 
-  private void callLoop(Batch next) {
+  /// @param backoff null at the first attempt
+  private void callLoop(Batch next, @Nullable Backoff backoff) {
     boolean taken =
-        messages.tell(new Messenger.Tell(() -> take(next)), atOnce -> onTold(next, atOnce));
-    if (!taken && !messages.isDown()) {
+        bus.context().tell(new Messenger.Tell(() -> take(next)), atOnce -> onTold(next, atOnce));
+    if (!taken && !bus.isDown()) {
       // The loop has no room for another question.
-      Scheduler.SYSTEM.execute(
-          () -> {
-            LockSupport.parkNanos(PAUSE_NANOS);
-            callLoop(next);
-          });
+      Backoff pauses =
+          backoff != null ? backoff : bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
+      bus.scheduler().after(pauses.next()).execute(() -> callLoop(next, pauses));
     }
   }
 
@@ -154,7 +157,7 @@ final class Postbox {
     synchronized (this) {
       stopped = reason;
     }
-    open.forEach(each -> each.fail(new MessageFailed(reason, true)));
+    open.forEach(each -> each.fail(new MessageFailed(ErrorCode.INDETERMINATE, reason)));
   }
 
   /// A message that is not on its way yet.
@@ -176,10 +179,10 @@ final class Postbox {
       open.remove(this);
       if (refusal.isEmpty()) {
         known.put(to, members);
-        Scheduler.SYSTEM.execute(() -> future.complete(answer.apply(members)));
+        bus.scheduler().execute(() -> future.complete(answer.apply(members)));
       } else {
         taken = null;
-        fail(new MessageFailed(refusal, false));
+        fail(new MessageFailed(ErrorCode.FAILED_PRECONDITION, refusal));
       }
     }
 
@@ -191,7 +194,7 @@ final class Postbox {
     }
 
     void fail(MessageFailed reason) {
-      Scheduler.SYSTEM.execute(() -> future.completeExceptionally(reason));
+      bus.scheduler().execute(() -> future.completeExceptionally(reason));
     }
   }
 }

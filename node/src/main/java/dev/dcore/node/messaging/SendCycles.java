@@ -1,9 +1,8 @@
-package dev.dcore.node;
+package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.node.context.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +50,13 @@ final class SendCycles {
     CompletableFuture<?> blocked = CompletableFuture.completedFuture(null);
   }
 
-  private final Messages messages;
+  private final MessageBus bus;
 
   /// By sender; guarded by this.
   private final Map<String, Waits> mailboxes = new HashMap<>();
 
-  SendCycles(Messages messages) {
-    this.messages = messages;
+  SendCycles(MessageBus bus) {
+    this.bus = bus;
   }
 
   /// @param sender whose message the calling handler has
@@ -70,7 +68,7 @@ final class SendCycles {
     CompletableFuture<A> told = done.copy();
     Runnable release =
         () -> {
-          var _ = queued.thenAcceptAsync(told::complete, Scheduler.SYSTEM);
+          var _ = queued.thenAcceptAsync(told::complete, bus.scheduler());
         };
     Waits waits = mailboxes.computeIfAbsent(sender.toString(), this::begin);
     if (waits.blocked.isDone()) {
@@ -89,14 +87,14 @@ final class SendCycles {
 
   private Waits begin(String sender) {
     Waits waits = new Waits();
-    Scheduler.SYSTEM.execute(() -> chase(sender, waits));
+    bus.scheduler().execute(() -> chase(sender, waits));
     return waits;
   }
 
   private void chase(String sender, Waits waits) {
     do {
       Send oldest = oldest(waits);
-      LockSupport.parkNanos(PATIENCE.toNanos());
+      bus.scheduler().pause(PATIENCE);
       if (oldest != null && !oldest.done().isDone() && isInCycle(sender)) {
         release(waits, oldest);
       }
@@ -120,7 +118,7 @@ final class SendCycles {
   private boolean isInCycle(String sender) {
     List<Member> members;
     try {
-      members = messages.node().members();
+      members = bus.context().members();
     } catch (IllegalStateException _) {
       return false; // The node is overloaded, so this is tried again.
     }
@@ -145,8 +143,7 @@ final class SendCycles {
   private List<String> awaitedBy(Mailbox mailbox) {
     try {
       byte[] ids =
-          messages
-              .request(mailbox.node(), NAME, Bytes.utf8(mailbox.sender()), byte[].class, TIMEOUT)
+          bus.request(mailbox.node(), NAME, Bytes.utf8(mailbox.sender()), byte[].class, TIMEOUT)
               .join();
       return new String(ids, StandardCharsets.UTF_8).lines().toList();
     } catch (CompletionException _) {
@@ -170,7 +167,7 @@ final class SendCycles {
         sends.stream()
             .map(Send::to)
             .distinct()
-            .<@Nullable Member>map(messages::member)
+            .<@Nullable Member>map(bus::member)
             .filter(Objects::nonNull)
             .map(member -> member.id().toString())
             .collect(Collectors.joining("\n")));

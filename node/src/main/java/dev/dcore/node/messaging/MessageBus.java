@@ -1,0 +1,260 @@
+package dev.dcore.node.messaging;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.delivery.Courier;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.letters.Letter;
+import dev.dcore.kernel.letters.Messenger;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.MessageHandler;
+import dev.dcore.node.Messages;
+import dev.dcore.node.NotReady;
+import dev.dcore.node.Received;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a node's messages and brings those of others to their handlers. [Messages] is its public
+/// face, and says what each call promises. Thread-safe.
+public final class MessageBus {
+  /// Why a member does not handle a message.
+  static final String STOPPING = "it is stopping";
+
+  private static final Duration YEAR = Duration.ofDays(365);
+
+  private final NodeContext context;
+  private final Payloads payloads;
+  private final Map<String, Channel> channels = new ConcurrentHashMap<>();
+  private final SendQueue sendQueue;
+  private final InboundDispatcher inbound;
+  private final SendCycles cycles;
+
+  MessageBus(NodeContext context, Payloads payloads) {
+    this.context = context;
+    this.payloads = payloads;
+    this.sendQueue = new SendQueue(this);
+    this.inbound = new InboundDispatcher(this);
+    this.cycles = new SendCycles(this);
+    var _ = channel(Messages.INBOX).on(Messages.INBOX, byte[].class, this::toInbox);
+    onUnordered(SendCycles.NAME, (sender, _) -> cycles.awaitedFor(sender));
+    var _ = context.whenDown().whenComplete((_, failure) -> end(failure));
+  }
+
+  private void toInbox(byte[] text, Received received) throws NotReady, InterruptedException {
+    new InboxText().deliver(inbound, context, received.from(), text);
+  }
+
+  private void end(@Nullable Throwable failure) {
+    inbound.end();
+    sendQueue.end(failure == null ? "the node is stopped" : String.valueOf(failure.getMessage()));
+  }
+
+  public NodeContext context() {
+    return context;
+  }
+
+  public Scheduler scheduler() {
+    return context.scheduler();
+  }
+
+  public Payloads payloads() {
+    return payloads;
+  }
+
+  /// What the node's loop calls with messages that arrive.
+  Messenger.Application inbound() {
+    return inbound;
+  }
+
+  /// Other members are alive than before.
+  void onMembers() {
+    sendQueue.onMembers();
+  }
+
+  public <M> Subscription on(String name, Class<M> type, MessageHandler<? super M> handler) {
+    Letter.requireName(name);
+    return inbound.on(name, type, Objects.requireNonNull(handler, "no handler"));
+  }
+
+  public void onUnordered(String name, MessageHandler<byte[]> handler) {
+    inbound.onUnordered(name, handler);
+  }
+
+  /// @param topic whether the name is that of a topic, and not of a handler
+  public CompletableFuture<Void> send(String member, String name, boolean topic, Object message) {
+    if (member.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new MessageFailed(ErrorCode.INVALID_ARGUMENT, "no member is named"));
+    }
+    return post(member, name, topic, message, _ -> null);
+  }
+
+  private <A> CompletableFuture<A> post(
+      String to, String name, boolean topic, Object message, IntFunction<A> answer) {
+    try {
+      Letter letter = letter(to, name, topic, message, 0);
+      NodeId sender = topic ? null : inbound.senderInTurn();
+      CompletableFuture<@Nullable Void> taken = sender == null ? null : new CompletableFuture<>();
+      CompletableFuture<A> sent = sendQueue.post(to, letter, answer, taken);
+      CompletableFuture<A> done = LargeMessage.is(letter) ? whenFetched(letter, sent) : sent;
+      return sender == null || taken == null || done.isDone()
+          ? done
+          : cycles.watch(sender, to, done, taken.thenApply(_ -> answer.apply(1)));
+    } catch (IOException | IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
+    }
+  }
+
+  private <A> CompletableFuture<A> whenFetched(Letter letter, CompletableFuture<A> sent) {
+    AnswerSources sources = inbound.sources();
+    CompletableFuture<String> done = sources.done(letter.body());
+    return sent.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                sources.withdraw(letter.body());
+              }
+            })
+        .thenCompose(
+            answer ->
+                done.thenCompose(
+                    failure ->
+                        failure.isEmpty()
+                            ? CompletableFuture.completedFuture(answer)
+                            : CompletableFuture.failedFuture(
+                                new MessageFailed(ErrorCode.INDETERMINATE, failure))));
+  }
+
+  private Letter letter(String to, String name, boolean topic, Object message, long timeoutNanos)
+      throws IOException {
+    byte[] body = payloads.encode(message, topic ? Letter.BODY_BYTES_MAX : LargeMessage.BYTES_MAX);
+    if (body.length <= Letter.BODY_BYTES_MAX) {
+      return new Letter(name, topic, body, timeoutNanos);
+    }
+    Member receiver = member(to);
+    if (receiver == null) {
+      throw new IOException("no member \"" + to + "\" is alive");
+    }
+    return LargeMessage.letter(name, inbound.sources().offer(receiver.id(), body), timeoutNanos);
+  }
+
+  public <A> CompletableFuture<A> request(
+      String member, String name, Object message, Class<A> answer, Duration timeout) {
+    Letter letter;
+    try {
+      letter = letter(member, name, false, message, nanos(timeout));
+    } catch (IOException | IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
+    }
+    // Else a large message that is being handled would wait for those after it.
+    boolean inTurn = !name.equals(AnswerBatch.Next.NAME) && !inbound.isUnordered(name);
+    if (inTurn) {
+      sendQueue.endBatch();
+    }
+    CompletableFuture<A> answered =
+        context.ask(
+            new Messenger.Ask(member, letter, inTurn),
+            outcome -> read(outcome, answer),
+            MessageBus::ofWrite);
+    if (LargeMessage.is(letter)) {
+      var _ = answered.whenComplete((_, _) -> inbound.sources().withdraw(letter.body()));
+    }
+    return answered;
+  }
+
+  private <A> A read(Outcome outcome, Class<A> type) {
+    return switch (outcome) {
+      case Outcome.Ok(byte[] body) -> payloads.decodeAnswer(body, type);
+      case Outcome.Rejected(String reason) -> throw failed(ErrorCode.FAILED_PRECONDITION, reason);
+      case Outcome.Indeterminate(String reason) -> throw failed(ErrorCode.INDETERMINATE, reason);
+    };
+  }
+
+  /// A [MessageFailed] to be thrown in a stage of a future.
+  public static CompletionException failed(ErrorCode code, String reason) {
+    return new CompletionException(new MessageFailed(code, reason));
+  }
+
+  public <A> Stream<A> stream(
+      String member, String name, Object message, Class<A> answer, Duration timeout) {
+    try {
+      AnswerBatch.Begin begin =
+          new AnswerBatch.Begin(name, payloads.encode(message, Letter.BODY_BYTES_MAX));
+      byte[] begun =
+          request(
+                  member,
+                  AnswerBatch.Begin.NAME,
+                  AnswerBatch.Begin.CODEC.encode(begin),
+                  byte[].class,
+                  timeout)
+              .join();
+      long id = Payloads.read(AnswerBatch.Next.CODEC, begun).stream();
+      AnswerReader<A> reader = new AnswerReader<>(this, member, answer, timeout, id);
+      Spliterator<A> answers =
+          Spliterators.spliteratorUnknownSize(reader, Spliterator.ORDERED | Spliterator.NONNULL);
+      return StreamSupport.stream(answers, false).onClose(reader::close);
+    } catch (IOException e) {
+      throw new CompletionException(Payloads.unsendable(name, e));
+    }
+  }
+
+  public Channel channel(String name) {
+    Letter.requireName(name);
+    return channels.computeIfAbsent(name, _ -> new Channel(this, name));
+  }
+
+  /// On the node's loop.
+  void receive(Courier.Arrival arrival) {
+    Channel channel = channels.computeIfAbsent(arrival.channel(), name -> new Channel(this, name));
+    scheduler().execute(new ArrivalWork(this, channel, arrival));
+  }
+
+  public CompletableFuture<Integer> publish(String topic, Object message) {
+    return post(Messenger.Outgoing.ALL, topic, true, message, members -> members);
+  }
+
+  public <T> TopicBuffer<T> watch(String topic, Class<T> type, TopicBuffer.Overflow<T> overflow) {
+    return inbound.watch(topic, overflow, bytes -> payloads.decode(bytes, type));
+  }
+
+  /// @return null when none of this name or id is alive
+  @Nullable Member member(String nameOrId) {
+    return Member.named(nameOrId, context.members());
+  }
+
+  boolean isDown() {
+    return context.whenDown().isDone();
+  }
+
+  /// Asks a question that changes what is on the disk: if the node stops while it is in flight, its
+  /// outcome is unknown.
+  public <A> CompletableFuture<A> write(Question<A> question) {
+    return context.ask(question, answer -> answer, MessageBus::ofWrite);
+  }
+
+  private static Throwable ofWrite(Throwable failure) {
+    return Failures.ofWrite(failure, why -> new MessageFailed(ErrorCode.INDETERMINATE, why));
+  }
+
+  /// A year stands for all that is longer.
+  public static long nanos(Duration timeout) {
+    Duration shorter = timeout.compareTo(YEAR) < 0 ? timeout : YEAR;
+    return Math.max(1, shorter.toNanos());
+  }
+}

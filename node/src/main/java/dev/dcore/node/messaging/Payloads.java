@@ -1,0 +1,77 @@
+package dev.dcore.node.messaging;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.node.Codec;
+import dev.dcore.node.MessageFailed;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes and decodes what users send, as messages, jobs or answers. Bytes pass as they are: no
+/// codec sees them. Thread-safe.
+public final class Payloads {
+  private final Codec codec;
+
+  public Payloads(Codec codec) {
+    this.codec = codec;
+  }
+
+  /// The name of a message that is given none.
+  public static String nameOf(Object message) {
+    return present(message).getClass().getSimpleName();
+  }
+
+  public static <T> T present(T message) {
+    return Objects.requireNonNull(message, "the message is null: give an object");
+  }
+
+  public byte[] encode(@Nullable Object message) throws IOException {
+    return message instanceof byte[] raw ? raw.clone() : codec.encode(message);
+  }
+
+  public byte[] encode(@Nullable Object message, int bytesMax) throws IOException {
+    byte[] body = encode(message);
+    if (body.length > bytesMax) {
+      throw new IOException("it has " + body.length + " bytes; the limit is " + bytesMax);
+    }
+    return body;
+  }
+
+  public <T> T decode(byte[] body, Class<T> type) throws IOException {
+    return type.equals(byte[].class) ? type.cast(body) : codec.decode(body, type);
+  }
+
+  /// @throws CompletionException of a [MessageFailed], when it is not of this type
+  public <A> A decodeAnswer(byte[] body, Class<A> type) {
+    try {
+      return decode(body, type);
+    } catch (IOException | RuntimeException e) {
+      throw MessageBus.failed(
+          ErrorCode.INDETERMINATE, "the answer is no " + type.getSimpleName() + why(e));
+    }
+  }
+
+  /// The failure of a message that cannot be encoded, or whose name is not legal.
+  public static MessageFailed unsendable(String name, Exception why) {
+    return new MessageFailed(
+        ErrorCode.INVALID_ARGUMENT, "\"" + name + "\" cannot be sent" + why(why));
+  }
+
+  static String why(Throwable e) {
+    String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+    return ": " + reason;
+  }
+
+  /// Decodes what nodes say to each other.
+  ///
+  /// @throws IOException in one sentence
+  public static <T> T read(RecordCodec<T> codec, byte[] bytes) throws IOException {
+    try {
+      return codec.decode(bytes);
+    } catch (MalformedFrame e) {
+      throw new IOException(e.reason(), e);
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package dev.dcore.node.messaging;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.Backlog;
+import dev.dcore.node.MessageWatch;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Published;
+import dev.dcore.node.Watch;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The messages of a topic that wait for one watcher, behind a [MessageWatch]. Thread-safe.
+public final class TopicBuffer<T> implements Watch<Published<T>> {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicBuffer.class);
+  private static final long BYTES_MAX = 64L << 20;
+  private static final Duration POLL = Duration.ofHours(1);
+
+  /// What a slow watcher loses, as [Backlog] says.
+  ///
+  /// @param key null unless only the latest message of each key is kept
+  public record Overflow<T>(
+      int messagesMax, boolean dropsNewest, @Nullable Function<? super T, ?> key) {
+    /// As many as a member can send in some tenths of a second.
+    public static final int MESSAGES_MAX = 10_000;
+
+    public Overflow {
+      if (messagesMax < 1) {
+        throw new IllegalArgumentException("at least one message must have room");
+      }
+    }
+
+    public static <T> Overflow<T> usual() {
+      return new Overflow<>(MESSAGES_MAX, false, null);
+    }
+  }
+
+  /// Reads a message.
+  @FunctionalInterface
+  interface Reader<T> {
+    T read(byte[] bytes) throws IOException;
+  }
+
+  /// @param skipped the number of messages before it that had no room
+  /// @param text null unless its sender waits for a confirmation
+  private record Arrived(Member from, byte[] body, long skipped, @Nullable InboxText text) {}
+
+  /// A message that its reader confirms itself.
+  ///
+  /// @param confirmation null unless the message came by the reliable channel [Messages#INBOX].
+  ///   Until it is run, the sender keeps the message, and it comes again to a later watcher
+  public record Unconfirmed<T>(Published<T> published, @Nullable Runnable confirmation) {
+    public void confirm() {
+      if (confirmation != null) {
+        confirmation.run();
+      }
+    }
+  }
+
+  private final Scheduler scheduler;
+  private final Overflow<T> backlog;
+  private final Reader<T> reader;
+  private final Consumer<TopicBuffer<T>> onClose;
+  private final Deque<Arrived> waiting = new ArrayDeque<>();
+
+  /// By the backlog's keys, if it has any.
+  private final SequencedMap<Object, Published<T>> latest = new LinkedHashMap<>();
+
+  private long bytes;
+  private long lost;
+  private long skipped;
+  private boolean closed;
+
+  TopicBuffer(
+      Scheduler scheduler,
+      Overflow<T> backlog,
+      Reader<T> reader,
+      Consumer<TopicBuffer<T>> onClose) {
+    this.backlog = backlog;
+    this.reader = reader;
+    this.onClose = onClose;
+    this.scheduler = scheduler;
+    Function<? super T, ?> key = backlog.key();
+    if (key != null) {
+      scheduler.execute(() -> sort(key));
+    }
+  }
+
+  synchronized void add(Member from, byte[] body, @Nullable InboxText text) {
+    boolean full = waiting.size() >= backlog.messagesMax() || bytes + body.length > BYTES_MAX;
+    if (full && backlog.dropsNewest()) {
+      skipped++;
+      lose(text);
+      return;
+    }
+    waiting.add(new Arrived(from, body, skipped, text));
+    skipped = 0;
+    bytes += body.length;
+    while (waiting.size() > backlog.messagesMax() || (bytes > BYTES_MAX && waiting.size() > 1)) {
+      Arrived oldest = waiting.remove();
+      bytes -= oldest.body().length;
+      lost += oldest.skipped() + 1;
+      lose(oldest.text());
+    }
+    notifyAll();
+  }
+
+  private void lose(@Nullable InboxText text) {
+    if (text != null) {
+      text.onLost(this);
+    }
+  }
+
+  /// Puts each message in the place of the last one with its key.
+  private void sort(Function<? super T, ?> key) {
+    try {
+      while (!isClosed()) {
+        Unconfirmed<T> next = read(POLL);
+        if (next != null) {
+          next.confirm(); // This backlog is meant to lose messages.
+          sort(key, next.published());
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void sort(Function<? super T, ?> key, Published<T> next) {
+    Object place;
+    try {
+      place = key.apply(next.message());
+    } catch (Throwable e) {
+      LOG.warn("The key of a message cannot be found", e);
+      return;
+    }
+    synchronized (this) {
+      latest.put(place, next);
+      if (latest.size() > backlog.messagesMax()) {
+        latest.pollFirstEntry();
+        lost++;
+      }
+      notifyAll();
+    }
+  }
+
+  @Override
+  public @Nullable Published<T> poll(Duration timeout) throws InterruptedException {
+    Unconfirmed<T> next = pollUnconfirmed(timeout);
+    if (next == null) {
+      return null;
+    }
+    next.confirm();
+    return next.published();
+  }
+
+  /// As [#poll], for a watcher that says itself when it has handled a message.
+  public @Nullable Unconfirmed<T> pollUnconfirmed(Duration timeout) throws InterruptedException {
+    return backlog.key() == null ? read(timeout) : readLatest(timeout);
+  }
+
+  private synchronized @Nullable Unconfirmed<T> readLatest(Duration timeout)
+      throws InterruptedException {
+    boolean _ = scheduler.await(this, timeout.toNanos(), () -> closed || !latest.isEmpty());
+    Map.Entry<Object, Published<T>> first = latest.pollFirstEntry();
+    return first == null ? null : new Unconfirmed<>(first.getValue(), null);
+  }
+
+  private @Nullable Unconfirmed<T> read(Duration timeout) throws InterruptedException {
+    long until = scheduler.nanoTime() + timeout.toNanos();
+    for (Arrived next = take(until); next != null; next = take(until)) {
+      // Not under the lock, which the node's loop takes: reading may be slow.
+      T message;
+      try {
+        message = reader.read(next.body());
+      } catch (IOException | RuntimeException _) {
+        synchronized (this) {
+          lost += next.skipped() + 1;
+        }
+        lose(next.text());
+        continue;
+      }
+      InboxText text = next.text();
+      if (text != null) {
+        text.onTaken(this);
+      }
+      return new Unconfirmed<>(
+          new Published<>(next.from(), message, next.skipped()),
+          text == null ? null : text::confirm);
+    }
+    return null;
+  }
+
+  /// The next message, with all that was lost before it.
+  private synchronized @Nullable Arrived take(long untilNanos) throws InterruptedException {
+    for (long left = untilNanos - scheduler.nanoTime();
+        waiting.isEmpty() && !closed && left > 0; ) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+      left = untilNanos - scheduler.nanoTime();
+    }
+    Arrived next = waiting.poll();
+    if (next == null) {
+      return null;
+    }
+    bytes -= next.body().length;
+    long before = lost + next.skipped();
+    lost = 0;
+    return new Arrived(next.from(), next.body(), before, next.text());
+  }
+
+  /// How many wait for the watcher.
+  synchronized int waiting() {
+    return waiting.size();
+  }
+
+  @Override
+  public synchronized boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      notifyAll();
+    }
+    onClose.accept(this);
+  }
+}

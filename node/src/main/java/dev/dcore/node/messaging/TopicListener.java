@@ -1,0 +1,80 @@
+package dev.dcore.node.messaging;
+
+import dev.dcore.node.Subscription;
+import dev.dcore.node.Topic;
+import dev.dcore.node.context.OrderlyStop;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Calls a subscriber with the messages of a topic, one at a time.
+public final class TopicListener<T> implements Runnable, Subscription {
+  private static final Logger LOG = LoggerFactory.getLogger(Topic.class);
+  private static final Duration POLL = Duration.ofHours(1);
+
+  private final OrderlyStop stop;
+  private final String name;
+  private final TopicBuffer<T> watch;
+  private final Consumer<? super T> listener;
+
+  // Guarded by this.
+  private boolean closed;
+  private boolean calling;
+
+  public TopicListener(
+      OrderlyStop stop, String name, TopicBuffer<T> watch, Consumer<? super T> listener) {
+    this.stop = stop;
+    this.name = name;
+    this.watch = watch;
+    this.listener = listener;
+  }
+
+  @Override
+  public void run() {
+    try (watch) {
+      while (!watch.isClosed()) {
+        TopicBuffer.Unconfirmed<T> next = watch.pollUnconfirmed(POLL);
+        if (next != null && !call(next)) {
+          return;
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// @return false when no further call may begin
+  private boolean call(TopicBuffer.Unconfirmed<T> next) {
+    try (OrderlyStop.Work work = stop.admit()) {
+      if (work == null || !isOpen(true)) {
+        return false;
+      }
+      try {
+        listener.accept(next.published().message());
+      } catch (Throwable e) {
+        LOG.warn("A subscriber of \"{}\" failed", name, e);
+      }
+      boolean _ = Thread.interrupted(); // A listener's interrupt does not end its subscription.
+      if (!work.isCutShort()) {
+        next.confirm();
+      }
+      return isOpen(false);
+    }
+  }
+
+  /// @param calls whether a call begins, or has ended
+  private synchronized boolean isOpen(boolean calls) {
+    calling = calls;
+    return !closed;
+  }
+
+  /// The watch stays open during a call, which may yet confirm its message.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (!calling) {
+      watch.close();
+    }
+  }
+}
