@@ -37,4 +37,10 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.work to
       dev.dcore.cli;
+  exports dev.dcore.node.members to
+      dev.dcore.cli;
+  exports dev.dcore.node.chaos to
+      dev.dcore.cli;
+  exports dev.dcore.node.diagnostics to
+      dev.dcore.cli;
 }

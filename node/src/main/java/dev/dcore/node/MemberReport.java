@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.api.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,9 +28,9 @@ public record MemberReport(
     long heapBytes,
     long heapBytesMax,
     int alive,
-    @Nullable Store store,
+    @Field(value = "Absent while it has none.", optional = true) @Nullable Store store,
     String trouble,
-    List<ApplicationReport> applications,
+    @Field(since = "0.2") List<ApplicationReport> applications,
     Map<String, Object> reports) {
   /// The member's replica of the group's store, or its own store.
   ///

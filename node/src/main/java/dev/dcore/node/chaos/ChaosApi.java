@@ -1,0 +1,78 @@
+package dev.dcore.node.chaos;
+
+import dev.dcore.io.runtime.Faults;
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that inject faults. An agent serves them also while it is cut off or paused.
+public final class ChaosApi {
+  public static final Endpoint<None, ActiveFaults> LIST =
+      Endpoint.get("/v1/chaos", "Lists the active faults.").returns(ActiveFaults.class);
+
+  public static final Endpoint<Inject, Injected> INJECT =
+      Endpoint.post("/v1/chaos", "Injects a fault at all members.")
+          .takes(Inject.class)
+          .returns(Injected.class)
+          .needs(Role.ADMINISTER)
+          .refuses(409, "The agent runs without `--chaos`, or the voters would lose the majority.");
+
+  /// Served during the stop too, since a paused node cannot leave until it is healed.
+  public static final Endpoint<Heal, Healed> HEAL =
+      Endpoint.delete("/v1/chaos", "Ends all faults at all members.")
+          .takes(Heal.class)
+          .returns(Healed.class)
+          .needs(Role.ADMINISTER)
+          .idempotent()
+          .whileLeaving()
+          .refuses(409, "The agent runs without `--chaos`.");
+
+  private ChaosApi() {}
+
+  public record ActiveFaults(
+      String name,
+      @Field("Whether the agent takes part in chaos.") boolean enabled,
+      List<ActiveFault> faults) {}
+
+  public record ActiveFault(
+      String id,
+      String fault,
+      String kind,
+      @Field("Null for a fault of the network.") @Nullable String victim,
+      @Field(name = "forMillis") Duration lasts,
+      @Field(name = "leftMillis") Duration left) {
+    static ActiveFault of(Faults.Active active) {
+      return new ActiveFault(
+          active.id(),
+          active.fault().toString(),
+          active.fault().kind(),
+          Json.orNull(active.fault().victim()),
+          active.lasts(),
+          active.left());
+    }
+  }
+
+  public record Inject(
+      @Param("Like `partition n1 / n2,n3`.") String fault,
+      @Param(value = "At most an hour.", name = "for", min = 1, orElse = "60000") Duration lasts,
+      @Param("Also if it takes the majority from the voters.") boolean force,
+      @Param("Of a fault that other agents have injected: only this agent injects it.")
+          @Nullable String id) {}
+
+  public record Injected(
+      String id,
+      String fault,
+      @Field(name = "forMillis") Duration lasts,
+      @Field("The members that could not be notified.") List<String> missing) {}
+
+  public record Heal(@Param("Only at this agent.") boolean alone) {}
+
+  public record Healed(
+      String name, @Field("The members that could not be notified.") List<String> missing) {}
+}

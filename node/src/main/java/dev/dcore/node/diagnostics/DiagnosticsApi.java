@@ -1,0 +1,73 @@
+package dev.dcore.node.diagnostics;
+
+import dev.dcore.kernel.monitoring.TraceEvent.Level;
+import dev.dcore.node.admin.AgentLog;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Media;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that tell how an agent is doing.
+public final class DiagnosticsApi {
+  public static final Endpoint<ReadLog, List<AgentLog.Entry>> LOG =
+      Endpoint.get("/v1/log", "Returns the last entries of the agent's log, oldest first.")
+          .takes(ReadLog.class)
+          .returnsList(AgentLog.Entry.class);
+
+  public static final Endpoint<ReadLog, Events<LogLine>> FOLLOW_LOG =
+      Endpoint.get("/v1/log/follow", "Streams the last entries of the log, and then new ones.")
+          .takes(ReadLog.class)
+          .streams(LogLine.class);
+
+  public static final Endpoint<None, Media> PROCESS =
+      Endpoint.get("/v1/process", "Describes memory, load, the JVM's flags and each thread.")
+          .returnsMedia("text/plain");
+
+  public static final Endpoint<None, Media> METRICS =
+      Endpoint.get("/metrics", "Returns all metrics for Prometheus, as OpenMetrics if accepted.")
+          .returnsMedia("text/plain")
+          .openLocally();
+
+  public static final Endpoint<None, HealthInfo> LIVE =
+      probe("/health/live", "Checks that the agent's loop answers.");
+
+  public static final Endpoint<None, HealthInfo> READY =
+      probe("/health/ready", "Checks that the agent can take work.");
+
+  public static final Endpoint<None, HealthInfo> STARTUP =
+      probe("/health/startup", "Checks that the agent has joined its cluster.");
+
+  private DiagnosticsApi() {}
+
+  private static Endpoint<None, HealthInfo> probe(String path, String summary) {
+    return Endpoint.get(path, summary)
+        .returns(HealthInfo.class)
+        .openLocally()
+        .refuses(503, "The check fails; `reasons` says why.");
+  }
+
+  public record ReadLog(
+      @Param(value = "The number of entries.", max = AgentLog.Wanted.PAST_MAX, orElse = "100")
+          int lines,
+      @Param(
+              value = "The least important level.",
+              orElse = "step",
+              refusal = "level must be warning, notable, detail or step")
+          Level level,
+      @Param(
+              value = "Only entries that are at most this old.",
+              refusal = "since must be a number of milliseconds before now")
+          @Nullable Duration since) {}
+
+  public record LogLine(
+      @Field(value = "Alone on the first line: the number of old entries.", optional = true)
+          @Nullable Integer past,
+      @Field(flat = true) AgentLog.@Nullable Entry entry) {}
+
+  public record HealthInfo(boolean ok, List<String> reasons) {}
+}

@@ -1,0 +1,5 @@
+/// What an agent tells about itself: its log, its process, its metrics and its health. Start at
+/// [dev.dcore.node.diagnostics.DiagnosticsApi].
+///
+/// Invariant: this package never changes the node.
+package dev.dcore.node.diagnostics;

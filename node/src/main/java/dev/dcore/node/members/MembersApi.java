@@ -1,0 +1,359 @@
+package dev.dcore.node.members;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.ProtocolRange;
+import dev.dcore.kernel.cluster.stable.StableMember;
+import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.topology.Zone;
+import dev.dcore.kernel.identity.Incarnation;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.ClusterEvent;
+import dev.dcore.node.Explanation;
+import dev.dcore.node.MemberChange;
+import dev.dcore.node.Overview;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on the members of the cluster, and on the agent as one of them.
+@SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
+public final class MembersApi {
+  /// Far above an event's limit, so that a payload that is too large is told that limit.
+  static final int BODY_BYTES_MAX = 16 << 10;
+
+  private static final String UNKNOWN = "The agent knows no such member.";
+
+  public static final Endpoint<None, AgentStatus> STATUS =
+      Endpoint.get("/v1/status", "Describes the agent and its health.").returns(AgentStatus.class);
+
+  public static final Endpoint<None, List<MemberInfo>> MEMBERS =
+      Endpoint.get("/v1/members", "Lists the members as the agent sees them, itself first.")
+          .returnsList(MemberInfo.class);
+
+  public static final Endpoint<None, Events<Change>> CHANGES =
+      Endpoint.get("/v1/events", "Streams membership changes and user events, after a `resync`.")
+          .streams(Change.class);
+
+  public static final Endpoint<None, Overview> OVERVIEW =
+      Endpoint.get("/v1/overview", "Asks every member for its load, resources and state.")
+          .returns(Overview.class);
+
+  public static final Endpoint<None, ViewInfo> STABLE_VIEW =
+      Endpoint.get("/v1/stable-view", "Returns the stable view that the agent holds.")
+          .returns(ViewInfo.class)
+          .refuses(404, "The agent holds none yet.");
+
+  public static final Endpoint<OfMember, Verdict> EXPLAIN =
+      Endpoint.get("/v1/explain", "Gives the evidence for a member's state.")
+          .takes(OfMember.class)
+          .returns(Verdict.class)
+          .refuses(404, UNKNOWN);
+
+  public static final Endpoint<OfMember, ForcedToLeave> FORCE_LEAVE =
+      Endpoint.post("/v1/force-leave", "Marks a member that is gone for good as left.")
+          .takes(OfMember.class)
+          .returns(ForcedToLeave.class)
+          .refuses(404, UNKNOWN);
+
+  public static final Endpoint<Join, Joining> JOIN =
+      Endpoint.post("/v1/join", "Asks a member to let the agent in; `/v1/events` has the outcome.")
+          .takes(Join.class)
+          .returns(Joining.class)
+          .accepted();
+
+  public static final Endpoint<Drain, Drained> DRAIN =
+      Endpoint.post("/v1/drain", "Marks the agent as draining, or as up again.")
+          .takes(Drain.class)
+          .returns(Drained.class)
+          .idempotent()
+          .refuses(409, "The agent is not up yet, or is leaving.");
+
+  public static final Endpoint<None, Leaving> LEAVE =
+      Endpoint.post(
+              "/v1/leave",
+              "Stops the agent in order: it finishes requests in flight for up to 15 s, answers new"
+                  + " writes with 503, and ends waits for jobs and messages early.")
+          .returns(Leaving.class)
+          .accepted()
+          .idempotent()
+          .whileLeaving();
+
+  public static final Endpoint<None, Tags> TAGS =
+      Endpoint.get("/v1/tags", "Returns the agent's tags.").returns(Tags.class);
+
+  public static final Endpoint<ChangeTags, Tags> CHANGE_TAGS =
+      Endpoint.post("/v1/tags", "Changes single tags, and returns all of them.")
+          .takes(ChangeTags.class)
+          .returns(Tags.class)
+          .idempotent();
+
+  public static final Endpoint<SendEvent, EventSent> SEND_EVENT =
+      Endpoint.post("/v1/event", "Sends a user event to all members.")
+          .takes(SendEvent.class)
+          .returns(EventSent.class)
+          .accepted();
+
+  private MembersApi() {}
+
+  /// The members as the answering agent sees them, itself first.
+  public static List<Member> members(Caller agent) throws IOException {
+    try {
+      return agent.call(MEMBERS).stream().map(MemberInfo::member).toList();
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the agent describes a member that cannot be: " + e.getMessage(), e);
+    }
+  }
+
+  /// A phase as the API spells it.
+  public static String label(Phase phase) {
+    return phase.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Rounds to microseconds; null for a negative number, which stands for none.
+  static @Nullable Double millis(long nanos) {
+    return nanos < 0 ? null : Math.round(nanos / 1e3) / 1e3;
+  }
+
+  public record AgentStatus(
+      @Field(flat = true) AgentFacts facts,
+      String id,
+      String phase,
+      @Field("Why the agent is in this phase.") @Nullable String phaseDetail,
+      long incarnation,
+      @Field("The number of members that are alive.") long alive,
+      @Field("The protocol version that all living members speak, or 0.") int protocol,
+      @Field(value = "Why the agent is shut out of its cluster.", optional = true)
+          @Nullable String rejection,
+      @Field(value = "The numbers of refused frames and streams, by reason.", optional = true)
+          Map<String, Long> refused,
+      @Field("The share of peers that hold the agent's view, from 0 to 1.")
+          @Nullable Double viewAgreement,
+      @Field("The number of signs that the agent itself is slow; 0 is healthy.")
+          @Nullable Integer localHealth) {
+    /// Whether the agent is leaving or shut out, so that another one serves a client better.
+    public boolean isOutside() {
+      return phase.equals("leaving") || phase.equals("down") || rejection != null;
+    }
+  }
+
+  public record MemberInfo(
+      String name,
+      String id,
+      @Field("What the agent believes: `alive`, `suspect`, `dead` or `left`.") String state,
+      @Field("What the member says: `starting`, `joining`, `up`, `draining`, `leaving` or `down`.")
+          String phase,
+      String address,
+      long incarnation,
+      @Field("The last measured round trip.") @Nullable Double rttMillis,
+      @Field("The value of the tag `zone`.") @Nullable String zone,
+      Map<String, String> tags,
+      @Field(value = "The protocol versions that it speaks, unless only 1.", optional = true)
+          @Nullable ProtocolRange protocols) {
+    private static final ProtocolRange FIRST = new ProtocolRange(1, 1);
+
+    public static MemberInfo of(Member member) {
+      return new MemberInfo(
+          member.name(),
+          member.id().toString(),
+          member.state().label(),
+          label(member.phase()),
+          member.address().toString(),
+          member.incarnation(),
+          millis(member.rttNanos()),
+          Json.orNull(Zone.of(member)),
+          member.metadata().asMap(),
+          member.protocol().equals(FIRST) ? null : member.protocol());
+    }
+
+    public static List<MemberInfo> listOf(List<Member> members) {
+      return members.stream().map(MemberInfo::of).toList();
+    }
+
+    public boolean alive() {
+      return state.equals("alive");
+    }
+
+    Member member() {
+      NodeId parsed = NodeId.parse(id);
+      if (parsed == null) {
+        throw new IllegalArgumentException("the id of " + name + " is malformed");
+      }
+      return new Member(
+          parsed,
+          name,
+          Address.parse(address),
+          MemberState.valueOf(state.toUpperCase(Locale.ROOT)),
+          Phase.valueOf(phase.toUpperCase(Locale.ROOT)),
+          incarnation,
+          Metadata.of(tags),
+          protocols == null ? FIRST : protocols,
+          rttMillis == null ? -1 : Math.round(rttMillis * 1e6));
+    }
+  }
+
+  public record Change(
+      Instant at,
+      @Field(
+              "`resync`, `event`, `join-refused`, or what happened to `member`: `joined`,"
+                  + " `suspected`, `refuted`, `died`, `left`, `revived`, `restarted`, `updated`,"
+                  + " `reaped` or `replaced`.")
+          String kind,
+      @Field(flat = true) @Nullable Changed changed,
+      @Field(optional = true) @Nullable EventInfo event,
+      @Field(value = "Why the other cluster refuses.", optional = true) @Nullable String reason,
+      @Field(value = "Of a `resync`: all members, in place of those known.", optional = true)
+          List<MemberInfo> members) {
+    public static Change of(MemberChange change) {
+      Instant at = change.at();
+      return switch (change) {
+        case MemberChange.Changed(var _, var event) -> {
+          var changed = new Changed(Json.orNull(event.accuser()), MemberInfo.of(event.member()));
+          yield new Change(at, event.kind().label(), changed, null, null, List.of());
+        }
+        case MemberChange.Told(var _, var event) ->
+            new Change(at, "event", null, EventInfo.of(event), null, List.of());
+        case MemberChange.JoinRefused(var _, var reason) ->
+            new Change(at, "join-refused", null, null, reason, List.of());
+        case MemberChange.Resync(var _, var members) ->
+            new Change(at, "resync", null, null, null, MemberInfo.listOf(members));
+      };
+    }
+
+    /// The members that it describes: all, one or none.
+    public List<MemberInfo> described() {
+      return changed == null ? members : List.of(changed.member());
+    }
+  }
+
+  public record Changed(
+      @Field("The name of the member whose probe failed.") @Nullable String accuser,
+      MemberInfo member) {}
+
+  public record EventInfo(
+      String name,
+      @Field("Null if it is not UTF-8.") @Nullable String payload,
+      String payloadBase64,
+      @Field("The Lamport time.") long time,
+      String origin,
+      boolean coalesced) {
+    static EventInfo of(ClusterEvent event) {
+      return new EventInfo(
+          event.name(),
+          Json.textOrNull(event.payload()),
+          Base64.getEncoder().encodeToString(event.payload()),
+          event.time(),
+          event.origin(),
+          event.coalesced());
+    }
+  }
+
+  public record ViewInfo(
+      String lineage,
+      long number,
+      @Field("Whether the agent is in the view.") boolean member,
+      List<ViewMember> members) {
+    /// @param known the weak view, which begins with the node itself
+    public static ViewInfo of(StableView view, List<Member> known) {
+      Member self = known.getFirst();
+      List<ViewMember> members = new ArrayList<>();
+      for (StableMember each : view.members()) {
+        Member member =
+            known.stream().filter(one -> one.id().equals(each.id())).findFirst().orElse(null);
+        members.add(
+            new ViewMember(
+                member == null ? null : member.name(),
+                each.id().toString(),
+                each.boot(),
+                each.since(),
+                member == null ? null : member.address().toString(),
+                member == null ? null : member.state().label()));
+      }
+      return new ViewInfo(
+          Long.toHexString(view.lineage()),
+          view.number(),
+          view.contains(self.id(), Incarnation.boot(self.incarnation())),
+          members);
+    }
+  }
+
+  public record ViewMember(
+      @Field("Null, like `address` and `state`, if the agent does not know the member.")
+          @Nullable String name,
+      String id,
+      long boot,
+      @Field("The number of the view that admitted it.") long since,
+      @Nullable String address,
+      @Nullable String state) {}
+
+  public record OfMember(@Param("A name or an id.") String member) {}
+
+  public record Verdict(
+      String member,
+      String id,
+      String state,
+      long incarnation,
+      String observer,
+      Instant observedAt,
+      @Field("What the observer saw, oldest first.") List<Explanation.Step> steps,
+      @Field("The name of the member whose probe failed.") @Nullable String accuser,
+      @Field("The members whose probes failed as well.") List<String> confirmedBy,
+      @Field("What the accuser saw; null if it is the observer or does not answer.")
+          @Nullable List<Explanation.Step> accuserSteps,
+      @Nullable String note) {
+    public static Verdict of(Explanation explanation) {
+      return new Verdict(
+          explanation.member(),
+          explanation.id(),
+          explanation.state().label(),
+          explanation.incarnation(),
+          explanation.observer(),
+          explanation.observedAt(),
+          explanation.own(),
+          Json.orNull(explanation.accuser()),
+          explanation.confirmedBy(),
+          explanation.accuserSteps(),
+          Json.orNull(explanation.note()));
+    }
+  }
+
+  public record ForcedToLeave(MemberInfo member, @Field("Its state before.") String before) {}
+
+  public record Join(@Param("`HOST:PORT` of a member of the other cluster.") String member) {}
+
+  public record Joining(String name, @Field("The addresses that it asks.") List<String> asked) {}
+
+  public record Drain(@Param(refusal = "the parameter on must be true or false") Boolean on) {}
+
+  public record Drained(String name, String phase) {}
+
+  public record Leaving(@Field("The agent's name.") String leaving) {}
+
+  public record Tags(String name, Map<String, String> tags) {}
+
+  public record ChangeTags(
+      @Param("`KEY=VALUE`.") List<String> set, @Param("A key.") List<String> delete) {}
+
+  public record SendEvent(
+      String name,
+      @Param("Replaces older events of this name that are still in flight.") boolean coalesced,
+      @Param(value = "At most 512 bytes.", body = BODY_BYTES_MAX) byte[] payload) {}
+
+  public record EventSent(@Field("The event's name.") String sent, String origin) {}
+}
