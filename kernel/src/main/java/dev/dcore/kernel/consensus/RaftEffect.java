@@ -1,7 +1,8 @@
 package dev.dcore.kernel.consensus;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Effects of the Raft protocol, to be done in their order, and its answers and news.
@@ -49,19 +50,36 @@ public sealed interface RaftEffect {
 
   /// @param failure why not, or empty
   record Reconfigured(Object ticket, String failure) implements Answer {
-    static final String NOT_LEADER = "this node is not the leader";
-    static final String NEW_LEADER = "the leader is new; try again";
-    static final String LEADER_CHANGED = "the leader has changed";
-    static final String MAY_COMPLETE = LEADER_CHANGED + "; the change may still complete";
-
-    /// Whether nothing was done for lack of an established leader, so that it may be asked again.
-    public boolean isRetryable() {
-      return List.of(NOT_LEADER, NEW_LEADER, LEADER_CHANGED).contains(failure);
+    Reconfigured(Object ticket, Refusal refusal) {
+      this(ticket, refusal.packed());
     }
 
-    /// Whether the next leader may complete it.
-    public boolean isIndeterminate() {
-      return failure.equals(MAY_COMPLETE);
+    /// The failure with its code. After [ErrorCode#UNAVAILABLE] an established leader may accept
+    /// the change; after [ErrorCode#INDETERMINATE] the next leader may complete it.
+    public Refusal refusal() {
+      return Refusal.unpack(failure);
+    }
+
+    @Override
+    public String failure() {
+      return refusal().sentence();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Reconfigured that
+          && ticket.equals(that.ticket)
+          && failure().equals(that.failure());
+    }
+
+    @Override
+    public int hashCode() {
+      return failure().hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return "Reconfigured[ticket=" + ticket + ", failure=" + failure() + "]";
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.consensus;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,7 @@ final class Reconfiguration {
   }
 
   void onReconfigure(RaftInput.Reconfigure input) {
-    String refusal = refusal(input.voters());
+    Refusal refusal = refusal(input.voters());
     if (!refusal.isEmpty()) {
       replica.add(new RaftEffect.Reconfigured(input.ticket(), refusal));
       return;
@@ -48,7 +50,9 @@ final class Reconfiguration {
     String unmet = replication.unmetByAll(target);
     if (!unmet.isEmpty() && replication.unmetByAll(replica.log.configuration()).isEmpty()) {
       String reason = "with these voters writes would wait: " + unmet + "; change the policy first";
-      replica.add(new RaftEffect.Reconfigured(input.ticket(), reason));
+      replica.add(
+          new RaftEffect.Reconfigured(
+              input.ticket(), new Refusal(ErrorCode.FAILED_PRECONDITION, reason)));
       return;
     }
     // A state that is behind the log may not know the newest commands in use.
@@ -65,10 +69,14 @@ final class Reconfiguration {
   void onSetPolicy(RaftInput.SetPolicy input) {
     Configuration now = replica.log.configuration();
     Configuration next = now.with(input.policy());
-    String refusal = busy();
+    Refusal refusal = busy();
     String unmet = refusal.isEmpty() && !input.force() ? replication.unmet(next) : "";
     if (!refusal.isEmpty() || !unmet.isEmpty() || next.equals(now)) {
-      String reason = unmet.isEmpty() ? refusal : "no write could be acknowledged: " + unmet;
+      Refusal reason =
+          unmet.isEmpty()
+              ? refusal
+              : new Refusal(
+                  ErrorCode.FAILED_PRECONDITION, "no write could be acknowledged: " + unmet);
       replica.add(new RaftEffect.Reconfigured(input.ticket(), reason));
       return;
     }
@@ -77,36 +85,38 @@ final class Reconfiguration {
     append("policy", next, input.policy());
   }
 
-  private String refusal(List<NodeId> voters) {
-    String busy = busy();
+  private Refusal refusal(List<NodeId> voters) {
+    Refusal busy = busy();
     if (!busy.isEmpty()) {
       return busy;
     }
     if (voters.isEmpty()) {
-      return "a group needs at least one voter";
+      return new Refusal(ErrorCode.INVALID_ARGUMENT, "a group needs at least one voter");
     }
     try {
       Configuration.of(voters);
-      return "";
+      return Refusal.NONE;
     } catch (IllegalArgumentException e) {
-      return String.valueOf(e.getMessage());
+      return new Refusal(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     }
   }
 
-  private String busy() {
+  private Refusal busy() {
     if (!replica.leads()) {
-      return RaftEffect.Reconfigured.NOT_LEADER;
+      return new Refusal(ErrorCode.UNAVAILABLE, "this node is not the leader");
     }
     // Before, the state may not know which commands are in use.
     if (replica.log.term(replication.decided()) != replica.term()) {
-      return RaftEffect.Reconfigured.NEW_LEADER;
+      return new Refusal(ErrorCode.UNAVAILABLE, "the leader is new; try again");
     }
     if (pending != null
         || replica.log.configuration().joint()
         || replica.log.configurationIndex() > replication.decided()) {
-      return "another change of voters is in progress; try again when it has ended";
+      return new Refusal(
+          ErrorCode.CONFLICT,
+          "another change of voters is in progress; try again when it has ended");
     }
-    return "";
+    return Refusal.NONE;
   }
 
   /// Goes on when all that are new have caught up, and know the commands that are in use.
@@ -117,7 +127,9 @@ final class Reconfiguration {
     }
     noteProgress(change);
     if (replica.now() >= deadlineNanos) {
-      fail("a new voter did not catch up: repeat this when it has all data, or see its status");
+      fail(
+          ErrorCode.TIMEOUT,
+          "a new voter did not catch up: repeat this when it has all data, or see its status");
       return;
     }
     Configuration now = replica.log.configuration();
@@ -135,6 +147,7 @@ final class Reconfiguration {
       List<String> lacking = replication.lacking(voter);
       if (!lacking.isEmpty()) {
         fail(
+            ErrorCode.UNSUPPORTED,
             "a new voter lacks "
                 + String.join(" and ", lacking)
                 + ", which the store uses: start it with the same program");
@@ -186,14 +199,18 @@ final class Reconfiguration {
   }
 
   void onLeadershipLost() {
-    fail(appended ? RaftEffect.Reconfigured.MAY_COMPLETE : RaftEffect.Reconfigured.LEADER_CHANGED);
+    if (appended) {
+      fail(ErrorCode.INDETERMINATE, "the leader has changed; the change may still complete");
+    } else {
+      fail(ErrorCode.UNAVAILABLE, "the leader has changed");
+    }
   }
 
-  private void fail(String reason) {
+  private void fail(ErrorCode code, String reason) {
     Pending change = pending;
     if (change != null) {
       pending = null;
-      replica.add(new RaftEffect.Reconfigured(change.ticket(), reason));
+      replica.add(new RaftEffect.Reconfigured(change.ticket(), new Refusal(code, reason)));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.coordinators;
 
 import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.store.Applied;
@@ -53,7 +54,12 @@ public final class MemoryKeys {
 
   /// Why a command cannot be executed, in one sentence, or empty.
   public String refusal(KvMutation command) {
-    return state.refusal(operation(command), 0, abilities);
+    return codedRefusal(command).sentence();
+  }
+
+  /// As [#refusal], with its code.
+  public Refusal codedRefusal(KvMutation command) {
+    return state.codedRefusal(operation(command), 0, abilities);
   }
 
   /// Executes a command for which there is no refusal.

@@ -2,6 +2,8 @@ package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Delivers messages of applications at least once, in the order in which each sender sent them to
 /// a receiver on a channel. What a handler writes here is saved together with the fact that it has
@@ -69,7 +72,38 @@ public final class Courier implements Service {
 
   /// @param number of the first message, or 0; the others follow it
   /// @param refusal why they are not sent, or empty
-  public record Sent(long number, String refusal) {}
+  public record Sent(long number, String refusal) {
+    Sent(ErrorCode code, String refusal) {
+      this(0, new Refusal(code, refusal).packed());
+    }
+
+    /// The code of the refusal.
+    public ErrorCode code() {
+      return Refusal.unpack(refusal).code();
+    }
+
+    @Override
+    public String refusal() {
+      return Refusal.unpack(refusal).sentence();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Sent that
+          && number == that.number
+          && refusal().equals(that.refusal());
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(number);
+    }
+
+    @Override
+    public String toString() {
+      return "Sent[number=" + number + ", refusal=" + refusal() + "]";
+    }
+  }
 
   /// Answered by an empty text when the message was handled, or was a dead letter that is gone, or
   /// by the reason why it was given up.
@@ -102,7 +136,9 @@ public final class Courier implements Service {
     host.answer(
         Send.class,
         (send, answer) ->
-            whenOpen(() -> outbox.send(send, answer), why -> answer.accept(new Sent(0, why))));
+            whenOpen(
+                () -> outbox.send(send, answer),
+                why -> answer.accept(new Sent(ErrorCode.UNAVAILABLE, why))));
     host.answer(
         Await.class,
         (awaited, answer) -> whenOpen(() -> outbox.await(awaited.number(), answer), answer));
@@ -185,15 +221,17 @@ public final class Courier implements Service {
       shipment = Shipment.CODEC.decode(body);
       items = KeptMessages.CODEC.decode(shipment.messages()).items();
     } catch (MalformedFrame e) {
-      answer.accept(new Outcome.Rejected("the messages cannot be read: " + e.reason()));
+      answer.accept(
+          new Outcome.Rejected(
+              ErrorCode.INVALID_ARGUMENT, "the messages cannot be read: " + e.reason()));
       return;
     }
     if (sender == null) {
-      answer.accept(new Outcome.Rejected("the sender is no member here"));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is no member here"));
       return;
     }
     whenOpen(
         () -> inbox.receive(sender, shipment, items, answer),
-        failure -> answer.accept(new Outcome.Rejected(failure)));
+        failure -> answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, failure)));
   }
 }

@@ -3,6 +3,7 @@ package dev.dcore.kernel.delivery;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -115,13 +116,14 @@ final class Inbox {
   /// @param items of the shipment
   void receive(Member from, Shipment shipment, List<Item> items, Consumer<Outcome> answer) {
     if (!stopped.isEmpty()) {
-      answer.accept(new Outcome.Rejected(stopped));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, stopped));
       return;
     }
     Name name = new Name(from.id(), shipment.channel(), shipment.to());
     Intake intake = intakes.computeIfAbsent(name, this::intake);
     if (shipment.turn() <= intake.turn) {
-      answer.accept(new Outcome.Rejected("the sender has sent something later"));
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.CONFLICT, "the sender has sent something later"));
       return;
     }
     intake.turn = shipment.turn();

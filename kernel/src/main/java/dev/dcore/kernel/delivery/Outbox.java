@@ -11,6 +11,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.delivery.Route.Kept;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -137,7 +138,7 @@ final class Outbox {
     try {
       MemberName.require("the receiver's name", send.to());
     } catch (IllegalArgumentException e) {
-      answer.accept(new Courier.Sent(0, String.valueOf(e.getMessage())));
+      answer.accept(new Courier.Sent(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
       return;
     }
     KeptMessages messages =
@@ -147,7 +148,7 @@ final class Outbox {
     if (held + messages.bytes() > bytesMax) {
       answer.accept(
           new Courier.Sent(
-              0,
+              ErrorCode.STORE_FULL,
               "messages that wait here, dead letters included, have "
                   + held
                   + " bytes; the limit is "

@@ -2,6 +2,7 @@ package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.founding.StoreMemory.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
@@ -56,7 +57,7 @@ final class Census {
 
   /// Whether the node that was asked says that it has no such service, and so no replica.
   static boolean hasNoReplica(Outcome outcome) {
-    return outcome instanceof Outcome.Rejected(String reason) && reason.startsWith("no handler");
+    return outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED;
   }
 
   void add(NodeId node, Outcome outcome) {

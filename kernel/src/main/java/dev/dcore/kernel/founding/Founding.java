@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.founding.Proposal.Step;
 import dev.dcore.kernel.founding.StoreMemory.Holder;
 import dev.dcore.kernel.identity.NodeId;
@@ -157,7 +158,7 @@ public final class Founding implements Service {
         tell.run();
       }
     } catch (MalformedFrame e) {
-      answer.accept(new Outcome.Rejected(e.reason()));
+      answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
   }
 
@@ -221,7 +222,7 @@ public final class Founding implements Service {
           own.on(proposal),
           () -> answer.accept(new Outcome.Ok(Census.answer(saved, digest, holders))));
     } catch (MalformedFrame e) {
-      answer.accept(new Outcome.Rejected(e.reason()));
+      answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
   }
 

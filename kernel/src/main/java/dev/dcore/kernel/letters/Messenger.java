@@ -2,6 +2,8 @@ package dev.dcore.kernel.letters;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -95,6 +97,11 @@ public final class Messenger implements Service {
     /// @param members the number of members that get it
     /// @param refusal why it is not sent, in one sentence, or empty
     void told(int members, String refusal);
+
+    /// As [#told], of a message that is not sent, with the code.
+    default void refused(Refusal why) {
+      told(0, why.sentence());
+    }
   }
 
   /// Sends messages without an answer; says whether none waits for a receiver.
@@ -111,28 +118,38 @@ public final class Messenger implements Service {
   /// Answers a message that was received; says whether the sender still waits.
   public record Answer(long answerTo, Outcome outcome) implements Question<Boolean> {}
 
-  /// An answer on its way: of an [Outcome] that is not [Outcome.Ok] the reason.
-  private record Reply(boolean ok, byte[] body, String reason, boolean done) {
+  /// An [Outcome] on the wire.
+  ///
+  /// @param done whether the handler ran, or may have
+  private record Reply(boolean ok, byte[] body, Refusal refusal, boolean done) {
     static final RecordCodec<Reply> CODEC =
         RecordCodec.<Reply>of("reply")
             .flag(1, Reply::ok)
             .bytes(2, Reply::body)
-            .text(3, Reply::reason)
+            .text(3, reply -> reply.refusal.sentence())
             .flag(4, Reply::done)
-            .build(in -> new Reply(in.flag(1), in.bytes(2), in.text(3), in.flag(4)));
+            .number(5, reply -> reply.refusal.number())
+            .build(
+                in ->
+                    new Reply(
+                        in.flag(1),
+                        in.bytes(2),
+                        Refusal.received(in.number(5), in.text(3)),
+                        in.flag(4)));
 
     static Reply of(Outcome outcome) {
       return switch (outcome) {
-        case Outcome.Ok(byte[] body) -> new Reply(true, body, "", true);
-        case Outcome.Rejected(String reason) -> new Reply(false, new byte[0], reason, false);
-        case Outcome.Indeterminate(String reason) -> new Reply(false, new byte[0], reason, true);
+        case Outcome.Ok(byte[] body) -> new Reply(true, body, Refusal.NONE, true);
+        case Outcome.Rejected rejected -> new Reply(false, new byte[0], rejected.refusal(), false);
+        case Outcome.Indeterminate(String reason) ->
+            new Reply(false, new byte[0], new Refusal(ErrorCode.INDETERMINATE, reason), true);
       };
     }
 
     Outcome outcome() {
       return ok
           ? new Outcome.Ok(body)
-          : done ? new Outcome.Indeterminate(reason) : new Outcome.Rejected(reason);
+          : done ? new Outcome.Indeterminate(refusal.sentence()) : Outcome.failed(refusal);
     }
   }
 
@@ -218,9 +235,11 @@ public final class Messenger implements Service {
   private void tell(Outgoing message, Set<Lane> lanes) {
     Member to = member(message.to());
     if (to == null) {
-      message.sent().told(0, unknown(message.to()));
+      message.sent().refused(new Refusal(ErrorCode.NOT_FOUND, unknown(message.to())));
     } else if (!add(to, message, lanes)) {
-      message.sent().told(0, "too many messages wait for " + to.name());
+      message
+          .sent()
+          .refused(new Refusal(ErrorCode.OVERLOADED, "too many messages wait for " + to.name()));
     }
   }
 
@@ -247,7 +266,13 @@ public final class Messenger implements Service {
     long position = window.sent();
     for (List<Outgoing> next = window.next(); !next.isEmpty(); next = window.next()) {
       String refusal = tell(lane, position, next);
-      next.forEach(each -> each.sent().told(refusal.isEmpty() ? 1 : 0, refusal));
+      for (Outgoing each : next) {
+        if (refusal.isEmpty()) {
+          each.sent().told(1, "");
+        } else {
+          each.sent().refused(new Refusal(ErrorCode.UNAVAILABLE, refusal));
+        }
+      }
       position = window.sent();
     }
     if (window.beginWatch()) {
@@ -309,7 +334,7 @@ public final class Messenger implements Service {
   private void onAsk(Ask ask, Consumer<Outcome> answer) {
     Member to = member(ask.to());
     if (to == null) {
-      answer.accept(new Outcome.Rejected(unknown(ask.to())));
+      answer.accept(new Outcome.Rejected(ErrorCode.NOT_FOUND, unknown(ask.to())));
       return;
     }
     SendWindow window = windows.get(new Lane(to.id(), false));
@@ -327,7 +352,8 @@ public final class Messenger implements Service {
         new Outgoing(
             ask.to(), new Letter(SETTLE, false, new byte[0], 0), callQueued(++lastAnswerTo));
     if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(settle)) {
-      answer.accept(new Outcome.Rejected("too many messages wait for " + ask.to()));
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.OVERLOADED, "too many messages wait for " + ask.to()));
       return;
     }
     queuedBytes += letter.body().length;
@@ -345,7 +371,7 @@ public final class Messenger implements Service {
           long left = Math.max(1, asked.untilNanos() - host.nowNanos());
           call(asked.to(), asked.letter(), left, asked.answer());
         } else {
-          asked.answer().accept(new Outcome.Rejected(refusal));
+          asked.answer().accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, refusal));
         }
       }
     };
@@ -354,7 +380,10 @@ public final class Messenger implements Service {
   private void onLate(long number) {
     Queued asked = takeQueued(number);
     if (asked != null) {
-      asked.answer().accept(new Outcome.Rejected("earlier messages to the member still wait"));
+      asked
+          .answer()
+          .accept(
+              new Outcome.Rejected(ErrorCode.TIMEOUT, "earlier messages to the member still wait"));
     }
   }
 
@@ -438,11 +467,13 @@ public final class Messenger implements Service {
     try {
       letter = Letter.CODEC.decode(body);
     } catch (MalformedFrame e) {
-      answer.accept(new Outcome.Rejected("the message cannot be read: " + e.reason()));
+      answer.accept(
+          new Outcome.Rejected(
+              ErrorCode.INVALID_ARGUMENT, "the message cannot be read: " + e.reason()));
       return;
     }
     if (sender == null) {
-      answer.accept(new Outcome.Rejected("the sender is no member here"));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is no member here"));
       return;
     }
     long answerTo = ++lastAnswerTo;

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.letters;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -97,7 +99,7 @@ final class SendWindow {
 
   /// The member is gone.
   void end(String reason) {
-    waiting.forEach(each -> each.sent().told(0, reason));
+    waiting.forEach(each -> each.sent().refused(new Refusal(ErrorCode.NOT_FOUND, reason)));
     waiting.clear();
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.messaging;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.Address;
 
 /// Messages between requester and server, on streams.
@@ -43,7 +44,19 @@ public sealed interface RequestMessage {
       if (body.length > BODY_BYTES_MAX) {
         throw new IllegalArgumentException("the body of a reply can have at most 2 MiB");
       }
-      reason = reason.length() <= REASON_MAX ? reason : reason.substring(0, REASON_MAX);
+      Refusal why = Refusal.unpack(reason);
+      int length = Math.min(why.sentence().length(), REASON_MAX);
+      reason = new Refusal(why.code(), why.sentence().substring(0, length)).packed();
+    }
+
+    /// The reason with its code.
+    public Refusal refusal() {
+      return Refusal.unpack(reason);
+    }
+
+    @Override
+    public String reason() {
+      return refusal().sentence();
     }
   }
 }

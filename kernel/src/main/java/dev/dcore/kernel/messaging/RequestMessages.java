@@ -1,5 +1,6 @@
 package dev.dcore.kernel.messaging;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.AddressCodec;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
@@ -26,7 +27,14 @@ public final class RequestMessages {
           .flag(2, RequestMessage.Reply::accepted)
           .bytes(3, RequestMessage.Reply::body)
           .text(4, RequestMessage.Reply::reason)
-          .build(in -> new RequestMessage.Reply(in.number(1), in.flag(2), in.bytes(3), in.text(4)));
+          .number(5, reply -> reply.refusal().number())
+          .build(
+              in ->
+                  new RequestMessage.Reply(
+                      in.number(1),
+                      in.flag(2),
+                      in.bytes(3),
+                      Refusal.received(in.number(5), in.text(4)).packed()));
 
   private static final RecordCodec<RequestMessage.Notice> NOTICE =
       RecordCodec.<RequestMessage.Notice>of("notice")

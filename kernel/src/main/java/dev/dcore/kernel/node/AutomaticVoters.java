@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.founding.VotePolicy;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
@@ -147,7 +148,7 @@ final class AutomaticVoters {
       // left.
       raft.configuration().all().forEach(voter -> host.tell(voter, LEAVES, new byte[0]));
       resigning = false;
-    } else if (outcome instanceof Outcome.Rejected(String why) && why.startsWith("no handler")) {
+    } else if (outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED) {
       resigning = false; // A leader of release 0.2.
     } else {
       timers.set(Timer.RESIGN, RETRY_NANOS);
@@ -156,7 +157,11 @@ final class AutomaticVoters {
 
   private void onOffer(NodeId from, Consumer<Outcome> answer) {
     Consumer<Boolean> mayLeave =
-        may -> answer.accept(may ? new Outcome.Ok(new byte[0]) : new Outcome.Rejected("ask again"));
+        may ->
+            answer.accept(
+                may
+                    ? new Outcome.Ok(new byte[0])
+                    : new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again"));
     replica.accept(
         new GroupRequest.AskStatus(),
         own -> {

@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.swim.Evidence;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimMessages;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -76,11 +77,11 @@ final class Explanations {
   private Outcome evidence(byte[] member) {
     Evidence evidence = swim.evidence(host.nowNanos(), new String(member, StandardCharsets.UTF_8));
     if (evidence == null) {
-      return new Outcome.Rejected("it does not know this member");
+      return new Outcome.Rejected(ErrorCode.NOT_FOUND, "it does not know this member");
     }
     byte[] body = SwimMessages.EVIDENCE.encode(evidence);
     return body.length <= RequestMessage.BODY_BYTES_MAX
         ? new Outcome.Ok(body)
-        : new Outcome.Rejected("its record is too large to send");
+        : new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "its record is too large to send");
   }
 }

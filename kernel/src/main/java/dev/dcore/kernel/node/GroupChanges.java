@@ -4,6 +4,8 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -48,7 +50,7 @@ final class GroupChanges {
 
   /// @param failure empty when it is done
   /// @param configuration of the node that answers, afterwards
-  private record Result(String failure, boolean indeterminate, byte[] configuration) {}
+  private record Result(String failure, boolean indeterminate, byte[] configuration, int code) {}
 
   private static final RecordCodec<Forwarded> FORWARDED =
       RecordCodec.plain("forwarded change", Forwarded.class);
@@ -117,7 +119,10 @@ final class GroupChanges {
     } else {
       change
           .answer()
-          .accept(GroupAnswer.rejected("the store has no leader: start a majority of its voters"));
+          .accept(
+              GroupAnswer.rejected(
+                  ErrorCode.UNAVAILABLE,
+                  "the store has no leader: start a majority of its voters"));
     }
   }
 
@@ -134,9 +139,13 @@ final class GroupChanges {
   private void onOutcome(Change change, Member asked, Outcome outcome) {
     switch (outcome) {
       case Outcome.Ok(byte[] body) -> onResult(change, body);
-      case Outcome.Rejected(String reason) -> {
-        String why = asked.name() + " leads the store and takes no forwarded change (" + reason;
-        change.answer().accept(GroupAnswer.rejected(why + "): ask that agent, or upgrade it"));
+      case Outcome.Rejected rejected -> {
+        String why =
+            asked.name() + " leads the store and takes no forwarded change (" + rejected.reason();
+        change
+            .answer()
+            .accept(
+                GroupAnswer.rejected(rejected.code(), why + "): ask that agent, or upgrade it"));
       }
       case Outcome.Indeterminate(String reason) ->
           change.answer().accept(indeterminate(reason + "; the change may still complete"));
@@ -156,7 +165,11 @@ final class GroupChanges {
     } else if (result.indeterminate()) {
       change.answer().accept(indeterminate(result.failure()));
     } else {
-      change.answer().accept(GroupAnswer.rejected(result.failure()));
+      change
+          .answer()
+          .accept(
+              GroupAnswer.rejected(
+                  Refusal.received(result.code(), result.failure()).code(), result.failure()));
     }
   }
 
@@ -185,7 +198,7 @@ final class GroupChanges {
               host.nowNanos() + LEADER_NANOS,
               done -> withConfiguration(own -> answer.accept(result(done, own))));
     } catch (MalformedFrame | IllegalArgumentException e) {
-      answer.accept(new Outcome.Rejected(String.valueOf(e.getMessage())));
+      answer.accept(new Outcome.Rejected(ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage())));
       return;
     }
     attempt(change);
@@ -205,8 +218,12 @@ final class GroupChanges {
   private static Outcome result(GroupAnswer answer, byte[] configuration) {
     Result result =
         answer instanceof GroupAnswer.Replied(ClientReply reply)
-            ? new Result(reply.reason(), reply instanceof ClientReply.Indeterminate, configuration)
-            : new Result("", false, configuration);
+            ? new Result(
+                reply.reason(),
+                reply instanceof ClientReply.Indeterminate,
+                configuration,
+                reply.refusal().number())
+            : new Result("", false, configuration, 0);
     return new Outcome.Ok(RESULT.encode(result));
   }
 

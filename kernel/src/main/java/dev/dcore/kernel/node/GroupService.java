@@ -11,6 +11,7 @@ import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -282,7 +283,9 @@ final class GroupService implements Part, GroupReplica.Outputs {
   }
 
   private Outcome refused() {
-    return new Outcome.Rejected(absent());
+    boolean starting = self.equals(NodeId.NONE) || isAwaited();
+    return new Outcome.Rejected(
+        starting ? ErrorCode.UNAVAILABLE : ErrorCode.FAILED_PRECONDITION, absent());
   }
 
   private String absent() {
@@ -377,7 +380,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
       ClientReply instead =
           reply instanceof ClientReply.Written
               ? new ClientReply.Indeterminate(sizes(tooLong))
-              : new ClientReply.Rejected(sizes(tooLong));
+              : new ClientReply.Rejected(ErrorCode.LIMIT_EXCEEDED, sizes(tooLong));
       send(to, 0, new ClientMessage.Reply(call, instead));
     }
   }
@@ -385,7 +388,8 @@ final class GroupService implements Part, GroupReplica.Outputs {
   private ClientReply replyOf(GroupAnswer answer) {
     ClientReply reply = ((GroupAnswer.Replied) answer).reply();
     return reply instanceof ClientReply.Stopped(String reason, boolean everywhere)
-        ? new ClientReply.Stopped(config.settings().name() + ": " + reason, everywhere)
+        ? new ClientReply.Stopped(
+            reply.refusal().code(), config.settings().name() + ": " + reason, everywhere)
         : reply;
   }
 
@@ -520,7 +524,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
         int tooLong =
             send(address, call, new ClientMessage.Call(call, config.settings().address(), what));
         if (tooLong > 0) {
-          ClientReply refused = new ClientReply.Rejected(sizes(tooLong));
+          ClientReply refused = new ClientReply.Rejected(ErrorCode.LIMIT_EXCEEDED, sizes(tooLong));
           toClient(new ClientInput.Replied(call, to, refused));
         }
       }

@@ -2,6 +2,8 @@ package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.base.TimerQueue;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -64,7 +66,8 @@ final class Requests implements Part {
   void serve(NodeId caller, String subject, byte[] body, Consumer<Outcome> answer) {
     Handler handler = handlers.get(subject);
     if (handler == null) {
-      answer.accept(new Outcome.Rejected("no handler for \"" + subject + "\""));
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.UNSUPPORTED, "no handler for \"" + subject + "\""));
     } else {
       steps.accept(() -> handler.serve(caller, body, answer));
     }
@@ -95,7 +98,9 @@ final class Requests implements Part {
 
   private void await(Pending asked, long timeoutNanos, LongConsumer begin) {
     if (pending.size() >= PENDING_MAX) {
-      end(asked.done, new Outcome.Rejected(PENDING_MAX + " requests are pending"));
+      end(
+          asked.done,
+          new Outcome.Rejected(ErrorCode.OVERLOADED, PENDING_MAX + " requests are pending"));
       return;
     }
     long id = ids.getAsLong();
@@ -120,9 +125,7 @@ final class Requests implements Part {
         if (asked != null && asked.to.equals(from)) {
           complete(
               reply.id(),
-              reply.accepted()
-                  ? new Outcome.Ok(reply.body())
-                  : new Outcome.Rejected(reply.reason()));
+              reply.accepted() ? new Outcome.Ok(reply.body()) : Outcome.failed(reply.refusal()));
         }
       }
     }
@@ -141,7 +144,8 @@ final class Requests implements Part {
 
   @Override
   public void onStreamFull(Address to, long ticket) {
-    complete(ticket, new Outcome.Rejected("the stream to the member is full"));
+    complete(
+        ticket, new Outcome.Rejected(ErrorCode.OVERLOADED, "the stream to the member is full"));
   }
 
   @Override
@@ -188,10 +192,13 @@ final class Requests implements Part {
   private static RequestMessage.Reply replyOf(long id, Outcome outcome) {
     return switch (outcome) {
       case Outcome.Ok(byte[] body) -> new RequestMessage.Reply(id, true, body, "");
-      case Outcome.Rejected(String reason) ->
-          new RequestMessage.Reply(id, false, new byte[0], reason);
+      case Outcome.Rejected rejected -> failure(id, rejected.refusal());
       case Outcome.Indeterminate(String reason) ->
-          new RequestMessage.Reply(id, false, new byte[0], reason);
+          failure(id, new Refusal(ErrorCode.INDETERMINATE, reason));
     };
+  }
+
+  private static RequestMessage.Reply failure(long id, Refusal why) {
+    return new RequestMessage.Reply(id, false, new byte[0], why.packed());
   }
 }

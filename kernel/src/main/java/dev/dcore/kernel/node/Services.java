@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.TimerQueue;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.swim.Swim;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -177,7 +178,8 @@ final class Services implements Part {
     BiConsumer<Object, Consumer<Object>> by = answers.get(consult.question().getClass());
     if (by == null) {
       String kind = consult.question().getClass().getSimpleName();
-      Outcome outcome = new Outcome.Rejected("no service of this node answers " + kind);
+      Outcome outcome =
+          new Outcome.Rejected(ErrorCode.UNSUPPORTED, "no service of this node answers " + kind);
       loop.deliver(new Delivery.Completed(consult.ticket(), outcome));
       return;
     }
@@ -347,10 +349,11 @@ final class Services implements Part {
       if (to.equals(self)) {
         requests.callSelf(self, subject, body, timeoutNanos, done);
       } else if (member == null) {
-        queue.handle(() -> done.accept(new Outcome.Rejected(to + " is no member")));
+        queue.handle(
+            () -> done.accept(new Outcome.Rejected(ErrorCode.NOT_FOUND, to + " is no member")));
       } else if (body.length > RequestMessage.BODY_BYTES_MAX) {
         String why = "more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
-        queue.handle(() -> done.accept(new Outcome.Rejected(why)));
+        queue.handle(() -> done.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, why)));
       } else {
         requests.call(to, member.address(), subject, body, timeoutNanos, done);
       }

@@ -6,6 +6,7 @@ import dev.dcore.kernel.cluster.topology.Coordinate;
 import dev.dcore.kernel.cluster.topology.PeerPaths;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.cluster.topology.TopologyMessages;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -95,7 +96,8 @@ final class Surveys {
       PeerReport report = report(TopologyMessages.QUERY.decode(question));
       return new Outcome.Ok(TopologyMessages.REPORT.encode(report));
     } catch (MalformedFrame e) {
-      return new Outcome.Rejected("the question cannot be read: " + e.reason());
+      return new Outcome.Rejected(
+          ErrorCode.INVALID_ARGUMENT, "the question cannot be read: " + e.reason());
     }
   }
 

@@ -1,10 +1,13 @@
 package dev.dcore.kernel.queue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Companion;
+import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
@@ -46,14 +49,9 @@ public final class QueueMachine implements StateMachine {
   private static final int CANCELLATIONS_VERSION = 2;
 
   private static final String COMMAND = "a command to a queue";
-  private static final String UNREADABLE = COMMAND + " cannot be read: ";
-  private static final String TOO_NEW =
-      "not all agents of the store support this command yet; upgrade all of them";
 
-  /// Whether a leader refused a [QueueCancellation] because it, or another replica, runs an earlier
-  /// release. Released leaders say so only in words.
   public static boolean isUnsupported(String refusal) {
-    return refusal.contains(TOO_NEW) || refusal.contains(UNREADABLE);
+    return refusal.startsWith("not all agents") || KvAddition.isUnsupported(refusal);
   }
 
   @Override
@@ -161,27 +159,34 @@ public final class QueueMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     try {
       return isCancellation(command)
           ? refusalOf(QueueMessages.CANCELLATIONS.decode(command), state)
           : refusalOf(QueueMessages.COMMANDS.decode(command), state);
     } catch (MalformedFrame e) {
-      return UNREADABLE + e.reason();
+      return new Refusal(ErrorCode.UNSUPPORTED, COMMAND + " cannot be read: " + e.reason());
     }
   }
 
-  private static String refusalOf(QueueCancellation decoded, StateReader state) {
+  private static Refusal refusalOf(QueueCancellation decoded, StateReader state) {
     if (!NamedMachines.replicasAreUpgraded(state)) {
-      return TOO_NEW;
+      return new Refusal(
+          ErrorCode.UNSUPPORTED,
+          "not all agents of the store support this command yet; upgrade all of them");
     }
-    String name = NamedRules.name("a queue's name", decoded.queue());
+    Refusal name = invalid(NamedRules.name("a queue's name", decoded.queue()));
     return name.isEmpty() && decoded instanceof QueueCancellation.GiveBack back
-        ? NamedRules.time("a delay", 0, back.delayNanos())
+        ? invalid(NamedRules.time("a delay", 0, back.delayNanos()))
         : name;
   }
 
-  private static String refusalOf(QueueCommand decoded, StateReader state) {
-    String name = NamedRules.name("a queue's name", decoded.queue());
+  private static Refusal refusalOf(QueueCommand decoded, StateReader state) {
+    Refusal name = invalid(NamedRules.name("a queue's name", decoded.queue()));
     if (!name.isEmpty()) {
       return name;
     }
@@ -189,29 +194,44 @@ public final class QueueMachine implements StateMachine {
       case QueueCommand.Put put -> refusal(put, state);
       case QueueCommand.Take take ->
           take.max() < 1 || take.max() > TAKEN_MAX
-              ? "a worker can take 1 to " + TAKEN_MAX + " jobs at once"
-              : NamedRules.time("the time for a job", 1, take.nanos());
-      case QueueCommand.Release release -> NamedRules.time("a delay", 0, release.delayNanos());
-      case QueueCommand.Extend extend -> NamedRules.time("the time for a job", 1, extend.nanos());
-      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _ -> "";
+              ? invalid("a worker can take 1 to " + TAKEN_MAX + " jobs at once")
+              : invalid(NamedRules.time("the time for a job", 1, take.nanos()));
+      case QueueCommand.Release release ->
+          invalid(NamedRules.time("a delay", 0, release.delayNanos()));
+      case QueueCommand.Extend extend ->
+          invalid(NamedRules.time("the time for a job", 1, extend.nanos()));
+      case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _ -> Refusal.NONE;
     };
   }
 
-  private static String refusal(QueueCommand.Put put, StateReader state) {
+  private static Refusal refusal(QueueCommand.Put put, StateReader state) {
     if (put.body().length > BODY_BYTES_MAX) {
-      return "the job has " + put.body().length + " bytes; the limit is " + BODY_BYTES_MAX;
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the job has " + put.body().length + " bytes; the limit is " + BODY_BYTES_MAX);
     }
     if (put.attemptsMax() < 1 || put.attemptsMax() > ATTEMPTS_MAX) {
-      return "a job can have 1 to " + ATTEMPTS_MAX + " attempts";
+      return invalid("a job can have 1 to " + ATTEMPTS_MAX + " attempts");
     }
-    String refusal = put.id().isEmpty() ? "" : NamedRules.name("a job's id", put.id());
+    Refusal refusal =
+        put.id().isEmpty() ? Refusal.NONE : invalid(NamedRules.name("a job's id", put.id()));
     if (refusal.isEmpty()) {
-      refusal = NamedRules.time("a delay", 0, put.delayNanos());
+      refusal = invalid(NamedRules.time("a delay", 0, put.delayNanos()));
     }
     return refusal.isEmpty() && !QueueState.knows(state, put)
-        ? NamedRules.room(
-            "jobs", put.body().length, 2, state, "let workers finish some, or delete dead ones")
+        ? new Refusal(
+            ErrorCode.STORE_FULL,
+            NamedRules.room(
+                "jobs",
+                put.body().length,
+                2,
+                state,
+                "let workers finish some, or delete dead ones"))
         : refusal;
+  }
+
+  private static Refusal invalid(String sentence) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, sentence);
   }
 
   @Override

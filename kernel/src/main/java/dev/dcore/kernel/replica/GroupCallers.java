@@ -4,6 +4,8 @@ import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftInput;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Applied;
@@ -240,17 +242,21 @@ final class GroupCallers {
     }
     if (!obstacle.isEmpty() && proposal.operation instanceof Operation.OpenSession) {
       // Not as a rejection: a client of release 0.2 would never open a session again.
-      proposal.caller.answer(notLeader(Client.WRITES_WAIT + obstacle, null));
+      proposal.caller.answer(
+          stopped == null
+              ? new ClientReply.NotLeader(
+                  ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + obstacle, NodeId.NONE)
+              : stopped);
       return true;
     }
-    String refusal = state.refusal(proposal.operation, bytesUnderWay, all);
+    Refusal refusal = state.codedRefusal(proposal.operation, bytesUnderWay, all);
     if (refusal.isEmpty()
         && !obstacle.isEmpty()
         && proposal.operation instanceof Operation.Execute) {
-      refusal = Client.WRITES_WAIT + obstacle;
+      refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + obstacle);
     }
     if (!refusal.isEmpty()) {
-      proposal.caller.answer(new ClientReply.Rejected(refusal));
+      proposal.caller.answer(new ClientReply.Rejected(refusal.code(), refusal.sentence()));
     }
     return !refusal.isEmpty();
   }
@@ -284,15 +290,16 @@ final class GroupCallers {
   }
 
   private GroupAnswer answerOf(RaftEffect.Reconfigured ended) {
-    if (ended.isRetryable()) {
+    ErrorCode code = ended.refusal().code();
+    if (code == ErrorCode.UNAVAILABLE) {
       return new GroupAnswer.Replied(notLeader(ended.failure(), null));
     }
-    if (ended.isIndeterminate()) {
+    if (code.indeterminate()) {
       return new GroupAnswer.Replied(new ClientReply.Indeterminate(ended.failure()));
     }
     return ended.failure().isEmpty()
         ? new GroupAnswer.Done()
-        : GroupAnswer.rejected(ended.failure());
+        : GroupAnswer.rejected(code, ended.failure());
   }
 
   private ClientReply notLeader(String reason, @Nullable NodeId leader) {
@@ -339,7 +346,7 @@ final class GroupCallers {
       byte[] answer = companion.askedAsLeader(nowNanos, question, state.reader());
       return new GroupAnswer.Replied(new ClientReply.Answered(state.position(), answer));
     } catch (UnknownQuery e) {
-      return GroupAnswer.rejected(String.valueOf(e.getMessage()));
+      return GroupAnswer.rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     }
   }
 
@@ -358,7 +365,7 @@ final class GroupCallers {
     waiting.addAll(takers.values());
     early.clear();
     takers.clear();
-    waiting.forEach(each -> each.accept(GroupAnswer.rejected(why.reason())));
+    waiting.forEach(each -> each.accept(GroupAnswer.rejected(why.refusal().code(), why.reason())));
   }
 
   /// Accepted entries may be applied or not: this node will not know.
@@ -410,13 +417,13 @@ final class GroupCallers {
       watches.add(watch);
       answer.accept(new GroupAnswer.Watching(watch, state.position()));
     } else {
-      answer.accept(GroupAnswer.rejected(refused));
+      answer.accept(GroupAnswer.rejected(ErrorCode.LIMIT_EXCEEDED, refused));
     }
   }
 
   void onTake(long watch, Consumer<GroupAnswer> answer) {
     if (!watches.contains(watch)) {
-      answer.accept(GroupAnswer.rejected("there is no such watch"));
+      answer.accept(GroupAnswer.rejected(ErrorCode.NOT_FOUND, "there is no such watch"));
       return;
     }
     Consumer<GroupAnswer> other = takers.put(watch, answer);
@@ -431,7 +438,7 @@ final class GroupCallers {
     watches.remove(watch);
     Consumer<GroupAnswer> taker = takers.remove(watch);
     if (taker != null) {
-      taker.accept(GroupAnswer.rejected("the watch has ended"));
+      taker.accept(GroupAnswer.rejected(ErrorCode.NOT_FOUND, "the watch has ended"));
     }
   }
 

@@ -79,6 +79,9 @@ final class GroupDisk {
     /// Nothing is written any more.
     void failed(String reason);
 
+    /// As [#failed], because the disk is full.
+    void full(String reason);
+
     void trace(TraceEvent event);
   }
 
@@ -508,7 +511,7 @@ final class GroupDisk {
           renewLog(nowNanos, StreamReplay.damage(file, offset, sequence, reason));
       case LogEffect.Refused(String reason) -> heard.failed(reason);
       case LogEffect.Full(long _, String reason) ->
-          heard.failed(reason + "; free some space and start the agent again");
+          heard.full(reason + "; free some space and start the agent again");
       case LogEffect.Poisoned(long _, String reason) ->
           heard.failed("the disk failed (" + reason + "); start the agent again");
       case LogEffect.Closed _ -> salvage();
@@ -555,7 +558,7 @@ final class GroupDisk {
       readOnly = found.readOnly() + "; free some space and start the agent again";
       // Such a log does not show what it cannot make durable, and others may rely on that.
       if (heard.othersHoldData()) {
-        heard.failed(readOnly);
+        heard.full(readOnly);
         return;
       }
     }

@@ -18,6 +18,7 @@ import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftTimer;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
@@ -112,6 +113,7 @@ public final class GroupReplica {
   private final DroppedMessages dropped = new DroppedMessages();
   private @Nullable FormerStore former;
   private String stopped = "";
+  private ErrorCode stoppedCode = ErrorCode.FAILED_PRECONDITION;
 
   /// Why the node ends, until it has been said.
   private String failed = "";
@@ -204,7 +206,7 @@ public final class GroupReplica {
   /// @param answer called once, in this step or later
   public void request(long nowNanos, GroupRequest request, Consumer<GroupAnswer> answer) {
     if (!stopped.isEmpty() && !answersStopped(request)) {
-      answer.accept(new GroupAnswer.Replied(new ClientReply.Stopped(stopped, false)));
+      answer.accept(new GroupAnswer.Replied(new ClientReply.Stopped(stoppedCode, stopped, false)));
       return;
     }
     boolean whenever =
@@ -307,6 +309,7 @@ public final class GroupReplica {
       case ClientCall.Unknown _ ->
           answer.accept(
               GroupAnswer.rejected(
+                  ErrorCode.UNSUPPORTED,
                   "this node does not know the command; a newer dcore sent it: upgrade all nodes"));
       case ClientCall.AskLeader(byte[] question) -> {
         if (raft.leads()) {
@@ -515,6 +518,7 @@ public final class GroupReplica {
     } else {
       caller.answer(
           new ClientReply.Rejected(
+              ErrorCode.UNAVAILABLE,
               "reads wait until the writes of the last leader meet the policy: " + obstacle));
     }
   }
@@ -805,7 +809,7 @@ public final class GroupReplica {
     } else {
       open = true;
       callers.onOpen();
-      stop(disk.readOnly());
+      stop(ErrorCode.STORE_FULL, disk.readOnly());
     }
   }
 
@@ -827,7 +831,7 @@ public final class GroupReplica {
     // Not before: some ask for the end of the log.
     callers.onOpen();
     if (!disk.readOnly().isEmpty()) {
-      stop(disk.readOnly());
+      stop(ErrorCode.STORE_FULL, disk.readOnly());
     }
   }
 
@@ -837,14 +841,19 @@ public final class GroupReplica {
     stop(reason);
   }
 
-  /// All waiting callers are told, and Raft leads no more.
   private void stop(String reason) {
+    stop(ErrorCode.FAILED_PRECONDITION, reason);
+  }
+
+  /// Fails all waiting callers, and makes Raft give up the leadership.
+  private void stop(ErrorCode code, String reason) {
     if (stopped.isEmpty()) {
+      stoppedCode = code;
       stopped = "the replica has stopped: " + reason;
       outputs.trace(new GroupTrace.Stopped(reason));
       log.stop();
       applyRest();
-      ClientReply.Stopped why = new ClientReply.Stopped(stopped, !failed.isEmpty());
+      ClientReply.Stopped why = new ClientReply.Stopped(stoppedCode, stopped, !failed.isEmpty());
       callers.stop(why);
       disk.failWaiters(stopped);
       toRaft(nowNanos, new RaftInput.Stop());
@@ -995,6 +1004,11 @@ public final class GroupReplica {
     @Override
     public void failed(String reason) {
       stop(reason);
+    }
+
+    @Override
+    public void full(String reason) {
+      stop(ErrorCode.STORE_FULL, reason);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.runtime;
 
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.ClientReply;
@@ -52,5 +53,9 @@ public sealed interface GroupAnswer {
 
   static GroupAnswer rejected(String reason) {
     return new Replied(new ClientReply.Rejected(reason));
+  }
+
+  static GroupAnswer rejected(ErrorCode code, String reason) {
+    return new Replied(new ClientReply.Rejected(code, reason));
   }
 }

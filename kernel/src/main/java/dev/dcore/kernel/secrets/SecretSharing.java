@@ -3,6 +3,7 @@ package dev.dcore.kernel.secrets;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -373,7 +374,9 @@ public final class SecretSharing implements Service {
 
   private void onTalk(NodeId from, byte[] body, Consumer<Outcome> answer) {
     if (!shares) {
-      answer.accept(new Outcome.Rejected("this node still takes what is not encrypted"));
+      answer.accept(
+          new Outcome.Rejected(
+              ErrorCode.FAILED_PRECONDITION, "this node still takes what is not encrypted"));
       return;
     }
     try {
@@ -385,7 +388,9 @@ public final class SecretSharing implements Service {
       byte[] all = same || talk.secrets().length > 0 ? Talk.NONE : secrets.encode();
       answer.accept(new Outcome.Ok(Talk.CODEC.encode(new Talk(secrets.digest(), all))));
     } catch (MalformedFrame e) {
-      answer.accept(new Outcome.Rejected("the secrets cannot be read: " + e.reason()));
+      answer.accept(
+          new Outcome.Rejected(
+              ErrorCode.INVALID_ARGUMENT, "the secrets cannot be read: " + e.reason()));
     }
   }
 }

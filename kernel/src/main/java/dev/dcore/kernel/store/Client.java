@@ -4,6 +4,8 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.store.ClientOperation.Kind;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// A command that was sent and not answered in time is [Outcome.Indeterminate]. Confined to its
 /// node's loop.
 public final class Client implements Protocol<ClientInput, ClientEffect> {
-  /// Commands and questions under way; further ones are refused.
+  /// Commands and questions in flight; further ones are refused.
   public static final int OPERATIONS_MAX = 1 << 18;
 
   /// Begins the reason of a refusal while the quorum policy lets no write be committed.
@@ -89,7 +90,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private final ClientRoute toState = new ClientRoute();
 
   /// Why nodes serve nothing, as they said when they were asked last.
-  private final Map<NodeId, String> stopped = new LinkedHashMap<>();
+  private final Map<NodeId, Refusal> stopped = new LinkedHashMap<>();
 
   private List<NodeId> nodes = List.of();
   private NodeId leader = NodeId.NONE;
@@ -163,9 +164,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private void onNew(ClientOperation operation, Effects<ClientEffect> effects) {
     if (byDeadline.size() >= OPERATIONS_MAX) {
       String reason = OPERATIONS_MAX + " operations are in progress";
-      effects.add(new ClientEffect.Completed(operation.ticket, new Outcome.Rejected(reason)));
+      effects.add(
+          new ClientEffect.Completed(
+              operation.ticket, new Outcome.Rejected(ErrorCode.OVERLOADED, reason)));
     } else if (closed && operation.isCommand()) {
-      Outcome leaving = new Outcome.Rejected("this node is leaving");
+      Outcome leaving = new Outcome.Rejected(ErrorCode.UNAVAILABLE, "this node is leaving");
       effects.add(new ClientEffect.Completed(operation.ticket, leaving));
     } else {
       byDeadline.add(operation);
@@ -317,24 +320,24 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         onAnswered(operation);
         complete(operation, new Outcome.Ok(result), effects);
       }
-      case ClientReply.Rejected(String reason) -> {
+      case ClientReply.Rejected _ -> {
         onAnswered(operation);
         // A refusal now does not tell whether it was executed before.
-        complete(operation, failed(operation, operation.unsettled, reason), effects);
+        complete(operation, failed(operation, operation.unsettled, reply.refusal()), effects);
       }
       case ClientReply.NotLeader(String reason, NodeId hint) -> {
-        if (operation == opening && reason.startsWith(WRITES_WAIT)) {
+        if (operation == opening && reply.refusal().code() == ErrorCode.UNAVAILABLE) {
           // The commands that wait for the session would be refused likewise.
           while (!unnumbered.isEmpty()) {
-            complete(unnumbered.getFirst(), new Outcome.Rejected(reason), effects);
+            complete(unnumbered.getFirst(), Outcome.failed(reply.refusal()), effects);
           }
         }
         boolean astray = hint.equals(NodeId.NONE) || ++hops % HOPS_MAX == 0;
         again(operation, hint, reason, astray ? PAUSE_NANOS : 0);
       }
-      case ClientReply.Stopped(String reason, boolean everywhere) -> {
+      case ClientReply.Stopped(String _, boolean everywhere) -> {
         if (operation.route == toState) {
-          complete(operation, new Outcome.Rejected(reason), effects);
+          complete(operation, Outcome.failed(reply.refusal()), effects);
         } else {
           onStopped(operation, everywhere, effects);
         }
@@ -368,10 +371,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   /// @param maybe whether it may have been executed, if it is a command
-  private static Outcome failed(ClientOperation operation, boolean maybe, String reason) {
+  private static Outcome failed(ClientOperation operation, boolean maybe, Refusal why) {
     return maybe && operation.isCommand()
-        ? new Outcome.Indeterminate(reason)
-        : new Outcome.Rejected(reason);
+        ? new Outcome.Indeterminate(why.sentence())
+        : Outcome.failed(why);
   }
 
   private void onAnswered(ClientOperation operation) {
@@ -415,13 +418,19 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// A majority takes nothing until a person has repaired it: nothing is gained by waiting.
   private void endAll(Effects<ClientEffect> effects) {
-    String reason = String.join("; ", new LinkedHashSet<>(stopped.values()));
+    boolean full = stopped.values().stream().allMatch(why -> why.code() == ErrorCode.STORE_FULL);
+    Refusal reason =
+        new Refusal(full ? ErrorCode.STORE_FULL : ErrorCode.FAILED_PRECONDITION, whyStopped());
     stopped.clear();
     for (ClientOperation each : List.copyOf(byDeadline)) {
       if (each.route != toState) {
         complete(each, failed(each, maybeDone(each), reason), effects);
       }
     }
+  }
+
+  private String whyStopped() {
+    return String.join("; ", stopped.values().stream().map(Refusal::sentence).distinct().toList());
   }
 
   private void onRefused(
@@ -451,8 +460,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   private void heed(NodeId asked, ClientReply reply) {
-    if (reply instanceof ClientReply.Stopped(String reason, boolean _)) {
-      stopped.put(asked, reason);
+    if (reply instanceof ClientReply.Stopped) {
+      stopped.put(asked, reply.refusal());
     } else if (reply instanceof ClientReply.Written || reply instanceof ClientReply.Answered) {
       // There is a majority without those.
       stopped.keySet().removeIf(node -> !node.equals(NodeId.NONE) || asked.equals(node));
@@ -488,16 +497,14 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void expire(ClientOperation operation, Effects<ClientEffect> effects) {
     ClientRoute route = operation.route;
-    String why =
-        route == toLeader
-            ? String.join("; ", new LinkedHashSet<>(stopped.values()))
-            : route.refusal();
+    String why = route == toLeader ? whyStopped() : route.refusal();
     boolean known = route == toState || route.answers() || !stopped.isEmpty();
     String reason =
         "no answer in time"
             + (why.isEmpty() ? "" : ": " + why)
             + (known ? "" : "; check that a majority of the voters runs");
-    complete(operation, failed(operation, maybeDone(operation), reason), effects);
+    Refusal late = new Refusal(known ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, reason);
+    complete(operation, failed(operation, maybeDone(operation), late), effects);
   }
 
   private void complete(ClientOperation operation, Outcome outcome, Effects<ClientEffect> effects) {

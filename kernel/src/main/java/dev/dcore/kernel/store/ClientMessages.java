@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.AddressCodec;
 import dev.dcore.kernel.transport.EnumCodes;
 import dev.dcore.kernel.transport.MessageTable;
@@ -82,9 +83,29 @@ public final class ClientMessages {
                   .number(1, ClientReply.Answered::position)
                   .bytes(2, ClientReply.Answered::result)
                   .build(in -> new ClientReply.Answered(in.number(1), in.bytes(2))))
-          .plain(3, "not leader", ClientReply.NotLeader.class)
-          .plain(4, "stopped", ClientReply.Stopped.class)
-          .plain(5, "rejected", ClientReply.Rejected.class)
+          .add(
+              3,
+              ClientReply.NotLeader.class,
+              RecordCodec.<ClientReply.NotLeader>of("not leader")
+                  .text(1, ClientReply::reason)
+                  .id(2, ClientReply.NotLeader::leader)
+                  .number(3, reply -> reply.refusal().number())
+                  .build(in -> new ClientReply.NotLeader(reason(in), in.id(2))))
+          .add(
+              4,
+              ClientReply.Stopped.class,
+              RecordCodec.<ClientReply.Stopped>of("stopped")
+                  .text(1, ClientReply::reason)
+                  .flag(2, ClientReply.Stopped::everywhere)
+                  .number(3, reply -> reply.refusal().number())
+                  .build(in -> new ClientReply.Stopped(reason(in), in.flag(2))))
+          .add(
+              5,
+              ClientReply.Rejected.class,
+              RecordCodec.<ClientReply.Rejected>of("rejected")
+                  .text(1, ClientReply::reason)
+                  .number(3, reply -> reply.refusal().number())
+                  .build(in -> new ClientReply.Rejected(reason(in))))
           .plain(6, "indeterminate", ClientReply.Indeterminate.class)
           .build();
 
@@ -114,4 +135,9 @@ public final class ClientMessages {
           .build();
 
   private ClientMessages() {}
+
+  /// A refusal has its sentence in field 1 and its code, which release 0.2 omits, in field 3.
+  private static String reason(RecordCodec.Values in) {
+    return Refusal.received(in.number(3), in.text(1)).packed();
+  }
 }

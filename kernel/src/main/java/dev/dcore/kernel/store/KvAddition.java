@@ -1,5 +1,7 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +21,8 @@ public record KvAddition(byte[] key, long amount) {
     return command.length > 0 && command[0] == KvMessages.ADD;
   }
 
-  /// Whether a leader refused the command because it, or a voter, runs an earlier release. Released
-  /// leaders say so only in words.
   public static boolean isUnsupported(String refusal) {
-    return refusal.contains("not all voters support this command")
-        || refusal.contains("a command cannot be read");
+    return Refusal.uncoded(refusal).code() == ErrorCode.UNSUPPORTED;
   }
 
   /// The sum that an answer reports, or empty when nothing was added.

@@ -1,6 +1,8 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -253,93 +255,108 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     try {
       if (KvAddition.isIn(command)) {
         KvOp.Put put = KvMessages.ADDITIONS.decode(command).write(state);
-        return put == null ? "" : refusal((KvMutation) put, state);
+        return put == null ? Refusal.NONE : refusal((KvMutation) put, state);
       }
       return refusal(KvMessages.MUTATIONS.decode(command), state);
     } catch (MalformedFrame e) {
-      return "a command cannot be read: " + e.reason();
+      return new Refusal(ErrorCode.UNSUPPORTED, "a command cannot be read: " + e.reason());
     }
   }
 
-  private String refusal(KvMutation mutation, StateReader state) {
+  private Refusal refusal(KvMutation mutation, StateReader state) {
     return switch (mutation) {
-      case KvOp.Put put -> first(refusal(put), full(List.of(put), state, bytesMax(state)));
+      case KvOp.Put put -> refusal(put).or(full(List.of(put), state, bytesMax(state)));
       case KvOp.Delete delete -> refusal(delete);
       case KvMutation.Txn txn -> refusal(txn, state);
       case KvMutation.PutForTime(byte[] key, byte[] value, long _) -> {
         // Its owner does not keep it alive, so it may last as long as it likes.
         KvOp.Put put = new KvOp.Put(key, value);
-        String refusal = first(refusal(put), fullOfLeases(state));
-        yield first(refusal, full(List.of(put), state, bytesMax(state)));
+        Refusal refusal = refusal(put).or(fullOfLeases(state));
+        yield refusal.or(full(List.of(put), state, bytesMax(state)));
       }
-      case KvMutation.GrantLease(long _, long ttl) -> first(refusal(ttl), fullOfLeases(state));
-      case KvMutation.RevokeLease _, KvMutation.Compact _ -> "";
-      case KvMutation.DeletePart(KeyRange range, int keys) -> first(range(range), part(keys));
+      case KvMutation.GrantLease(long _, long ttl) -> refusal(ttl).or(fullOfLeases(state));
+      case KvMutation.RevokeLease _, KvMutation.Compact _ -> Refusal.NONE;
+      case KvMutation.DeletePart(KeyRange range, int keys) -> range(range).or(part(keys));
       case KvMutation.EndLeasePart(long _, long _, int keys) -> part(keys);
-      case KvMutation.ExpireLease _ -> "only the leader can expire a lease";
+      case KvMutation.ExpireLease _ ->
+          new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can expire a lease");
     };
   }
 
-  private String refusal(KvMutation.Txn txn, StateReader state) {
+  private Refusal refusal(KvMutation.Txn txn, StateReader state) {
     int most = Math.max(txn.compares().size(), Math.max(txn.then().size(), txn.otherwise().size()));
     if (most > limits.operationsMax()) {
-      return "the transaction has " + most + " steps; the limit is " + limits.operationsMax();
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the transaction has " + most + " steps; the limit is " + limits.operationsMax());
     }
-    String refusal = "";
+    Refusal refusal = Refusal.NONE;
     for (KvCompare compare : txn.compares()) {
-      refusal = first(refusal, key(compare.key()));
+      refusal = refusal.or(key(compare.key()));
     }
     long room = bytesMax(state) + (hasReserve(txn) ? bytesMax(state) / RESERVE_PART : 0);
     for (List<KvOp> branch : List.of(txn.then(), txn.otherwise())) {
       for (KvOp op : branch) {
-        refusal = first(refusal, refusal(op));
+        refusal = refusal.or(refusal(op));
       }
-      refusal = first(refusal, full(branch, state, room));
+      refusal = refusal.or(full(branch, state, room));
     }
     return refusal;
   }
 
-  private String refusal(KvOp op) {
+  private Refusal refusal(KvOp op) {
     return switch (op) {
-      case KvOp.Put(byte[] key, byte[] value, long _) -> first(value(value), key(key));
+      case KvOp.Put(byte[] key, byte[] value, long _) -> value(value).or(key(key));
       case KvOp.Delete(KeyRange range) -> range(range);
       case KvOp.Get(byte[] key) -> key(key);
       case KvOp.Scan scan -> range(scan.range());
     };
   }
 
-  private static String part(int keys) {
+  private static Refusal part(int keys) {
     return keys > KvMutation.PART_KEYS
-        ? "a part can have at most " + KvMutation.PART_KEYS + " keys"
-        : "";
+        ? new Refusal(
+            ErrorCode.LIMIT_EXCEEDED, "a part can have at most " + KvMutation.PART_KEYS + " keys")
+        : Refusal.NONE;
   }
 
-  private static String refusal(long ttl) {
+  private static Refusal refusal(long ttl) {
     return ttl < LEASE_NANOS_MIN || ttl > LEASE_NANOS_MAX
-        ? "a lease must last " + LEASE_NANOS_MIN / 1_000_000 + " ms to a year"
-        : "";
+        ? new Refusal(
+            ErrorCode.INVALID_ARGUMENT,
+            "a lease must last " + LEASE_NANOS_MIN / 1_000_000 + " ms to a year")
+        : Refusal.NONE;
   }
 
-  private String key(byte[] key) {
+  private Refusal key(byte[] key) {
     return key.length > limits.keyBytesMax()
-        ? "the key has " + key.length + " bytes; the limit is " + limits.keyBytesMax()
-        : "";
+        ? new Refusal(
+            ErrorCode.LIMIT_EXCEEDED,
+            "the key has " + key.length + " bytes; the limit is " + limits.keyBytesMax())
+        : Refusal.NONE;
   }
 
-  private String range(KeyRange range) {
+  private Refusal range(KeyRange range) {
     byte[] to = range.to();
     // The end of a range that has one key is a byte longer.
-    return first(
-        key(range.from()), to == null || to.length <= limits.keyBytesMax() + 1 ? "" : key(to));
+    return key(range.from())
+        .or(to == null || to.length <= limits.keyBytesMax() + 1 ? Refusal.NONE : key(to));
   }
 
-  private String value(byte[] value) {
+  private Refusal value(byte[] value) {
     return value.length > limits.valueBytesMax()
-        ? "the value has " + value.length + " bytes; the limit is " + limits.valueBytesMax()
-        : "";
+        ? new Refusal(
+            ErrorCode.LIMIT_EXCEEDED,
+            "the value has " + value.length + " bytes; the limit is " + limits.valueBytesMax())
+        : Refusal.NONE;
   }
 
   /// By how many bytes these steps make the store larger; of a range that they delete only what
@@ -371,7 +388,7 @@ public final class KvMachine implements StateMachine {
 
   /// A command that does not add to a store is taken however full it is: else no space could ever
   /// be freed.
-  private static String full(List<KvOp> steps, StateReader state, long most) {
+  private static Refusal full(List<KvOp> steps, StateReader state, long most) {
     // With room for all that it writes, what it replaces need not be read.
     long written = 0;
     for (KvOp step : steps) {
@@ -380,29 +397,31 @@ public final class KvMachine implements StateMachine {
       }
     }
     if (full(written, state, most).isEmpty()) {
-      return "";
+      return Refusal.NONE;
     }
     long growth = growth(steps, state);
-    return growth <= 0 ? "" : full(growth, state, most);
+    return growth <= 0 ? Refusal.NONE : full(growth, state, most);
   }
 
-  private String fullOfLeases(StateReader state) {
+  private Refusal fullOfLeases(StateReader state) {
     long most = bytesMax(state);
     return full(StoreLimits.KEY_OVERHEAD_BYTES, state, most + most / LEASES_PART);
   }
 
-  private static String full(long growth, StateReader state, long most) {
+  private static Refusal full(long growth, StateReader state, long most) {
     long held = state.heldBytes();
     return held + growth > most
-        ? "the store is full: it holds " + held + " of at most " + most + " bytes; delete some keys"
-        : "";
+        ? new Refusal(
+            ErrorCode.STORE_FULL,
+            "the store is full: it holds "
+                + held
+                + " of at most "
+                + most
+                + " bytes; delete some keys")
+        : Refusal.NONE;
   }
 
   private long bytesMax(StateReader state) {
     return Math.min(limits.stateBytesMax(), state.heldBytesMax());
-  }
-
-  private static String first(String one, String other) {
-    return one.isEmpty() ? other : one;
   }
 }

@@ -1,6 +1,8 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.store.ReplicatedState.KeySpace;
@@ -127,46 +129,56 @@ public final class NamedMachines implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     if (StoreTransaction.isIn(command)) {
       try {
         return refusal(KvMessages.TRANSACTIONS.decode(command), state);
       } catch (MalformedFrame e) {
-        return "a transaction cannot be read: " + e.reason();
+        return new Refusal(ErrorCode.UNSUPPORTED, "a transaction cannot be read: " + e.reason());
       }
     }
     Request request = Request.of(command);
-    return request == null ? keyValues.refusal(command, state) : refusal(request, state);
+    return request == null ? keyValues.codedRefusal(command, state) : refusal(request, state);
   }
 
-  private String refusal(StoreTransaction transaction, StateReader state) {
+  private Refusal refusal(StoreTransaction transaction, StateReader state) {
     int steps = transaction.steps().size();
     if (steps > StoreTransaction.STEPS_MAX) {
-      return "the transaction has %s jobs and messages; the limit is %s"
-          .formatted(steps, StoreTransaction.STEPS_MAX);
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the transaction has %s jobs and messages; the limit is %s"
+              .formatted(steps, StoreTransaction.STEPS_MAX));
     }
-    String refusal = keyValues.refusal(KvMessages.MUTATIONS.encode(transaction.keys()), state);
+    Refusal refusal =
+        keyValues.codedRefusal(KvMessages.MUTATIONS.encode(transaction.keys()), state);
     for (int i = 0; i < steps && refusal.isEmpty(); i++) {
       refusal = refusal(Request.named(transaction.steps().get(i).command()), state);
     }
     return refusal;
   }
 
-  private String refusal(Request request, StateReader state) {
+  private Refusal refusal(Request request, StateReader state) {
     StateMachine machine = named.get(request.name);
     if (machine == null) {
-      return request.absent("the leader");
+      return new Refusal(ErrorCode.UNSUPPORTED, request.absent("the leader"));
     }
     StateHistory all = (StateHistory) state;
-    String refusal = machine.refusal(request.body, all.of(request.keys()));
+    Refusal refusal = machine.codedRefusal(request.body, all.of(request.keys()));
     boolean known =
         !refusal.isEmpty()
             || machine.versionOf(request.body) <= request.version(state)
             || votersKnow(all, request.name, needed(request, machine));
     return known
         ? refusal
-        : "not all voters have this state machine \""
-            + request.name
-            + "\": start each of them with the same program";
+        : new Refusal(
+            ErrorCode.UNSUPPORTED,
+            "not all voters have this state machine \""
+                + request.name
+                + "\": start each of them with the same program");
   }
 
   /// The version that voters must know. A program brings its state machines to all of them at once,

@@ -3,6 +3,8 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -238,15 +240,23 @@ public final class ReplicatedState {
   /// @param bytesUnderWay of entries that are proposed and not applied
   /// @param all what all replicas can execute and hold
   public String refusal(Operation operation, long bytesUnderWay, Abilities all) {
+    return codedRefusal(operation, bytesUnderWay, all).sentence();
+  }
+
+  /// As [#refusal(Operation, long, Abilities)], with its code.
+  public Refusal codedRefusal(Operation operation, long bytesUnderWay, Abilities all) {
     return switch (operation) {
       case Operation.Execute execute -> {
-        String refusal = refusal(execute, reader(bytesUnderWay, all));
-        yield refusal.isEmpty() || isRepeated(execute) ? "" : refusal;
+        Refusal refusal = refusal(execute, reader(bytesUnderWay, all));
+        yield refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
       }
-      case Operation.OpenSession _, Operation.CloseSession _ -> "";
-      case Operation.AllowVersion _ -> "only the leader can allow a version";
-      case Operation.TrimSessions _ -> "only the leader can end sessions";
-      case Operation.Tick _ -> "only the leader can set the time";
+      case Operation.OpenSession _, Operation.CloseSession _ -> Refusal.NONE;
+      case Operation.AllowVersion _ ->
+          new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can allow a version");
+      case Operation.TrimSessions _ ->
+          new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can end sessions");
+      case Operation.Tick _ ->
+          new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can set the time");
     };
   }
 
@@ -265,15 +275,18 @@ public final class ReplicatedState {
     };
   }
 
-  private String refusal(Operation.Execute execute, StateReader reader) {
+  private Refusal refusal(Operation.Execute execute, StateReader reader) {
     // First, since the limit of a value tells its user more than that of all that a request has.
-    String refusal = machine.refusal(execute.command(), reader);
+    Refusal refusal = machine.codedRefusal(execute.command(), reader);
     int length = execute.command().length;
     if (refusal.isEmpty() && length > requestBytesMax) {
-      return "the request has " + length + " bytes; the limit is " + requestBytesMax;
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the request has " + length + " bytes; the limit is " + requestBytesMax);
     }
     return refusal.isEmpty() && !allows(execute.command())
-        ? "not all voters support this command yet; upgrade all of them"
+        ? new Refusal(
+            ErrorCode.UNSUPPORTED, "not all voters support this command yet; upgrade all of them")
         : refusal;
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import java.util.List;
 
 /// A user's code that is replicated: it executes commands and answers queries. All its state is in
@@ -40,6 +42,12 @@ public interface StateMachine {
   ///
   /// @param state the state that the proposer has; commands that are on their way are not in it
   String refusal(byte[] command, StateReader state);
+
+  /// As [#refusal], with the code that the caller's exception gets. Override it to give another
+  /// code than [ErrorCode#FAILED_PRECONDITION], and let [#refusal] return its sentence.
+  default Refusal codedRefusal(byte[] command, StateReader state) {
+    return new Refusal(ErrorCode.FAILED_PRECONDITION, refusal(command, state));
+  }
 
   /// Bytes that the whole state may hold ([StateReader#heldBytes]) before [#refusal] refuses what
   /// adds to it.

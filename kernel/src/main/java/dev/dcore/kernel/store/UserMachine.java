@@ -1,5 +1,7 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -36,14 +38,22 @@ public final class UserMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     try {
-      String refusal = Objects.requireNonNull(machine.refusal(command, state), "it returned null");
+      Refusal refusal = machine.codedRefusal(command, state);
+      Objects.requireNonNull(refusal.sentence(), "it returned null");
       if (refusal.isEmpty()) {
         int _ = machine.versionOf(command);
       }
       return refusal;
     } catch (Throwable e) {
-      return String.valueOf(new MachineFailed("a proposed command", e).getMessage());
+      return new Refusal(
+          ErrorCode.INVALID_ARGUMENT,
+          String.valueOf(new MachineFailed("a proposed command", e).getMessage()));
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.topic;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -41,7 +43,7 @@ public final class TopicMachine implements StateMachine {
   /// A topic keeps at least this much, so that the largest message fits it.
   public static final long KEEP_BYTES_MIN = 1L << 20;
 
-  /// The refusal of a command that is to be submitted again after [#upgrade].
+  /// Refuses, as [ErrorCode#UNSUPPORTED], a command that is to be submitted again after [#upgrade].
   public static final String NEEDS_UPGRADE =
       "after a restore, or to dismiss a reader, topics need a command of a newer release: use such"
           + " an agent";
@@ -221,31 +223,37 @@ public final class TopicMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     if (Arrays.equals(command, UPGRADE)) {
-      return "";
+      return Refusal.NONE;
     }
     TopicCommand decoded;
     try {
       decoded = TopicMessages.COMMANDS.decode(command);
     } catch (MalformedFrame e) {
-      return "a command to a topic cannot be read: " + e.reason();
+      return new Refusal(
+          ErrorCode.UNSUPPORTED, "a command to a topic cannot be read: " + e.reason());
     }
-    String name = NamedRules.name("a topic's name", decoded.topic());
+    Refusal name = invalid(NamedRules.name("a topic's name", decoded.topic()));
     if (!name.isEmpty()) {
       return name;
     }
     if (needsUpgrade(decoded, state)) {
-      return NEEDS_UPGRADE;
+      return new Refusal(ErrorCode.UNSUPPORTED, NEEDS_UPGRADE);
     }
     return switch (decoded) {
       case TopicCommand.Publish publish -> refusal(publish, state);
       case TopicCommand.Follow follow -> {
-        String time = NamedRules.time("the time for a reader", 0, follow.nanos());
+        Refusal time = invalid(NamedRules.time("the time for a reader", 0, follow.nanos()));
         yield time.isEmpty() ? subscriber(follow.topic(), follow.subscriber(), state) : time;
       }
       case TopicCommand.Move move -> subscriber(move.topic(), move.subscriber(), state);
       case TopicCommand.Keep keep -> refusal(keep, state);
-      case TopicCommand.Trim _, TopicCommand.Delete _ -> "";
+      case TopicCommand.Trim _, TopicCommand.Delete _ -> Refusal.NONE;
     };
   }
 
@@ -272,40 +280,52 @@ public final class TopicMachine implements StateMachine {
     return NamedMachines.replicasAreUpgraded(state) && TopicState.isRead(state, topic, subscriber);
   }
 
-  private static String refusal(TopicCommand.Publish publish, StateReader state) {
+  private static Refusal refusal(TopicCommand.Publish publish, StateReader state) {
     long bytes = 0;
     for (byte[] body : publish.bodies()) {
       bytes += body.length;
     }
     if (bytes > BODIES_BYTES_MAX) {
-      return "the message has " + bytes + " bytes; the limit is " + BODIES_BYTES_MAX;
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the message has " + bytes + " bytes; the limit is " + BODIES_BYTES_MAX);
     }
     if (publish.bodies().isEmpty() || publish.bodies().size() > BODIES_MAX) {
-      return "1 to " + BODIES_MAX + " messages can be published at once";
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED, "1 to " + BODIES_MAX + " messages can be published at once");
     }
-    return publish.atMillis() < 0 ? "a message is published after 1970" : room(bytes, 2, state);
+    return publish.atMillis() < 0
+        ? invalid("a message is published after 1970")
+        : room(bytes, 2, state);
   }
 
-  private static String room(long bytes, int keys, StateReader state) {
-    return NamedRules.room(
-        "messages of topics", bytes, keys, state, "let topics keep less, or delete some");
+  private static Refusal room(long bytes, int keys, StateReader state) {
+    return new Refusal(
+        ErrorCode.STORE_FULL,
+        NamedRules.room(
+            "messages of topics", bytes, keys, state, "let topics keep less, or delete some"));
   }
 
-  private static String subscriber(String topic, String subscriber, StateReader state) {
-    String refusal = NamedRules.name("a subscriber's name", subscriber);
+  private static Refusal subscriber(String topic, String subscriber, StateReader state) {
+    Refusal refusal = invalid(NamedRules.name("a subscriber's name", subscriber));
     return refusal.isEmpty() && TopicState.find(state, topic, subscriber) == null
         ? room(0, 2, state)
         : refusal;
   }
 
-  private static String refusal(TopicCommand.Keep keep, StateReader state) {
+  private static Refusal refusal(TopicCommand.Keep keep, StateReader state) {
     if (keep.bytes() != 0 && keep.bytes() < KEEP_BYTES_MIN) {
-      return "a topic keeps at least " + KEEP_BYTES_MIN + " bytes";
+      return invalid("a topic keeps at least " + KEEP_BYTES_MIN + " bytes");
     }
-    String refusal = NamedRules.time("the time for which a topic keeps messages", 0, keep.nanos());
+    Refusal refusal =
+        invalid(NamedRules.time("the time for which a topic keeps messages", 0, keep.nanos()));
     return refusal.isEmpty() && TopicState.find(state, keep.topic()) == null
         ? room(0, 1, state)
         : refusal;
+  }
+
+  private static Refusal invalid(String sentence) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, sentence);
   }
 
   @Override

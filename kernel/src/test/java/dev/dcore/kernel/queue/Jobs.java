@@ -1,5 +1,6 @@
 package dev.dcore.kernel.queue;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.AppliedMachine;
 import dev.dcore.kernel.store.NamedMachines;
@@ -60,11 +61,11 @@ final class Jobs {
   }
 
   /// @param storeVersion what the leader allows first
-  String refusal(QueueCancellation command, int storeVersion) throws Exception {
+  Refusal refusal(QueueCancellation command, int storeVersion) throws Exception {
     byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(storeVersion)).encode();
     var _ = machine.state().apply(machine.state().position() + 1, entry);
     return new QueueMachine()
-        .refusal(QueueMessages.CANCELLATIONS.encode(command), machine.state().reader());
+        .codedRefusal(QueueMessages.CANCELLATIONS.encode(command), machine.state().reader());
   }
 
   void beginEra(long position) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +67,8 @@ class QueueMachineTest {
   void cancellationsWaitUntilEveryReplicaKnowsThem() throws Exception {
     QueueCancellation clear = new QueueCancellation.Clear("q", 0);
 
-    assertTrue(QueueMachine.isUnsupported(jobs.refusal(clear, 2)));
-    assertEquals("", jobs.refusal(clear, 3));
+    assertEquals(ErrorCode.UNSUPPORTED, jobs.refusal(clear, 2).code());
+    assertEquals("", jobs.refusal(clear, 3).sentence());
   }
 
   @Test

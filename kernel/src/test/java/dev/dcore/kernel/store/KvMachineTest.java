@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Forgotten;
@@ -84,15 +86,16 @@ class KvMachineTest {
   @Test
   void anAdditionIsRefusedAsAPutIsAndUntilAllKnowIt() {
     byte[] command = KvMessages.ADDITIONS.encode(new KvAddition(bytes("a key"), 1));
-    String tooLong = new KvMachine(SMALL).refusal(command, state.reader());
-    assertTrue(tooLong.contains("5 bytes; the limit is 4"), tooLong);
-    assertFalse(KvAddition.isUnsupported(tooLong));
+    Refusal tooLong = new KvMachine(SMALL).codedRefusal(command, state.reader());
+    assertTrue(tooLong.sentence().contains("5 bytes; the limit is 4"), tooLong.sentence());
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, tooLong.code());
 
     Abilities all = new Abilities(2, Long.MAX_VALUE, List.of());
-    assertTrue(KvAddition.isUnsupported(state.refusal(Operation.Execute.once(command), 0, all)));
-    // As a leader of release 0.2 refuses it.
-    assertTrue(
-        KvAddition.isUnsupported(new KvMachine(SMALL).refusal(new byte[] {77}, state.reader())));
+    assertEquals(
+        ErrorCode.UNSUPPORTED, state.codedRefusal(Operation.Execute.once(command), 0, all).code());
+    assertEquals(
+        ErrorCode.UNSUPPORTED,
+        new KvMachine(SMALL).codedRefusal(new byte[] {77}, state.reader()).code());
   }
 
   private OptionalLong add(String key, long amount) throws Exception {

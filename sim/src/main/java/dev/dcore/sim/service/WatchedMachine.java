@@ -1,5 +1,6 @@
 package dev.dcore.sim.service;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.StateHistory;
@@ -107,7 +108,12 @@ final class WatchedMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
-    return run("refusal", () -> machine.refusal(command, state));
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
+    return run("refusal", () -> machine.codedRefusal(command, state));
   }
 
   @Override

@@ -1,0 +1,54 @@
+package dev.dcore.kernel.errors;
+
+/// Why a call is refused: a code for programs and one sentence for people. An empty sentence means
+/// that the call is not refused.
+///
+/// The records of release 0.2 hold a refusal as one `String`, and cannot gain a component without
+/// breaking record patterns. They store [#packed] in that component, and their accessors return the
+/// parts of [#unpack]. The packed form is never shown, stored or sent.
+public record Refusal(ErrorCode code, String sentence) {
+  public static final Refusal NONE = new Refusal(ErrorCode.FAILED_PRECONDITION, "");
+
+  /// The first of the 32 noncharacters that Unicode reserves for a program's internal use.
+  private static final char MARK = 0xFDD0;
+
+  /// A refusal whose origin gave no code: a program written for release 0.2, or a node of it.
+  public static Refusal uncoded(String sentence) {
+    return sentence.isEmpty() ? NONE : new Refusal(ReleasedSentences.codeOf(sentence), sentence);
+  }
+
+  /// A refusal from another node.
+  ///
+  /// @param number of the code; 0 for the default, and from a node of release 0.2
+  public static Refusal received(long number, String sentence) {
+    return number == 0
+        ? uncoded(sentence)
+        : new Refusal(ErrorCode.numbered(number).orElse(ErrorCode.FAILED_PRECONDITION), sentence);
+  }
+
+  /// @param text from [#packed], or a plain sentence
+  public static Refusal unpack(String text) {
+    int number = text.isEmpty() ? 0 : text.charAt(0) - MARK;
+    return number > 0 && number < 32 ? received(number, text.substring(1)) : uncoded(text);
+  }
+
+  public String packed() {
+    return isEmpty() ? "" : (char) (MARK + code.number()) + sentence;
+  }
+
+  public boolean isEmpty() {
+    return sentence.isEmpty();
+  }
+
+  /// This refusal, or the other if this one is empty.
+  public Refusal or(Refusal other) {
+    return isEmpty() ? other : this;
+  }
+
+  /// The code in a message to another node. The default code is 0, and so takes no bytes, unless
+  /// [#received] would then derive another from the sentence.
+  public int number() {
+    boolean implied = code == NONE.code && ReleasedSentences.codeOf(sentence) == code;
+    return isEmpty() || implied ? 0 : code.number();
+  }
+}

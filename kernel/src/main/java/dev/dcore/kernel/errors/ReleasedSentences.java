@@ -1,0 +1,35 @@
+package dev.dcore.kernel.errors;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+
+/// Compatibility with release 0.2, whose nodes refuse in words only. This is the one place that
+/// recognises a sentence. It quotes that release, so it does not change when a sentence is
+/// reworded.
+final class ReleasedSentences {
+  /// The beginning of a sentence, and its code.
+  private static final List<Map.Entry<String, ErrorCode>> BEGINNINGS =
+      List.of(
+          entry("no handler for \"", ErrorCode.UNSUPPORTED),
+          entry("it has no handler for \"", ErrorCode.UNSUPPORTED),
+          entry("not all voters ", ErrorCode.UNSUPPORTED),
+          entry("this node does not know the command", ErrorCode.UNSUPPORTED),
+          entry("a command cannot be read", ErrorCode.UNSUPPORTED),
+          entry("a command to a queue cannot be read", ErrorCode.UNSUPPORTED),
+          entry("the store is full", ErrorCode.STORE_FULL),
+          entry("the store has no room for more", ErrorCode.STORE_FULL),
+          entry("a new voter did not catch up", ErrorCode.TIMEOUT));
+
+  private ReleasedSentences() {}
+
+  static ErrorCode codeOf(String sentence) {
+    for (Map.Entry<String, ErrorCode> each : BEGINNINGS) {
+      if (sentence.startsWith(each.getKey())) {
+        return each.getValue();
+      }
+    }
+    return ErrorCode.FAILED_PRECONDITION;
+  }
+}
