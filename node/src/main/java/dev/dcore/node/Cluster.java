@@ -6,6 +6,7 @@ import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.node.context.Feed;
+import dev.dcore.node.reconciliation.ReconciliationFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +22,15 @@ public final class Cluster {
   private final Surveyor surveyor;
   private final Feed<StableView> stableViews;
   private final Reports reports;
-  private final Reconciler reconciler;
+  private final ReconciliationFeature reconciler;
 
-  Cluster(Node node, String label, Feed<StableView> stableViews) {
+  Cluster(Node node, String label, Feed<StableView> stableViews, ReconciliationFeature reconciler) {
     this.node = node;
     this.label = label;
     this.surveyor = new Surveyor(node);
     this.stableViews = stableViews;
     this.reports = new Reports(node);
-    this.reconciler = new Reconciler(node);
+    this.reconciler = reconciler;
   }
 
   /// The label that keeps two clusters apart.

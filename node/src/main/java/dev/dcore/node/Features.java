@@ -4,6 +4,10 @@ import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.reconciliation.ReconciliationFeature;
+import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.tracing.EntryTimes;
+import dev.dcore.node.tracing.TracingFeature;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,11 +18,21 @@ final class Features implements Feature {
 
   final NodeContext context;
   final MessagingFeature messaging;
+  final StoreFeature store;
+  final TracingFeature tracing;
+  final ReconciliationFeature reconciliation;
 
   Features(
-      NodeLoop.Options options, NodeLoop loop, NodeContext context, MessagingFeature messaging) {
+      NodeLoop.Options options,
+      NodeLoop loop,
+      NodeContext context,
+      MessagingFeature messaging,
+      EntryTimes times) {
     this.context = context;
+    store = add(new StoreFeature(context, options.group(), loop.state().name()));
     this.messaging = add(messaging);
+    tracing = add(new TracingFeature(context, store, messaging.messages(), times));
+    reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
   }
 
   <F extends Feature> F add(F feature) {

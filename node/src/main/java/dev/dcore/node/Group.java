@@ -3,7 +3,6 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.persistence.BackupFile;
 import dev.dcore.io.runtime.ClosedReplica;
-import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.OfflineGroup;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.Quorum;
@@ -11,7 +10,6 @@ import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
@@ -20,20 +18,15 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
-import dev.dcore.kernel.store.ClientReply;
-import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
-import dev.dcore.node.context.Failures;
-import dev.dcore.node.context.LoopFuture;
-import dev.dcore.node.context.LoopFuture.Reader;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.GroupStore;
 import dev.dcore.node.store.KeyTimes;
+import dev.dcore.node.store.Replica;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -46,18 +39,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.function.LongConsumer;
-import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// The consensus group that a node belongs to: one state machine, replicated. It does not matter
 /// which of its nodes is asked: changes of voters, policy and leader are forwarded too.
 /// Thread-safe.
 ///
 /// Each method's future fails with [GroupFailed], which says why, or with `IllegalStateException`
-/// when the node is stopped, which says why if it stopped by itself. A command that was under way
+/// when the node is stopped, which says why if it stopped by itself. A command that was in flight
 /// when it stopped fails with a [GroupFailed] that is [GroupFailed#indeterminate].
 ///
 /// A node takes [TooManyRequests#REQUESTS_MAX] requests at a time, and a future of the next one
@@ -70,28 +58,12 @@ public final class Group {
   /// A leader that is idle hears each voter several times a second.
   private static final long HEARD_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private final NodeLoop loop;
-  private final ResponseRouter deliveries;
+  private final Replica replica;
+  private final KeyValues keyValues;
 
-  /// Why it takes nothing, or empty.
-  private final String refusal;
-
-  /// Hears of the revisions that keys get.
-  private final LongConsumer onWritten;
-
-  private final KeyValues keyValues = new KeyValues(new GroupStore(this), this);
-
-  private volatile @Nullable WriteTraces traces;
-
-  Group(NodeLoop loop, ResponseRouter deliveries, String refusal, LongConsumer onWritten) {
-    this.onWritten = onWritten;
-    this.refusal = refusal;
-    this.loop = loop;
-    this.deliveries = deliveries;
-  }
-
-  OrderlyStop orderlyStop() {
-    return deliveries.orderlyStop();
+  Group(Replica replica) {
+    this.replica = replica;
+    this.keyValues = new KeyValues(new GroupStore(replica), replica, replica.context().scheduler());
   }
 
   /// Executes a command of the state machine once, however often it has to be sent.
@@ -105,23 +77,33 @@ public final class Group {
   ///
   /// @param timeout after which it is given up; it may still be executed
   public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-    return submit(command.clone(), timeout, body -> body, failure -> failure).copy();
+    return replica.submit(command.clone(), timeout);
   }
 
-  /// Asks the state machine.
+  /// Reads the state machine's state.
+  public CompletableFuture<byte[]> query(byte[] query, ReadLevel level) {
+    return query(query, level, TIMEOUT);
+  }
+
+  /// As [#query(byte[], ReadLevel)].
+  public CompletableFuture<byte[]> query(byte[] query, ReadLevel level, Duration timeout) {
+    return replica.ask(query.clone(), level, timeout);
+  }
+
+  /// Another name of [#query(byte[], ReadLevel)].
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level) {
-    return ask(query, level, TIMEOUT);
+    return query(query, level);
   }
 
-  /// As [#ask(byte[], ReadLevel)].
+  /// Another name of [#query(byte[], ReadLevel, Duration)].
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level, Duration timeout) {
-    return ask(query.clone(), level, timeout, body -> body, failure -> failure).copy();
+    return query(query, level, timeout);
   }
 
   /// Asks what only the leader knows, perhaps more than once: the companion of its state machine
   /// ([dev.dcore.kernel.store.StateMachine#companion]).
   public CompletableFuture<byte[]> askLeader(byte[] question) {
-    return askLeader(question.clone(), body -> body, failure -> failure).copy();
+    return replica.askLeader(question.clone());
   }
 
   /// Keys and values, when the group's state machine is the one that is shipped.
@@ -131,30 +113,28 @@ public final class Group {
 
   /// Another connection to the keys and values, with leases and watches of its own; to be closed.
   public KvStore connect() {
-    return new GroupStore(this);
+    return new GroupStore(replica);
   }
 
   /// Status of this node's replica.
   public CompletableFuture<GroupAnswer.Status> status() {
-    return request(new GroupRequest.AskStatus(), GroupAnswer.Status.class);
+    return replica.request(new GroupRequest.AskStatus(), GroupAnswer.Status.class);
   }
 
   /// Bytes that the store holds and may hold, as this node's replica knows them.
   public CompletableFuture<GroupAnswer.Usage> usage() {
-    return request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
+    return replica.request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
   }
 
   /// Makes these the voters. Done when a majority of the old and of the new ones have decided it.
   public CompletableFuture<Void> reconfigure(List<NodeId> voters) {
-    return request(new GroupRequest.Reconfigure(voters), GroupAnswer.Done.class)
-        .thenApply(_ -> null);
+    return change(new GroupRequest.Reconfigure(voters));
   }
 
   /// Gives votes to some nodes and takes those of others. Unlike with [#reconfigure], of two
-  /// changes at once none undoes the other: the later one fails while the first is under way.
+  /// changes at once none undoes the other: the later one fails while the first is in progress.
   public CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove) {
-    return request(new GroupRequest.ChangeVoters(add, remove), GroupAnswer.Done.class)
-        .thenApply(_ -> null);
+    return change(new GroupRequest.ChangeVoters(add, remove));
   }
 
   /// The voters with their tags, and whether those alive can commit a write, as this node sees
@@ -162,7 +142,10 @@ public final class Group {
   public CompletableFuture<Quorum> quorum() {
     return status()
         .thenCombine(
-            send(Command.ListMembers::new, Delivery.Members.class::cast, failure -> failure),
+            replica
+                .context()
+                .command(
+                    Command.ListMembers::new, Delivery.Members.class::cast, failure -> failure),
             (status, members) -> quorum(status, members.members()));
   }
 
@@ -197,14 +180,12 @@ public final class Group {
   ///
   /// @param force also when the voters that are alive do not meet it: writes wait until they do
   public CompletableFuture<Void> setPolicy(QuorumPolicy policy, boolean force) {
-    return request(new GroupRequest.SetPolicy(policy, force), GroupAnswer.Done.class)
-        .thenApply(_ -> null);
+    return change(new GroupRequest.SetPolicy(policy, force));
   }
 
   /// Lets another voter lead. Fails for a node without a vote.
   public CompletableFuture<Void> transferLeadership(NodeId to) {
-    return request(new GroupRequest.TransferLeadership(to), GroupAnswer.Done.class)
-        .thenApply(_ -> null);
+    return change(new GroupRequest.TransferLeadership(to));
   }
 
   /// Writes a checkpoint of this node's replica, in the background.
@@ -218,17 +199,18 @@ public final class Group {
   }
 
   private CompletableFuture<CheckpointEffect.Completed> checkpoint(int count) {
-    return request(new GroupRequest.Checkpoint(count), GroupAnswer.Checkpointed.class)
+    return replica
+        .request(new GroupRequest.Checkpoint(count), GroupAnswer.Checkpointed.class)
         .thenApply(GroupAnswer.Checkpointed::checkpoint);
   }
 
-  /// Writes the whole state of this node's replica as it is now, on the calling thread; writes go
-  /// on meanwhile.
+  /// Writes the whole state of this node's replica as it is now, on the calling thread; writes
+  /// continue meanwhile.
   ///
   /// @return the position of that state
   /// @throws IOException also when there is no state to be had, in one sentence
   public long backup(OutputStream to) throws IOException, InterruptedException {
-    try (StateView view = snapshot()) {
+    try (StateView view = replica.snapshot()) {
       BackupFile.write(view, to);
       return view.position();
     }
@@ -241,7 +223,8 @@ public final class Group {
   public CompletableFuture<StateView> stateAlone() {
     CompletableFuture<StateView> state = new CompletableFuture<>();
     var _ =
-        request(new GroupRequest.TakeAll(false), GroupAnswer.Snapshot.class)
+        replica
+            .request(new GroupRequest.TakeAll(false), GroupAnswer.Snapshot.class)
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {
@@ -260,17 +243,17 @@ public final class Group {
   /// @return what is odd about the replica, such as a damaged log, each one sentence
   /// @throws IOException in one sentence: a node runs there, or there is no replica with a whole
   ///   state
-  public static List<String> backupAlone(Path dataDirectory, Path file)
+  public static List<String> backupOffline(Path dataDirectory, Path file)
       throws IOException, InterruptedException {
-    return backupAlone(dataDirectory, file, Map.of());
+    return backupOffline(dataDirectory, file, Map.of());
   }
 
-  /// As [#backupAlone(Path, Path)], of a node with state machines beside keys and values. Without
+  /// As [#backupOffline(Path, Path)], of a node with state machines beside keys and values. Without
   /// them the backup ends before the first of their commands that is in no checkpoint, and a note
   /// says so.
   ///
   /// @param machines by their names, as for [NodeBuilder#stateMachine(String, StateMachine)]
-  public static List<String> backupAlone(
+  public static List<String> backupOffline(
       Path dataDirectory, Path file, Map<String, ? extends StateMachine> machines)
       throws IOException, InterruptedException {
     SortedMap<String, StateMachine> named = new TreeMap<>();
@@ -279,18 +262,21 @@ public final class Group {
     return ClosedReplica.backup(dataDirectory, file, all);
   }
 
-  /// The state of this node's replica as it is now. The caller closes it.
-  StateView snapshot() throws IOException, InterruptedException {
-    try {
-      return request(new GroupRequest.TakeSnapshot(), GroupAnswer.Snapshot.class).get().view();
-    } catch (ExecutionException e) {
-      Throwable cause = e.getCause();
-      throw new IOException(cause == null ? e.toString() : cause.getMessage(), e);
-    }
+  /// Another name of [#backupOffline(Path, Path)].
+  public static List<String> backupAlone(Path dataDirectory, Path file)
+      throws IOException, InterruptedException {
+    return backupOffline(dataDirectory, file);
+  }
+
+  /// Another name of [#backupOffline(Path, Path, Map)].
+  public static List<String> backupAlone(
+      Path dataDirectory, Path file, Map<String, ? extends StateMachine> machines)
+      throws IOException, InterruptedException {
+    return backupOffline(dataDirectory, file, machines);
   }
 
   /// Replaces the state on the nodes of a group, all of them at once; none of them may run.
-  /// Revisions go on after all that were given before.
+  /// Revisions continue after all that were given before.
   ///
   /// @param voters the ids of all voters
   /// @throws IOException in one sentence: a node runs there, or the backup is damaged or of another
@@ -322,102 +308,23 @@ public final class Group {
     }
   }
 
-  void trace(WriteTraces by) {
-    traces = by;
+  private CompletableFuture<Void> change(GroupRequest request) {
+    return replica.request(request, GroupAnswer.Done.class).thenApply(_ -> null);
   }
 
-  /// A write of keys begins.
-  WriteTraces.Ended traceWrite() {
-    WriteTraces by = traces;
-    return by == null ? _ -> {} : by.begin();
-  }
-
-  void written(KvAnswer answer) {
-    if (answer instanceof KvAnswer.Stored
-        || answer instanceof KvAnswer.Decided
-        || answer instanceof KvAnswer.Deleted) {
-      onWritten.accept(answer.revision());
-    }
-  }
-
-  /// No caller waits for it: a node that is stopped has no watches.
-  void endWatch(long watch) {
-    var _ = request(new GroupRequest.EndWatch(watch), GroupAnswer.Done.class);
-  }
-
-  /// The caller gets the loop's own future: no other thread is between the two. Public methods
-  /// return a copy, whose dependent stages get failures in a `CompletionException`.
-  <T> CompletableFuture<T> submit(
-      byte[] command,
-      Duration timeout,
-      Reader<byte[], T> reader,
-      UnaryOperator<Throwable> failure) {
-    return send(
-        ticket -> new Command.Submit(ticket, command, timeout.toNanos()),
-        told(true, reader),
-        cause -> failure.apply(Failures.ofWrite(cause, why -> new GroupFailed(why, true))));
-  }
-
-  <T> CompletableFuture<T> ask(
-      byte[] query,
-      ReadLevel level,
-      Duration timeout,
-      Reader<byte[], T> reader,
-      UnaryOperator<Throwable> failure) {
-    return send(
-        ticket -> new Command.Ask(ticket, query, level, timeout.toNanos()),
-        told(false, reader),
-        failure);
-  }
-
-  <T> CompletableFuture<T> askLeader(
-      byte[] question, Reader<byte[], T> reader, UnaryOperator<Throwable> failure) {
-    return send(
-        ticket -> new Command.AskLeader(ticket, question, TIMEOUT.toNanos()),
-        delivery -> reader.read(body(delivery)),
-        failure);
-  }
-
-  /// Reads the outcome of a request that begins now, and tells the listeners of it.
-  private <T> Reader<Delivery, T> told(boolean write, Reader<byte[], T> reader) {
-    long began = System.nanoTime();
-    return delivery -> {
-      Outcome outcome = ((Delivery.Completed) delivery).outcome();
-      deliveries.answered(write, outcome, System.nanoTime() - began);
-      return reader.read(body(delivery));
-    };
-  }
-
-  private static byte[] body(Delivery delivery) throws GroupFailed {
-    return switch (((Delivery.Completed) delivery).outcome()) {
-      case Outcome.Ok(byte[] body) -> body;
-      case Outcome.Rejected(String reason) -> throw new GroupFailed(reason, false);
-      case Outcome.Indeterminate(String reason) -> throw new GroupFailed(reason, true);
-    };
+  OrderlyStop orderlyStop() {
+    return replica.context().orderlyStop();
   }
 
   <T extends GroupAnswer> CompletableFuture<T> request(GroupRequest request, Class<T> type) {
-    return request(request, type::cast, failure -> failure).copy();
+    return replica.request(request, type);
   }
 
-  <T> CompletableFuture<T> request(
-      GroupRequest request, Reader<GroupAnswer, T> reader, UnaryOperator<Throwable> failure) {
-    return send(
-        ticket -> new Command.UseGroup(ticket, request),
-        delivery ->
-            switch (((Delivery.GroupAnswered) delivery).answer()) {
-              case GroupAnswer.Replied(ClientReply refused) ->
-                  throw new GroupFailed(
-                      refused.reason(), refused instanceof ClientReply.Indeterminate);
-              case GroupAnswer answer -> reader.read(answer);
-            },
-        failure);
+  StateView snapshot() throws IOException, InterruptedException {
+    return replica.snapshot();
   }
 
-  private <T> CompletableFuture<T> send(
-      LongFunction<Command> command, Reader<Delivery, T> reader, UnaryOperator<Throwable> failure) {
-    return refusal.isEmpty()
-        ? deliveries.ask(loop::submit, command, new LoopFuture<>(Scheduler.SYSTEM, reader, failure))
-        : CompletableFuture.failedFuture(failure.apply(new GroupFailed(refusal, false)));
+  void endWatch(long watch) {
+    var _ = change(new GroupRequest.EndWatch(watch));
   }
 }

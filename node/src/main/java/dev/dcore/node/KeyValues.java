@@ -14,7 +14,9 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.HotKeys;
+import dev.dcore.node.store.Replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,19 +35,26 @@ public final class KeyValues {
   private static final int PAGE = 1_000;
 
   private final KvStore store;
-  private final HotKeys hotKeys = new HotKeys(Group.TIMEOUT);
+  private final Scheduler scheduler;
+  private final HotKeys hotKeys;
 
   /// Null where the keys are not in a replica of this node.
-  private final @Nullable Group group;
+  private final @Nullable Replica replica;
 
-  KeyValues(KvStore store, @Nullable Group group) {
+  KeyValues(KvStore store, @Nullable Replica replica, Scheduler scheduler) {
     this.store = store;
-    this.group = group;
+    this.replica = replica;
+    this.scheduler = scheduler;
+    this.hotKeys = new HotKeys(scheduler, Group.TIMEOUT);
   }
 
   /// What executes all of this, as a port.
   public KvStore store() {
     return store;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   HotKeys hotKeys() {
@@ -189,11 +198,10 @@ public final class KeyValues {
   ///
   /// @throws IOException in one sentence, when the replica has no state to be read
   public long count() throws IOException, InterruptedException {
-    Group own = group;
-    if (own == null) {
+    if (replica == null) {
       return countAll();
     }
-    try (StateView state = own.snapshot()) {
+    try (StateView state = replica.snapshot()) {
       return KvMachine.keys(state);
     }
   }
@@ -243,7 +251,7 @@ public final class KeyValues {
   /// Ends a lease, and deletes its keys: those of one with more than [KvMutation#PART_KEYS] in
   /// parts, with others served in between.
   public CompletableFuture<KvAnswer.Revoked> revokeLease(long lease) {
-    if (group == null) {
+    if (replica == null) {
       return mutate(new KvMutation.RevokeLease(lease), KvAnswer.Revoked.class);
     }
     return leases(Math.max(0, lease - 1), 1)
@@ -280,7 +288,9 @@ public final class KeyValues {
 
   /// As [#watch(byte[], long)], of any range.
   public CompletableFuture<KeyWatch> watch(KvWatch watch) {
-    return store.watch(watch).handle((notices, failure) -> new KeyWatch(known(notices, failure)));
+    return store
+        .watch(watch)
+        .handle((notices, failure) -> new KeyWatch(known(notices, failure), scheduler));
   }
 
   /// Versions that were replaced up to a revision may be forgotten.
@@ -333,7 +343,7 @@ public final class KeyValues {
     Throwable cause = Failures.causeOf(failure);
     throw new CompletionException(
         cause instanceof KvStoreFailed failed
-            ? new GroupFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
+            ? new GroupFailed(failed.code(), failed.sentence())
             : cause);
   }
 }

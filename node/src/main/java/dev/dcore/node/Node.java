@@ -23,12 +23,10 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicQuestion;
@@ -38,6 +36,7 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -49,10 +48,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -87,16 +84,13 @@ public final class Node implements AutoCloseable {
   private final NodeContext context;
   private final Features features;
   private final Cluster cluster;
-  private final NodeStore store;
-  private final @Nullable Group group;
+  private final StoreFeature store;
   private final Messages messages;
   private final Chaos chaos;
   private final MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> queues;
   private final JobWaiters waiters;
   private final MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> topics;
   private final WriteTraces writeTraces;
-  private volatile String coordinatorName = "";
-  private volatile @Nullable KeyValues elsewhere;
   private final Coordination coordination = new Coordination();
   private volatile @Nullable Resources resources;
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -110,13 +104,7 @@ public final class Node implements AutoCloseable {
 
   private final CompletableFuture<Void> left = released.thenCompose(_ -> leaveNow());
 
-  /// Whether a state machine of the program takes the place of the group's keys and values.
-  private final boolean ownMachine;
-
   private final StoppingMembers stoppingMembers;
-
-  /// The leases of [#keyValues] that this node keeps alive.
-  private final Set<KeptLease> leases = ConcurrentHashMap.newKeySet();
 
   Node(
       NodeLoop.Options options,
@@ -129,24 +117,18 @@ public final class Node implements AutoCloseable {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
-    this.features = new Features(options, loop, context, messaging);
+    this.features = new Features(options, loop, context, messaging, times);
     this.context = context;
     this.messages = messaging.messages();
     this.stoppingMembers = new StoppingMembers(messages, context.orderlyStop());
-    GroupConfig config = options.group();
-    boolean grouped = config != null;
-    this.ownMachine = config != null && config.machine() instanceof UserMachine;
-    String refusal = grouped ? "this node's store is the one of its group" : "";
-    this.store = new NodeStore(loop, deliveries, refusal, options.dataDirectory());
-    this.group = grouped ? new Group(loop, deliveries, "", _ -> {}) : null;
-    this.queues = JobQueue.calls(home()).refusing(QueueCommand.Put.class, this::whyNotShared);
+    this.store = features.store;
+    this.queues = JobQueue.calls(home()).refusing(QueueCommand.Put.class, store::whyNotShared);
     this.waiters = new JobWaiters(queues);
-    this.topics = KeptTopic.calls(home()).refusing(TopicCommand.Publish.class, this::whyNotShared);
+    this.topics = KeptTopic.calls(home()).refusing(TopicCommand.Publish.class, store::whyNotShared);
     this.chaos = new Chaos(this, messages, faults);
-    this.writeTraces = new WriteTraces(this, times, loop::nowNanos);
-    home().trace(writeTraces);
-    OwnCopies _ = new OwnCopies(this, store.times());
-    this.cluster = new Cluster(this, options.cluster(), context.stableViews());
+    this.writeTraces = new WriteTraces(features.tracing);
+    this.cluster =
+        new Cluster(this, options.cluster(), context.stableViews(), features.reconciliation);
     features.add(new Unmoved());
     Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
   }
@@ -180,12 +162,12 @@ public final class Node implements AutoCloseable {
 
   /// This node's own store, which is not replicated. It opens with the first request.
   public NodeStore store() {
-    return store;
+    return store.own();
   }
 
   /// The consensus group that this node belongs to, if it was started as one of it.
   public Optional<Group> group() {
-    return Optional.ofNullable(group);
+    return store.group();
   }
 
   /// The replicated store, with texts and methods that wait; [#group] has it with bytes and
@@ -193,8 +175,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node was started without [NodeBuilder#voters]
   public TextKeyValues keyValues() {
-    return new TextKeyValues(
-        sharesKeyValues() ? sharedKeyValues() : replicated().keyValues(), leases);
+    return store.keyValues();
   }
 
   /// A state machine that the group has beside its keys and values.
@@ -271,9 +252,8 @@ public final class Node implements AutoCloseable {
   /// Keeps shared keys and values at a coordinator that is not the nodes' own group.
   void use(Coordinator<?> coordinator) throws KvStoreFailed, InterruptedException {
     Registry opened = coordination(coordinator);
-    coordinatorName = coordinator.name();
-    elsewhere =
-        opened instanceof LinearizableStore store ? new KeyValues(store.store(), null) : null;
+    store.useCoordinator(
+        coordinator.name(), opened instanceof LinearizableStore keys ? keys.store() : null);
   }
 
   /// The applications that this node runs, by [NodeBuilder#application].
@@ -333,30 +313,28 @@ public final class Node implements AutoCloseable {
   /// The name of the system that keeps what the nodes share: that of [NodeBuilder#coordinator], or
   /// `raft` in a group; `gossip` when each node has only its own store.
   public String coordinator() {
-    return !coordinatorName.isEmpty() ? coordinatorName : group == null ? "gossip" : "raft";
+    return store.coordinator();
   }
 
   /// Whether other nodes have the same [#sharedKeyValues].
   public boolean sharesKeyValues() {
-    return elsewhere != null || group != null;
+    return store.sharesKeyValues();
   }
 
   /// Whether there are [#sharedKeyValues], and so resources and a catalogue: not when the group
   /// replicates a state machine without a name in their place.
   public boolean hasKeyValues() {
-    return elsewhere != null || !ownMachine;
+    return store.hasKeyValues();
   }
 
   /// The keys and values at the coordinator; those of this node alone where it keeps none.
   public KeyValues sharedKeyValues() {
-    KeyValues there = elsewhere;
-    return there == null ? home().keyValues() : there;
+    return store.sharedKeyValues();
   }
 
   /// Connects to what has [#sharedKeyValues].
   KvStore connectShared() {
-    KeyValues there = elsewhere;
-    return there == null ? home().connect() : there.store();
+    return store.connectShared();
   }
 
   /// Services and their health, in the same store as [#sharedKeyValues]: where each node has only
@@ -367,46 +345,32 @@ public final class Node implements AutoCloseable {
     return coordination.catalogue(this).awaitRead();
   }
 
-  /// Members that share keys at a coordinator expect to share jobs and messages too. Without a
-  /// group they do not, so a node takes no new ones; those that it has can still be taken.
-  private String whyNotShared() {
-    if (group != null
-        || elsewhere == null
-        || members().stream().filter(each -> each.state() != MemberState.LEFT).count() <= 1) {
-      return "";
-    }
-    return ("%s keeps no queues and topics, so other members would never get this from %s: let"
-            + " workers and subscribers finish, then start all agents with empty directories"
-            + " and --expect beside --coordinator (NodeBuilder.expect); for `dcore up`, delete"
-            + " the folders n1, n2, … after `dcore down`")
-        .formatted(coordinatorName, name);
-  }
-
   /// Where queues and topics are.
   Group home() {
-    return group == null ? store.alone() : group;
+    return store.home();
   }
 
   public Path dataDirectory() {
-    return store.directory();
+    return context.dataDirectory();
   }
 
-  /// Where the node has its state: `memory`, or what [NodeBuilder#state] names.
+  /// What holds the replica's state: `memory`, or what [NodeBuilder#state] names.
+  public String storageEngine() {
+    return store.storageEngine();
+  }
+
+  /// Another name of [#storageEngine].
   public String state() {
-    return loop.state().name();
+    return storageEngine();
   }
 
   /// This node's replica of the store: that of its group, or else its own if it was ever used.
   public Optional<Group> replica() {
-    return group != null || store.begun() ? Optional.of(home()) : Optional.empty();
+    return store.replica();
   }
 
   Group replicated() {
-    if (group == null) {
-      throw new IllegalStateException(
-          name + " has no replicated store: start it with NodeBuilder.expect or voters");
-    }
-    return group;
+    return store.replicated();
   }
 
   /// The keys and certificates of the cluster.
@@ -508,7 +472,7 @@ public final class Node implements AutoCloseable {
 
   /// Calls the listener for each request to [#replica] that is answered from now on.
   public Subscription listen(RequestListener listener) {
-    return deliveries.listen(listener);
+    return store.homeReplica().listen(listener);
   }
 
   /// The node's own view of its health.
@@ -738,7 +702,7 @@ public final class Node implements AutoCloseable {
         LOG.warn("{} stops while work still runs: its locks are left to expire", name);
       }
       features.release(ended);
-      stoppingMembers.finishAndAwait(group);
+      stoppingMembers.finishAndAwait(store.group().orElse(null));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
@@ -774,7 +738,7 @@ public final class Node implements AutoCloseable {
     @Override
     public void release(boolean workEnded) {
       if (workEnded) {
-        CompletableFuture<?> revoked = KeptLease.revokeAll(leases);
+        CompletableFuture<?> revoked = store.revokeLeases();
         coordination.close();
         revoked.join();
       } else {

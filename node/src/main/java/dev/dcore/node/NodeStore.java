@@ -1,8 +1,7 @@
 package dev.dcore.node;
 
-import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.OfflineGroup;
-import dev.dcore.kernel.persistence.log.LogConfig;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.replica.StoredState;
@@ -14,11 +13,9 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvResult;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.context.Failures;
-import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.store.KeyTimes;
+import dev.dcore.node.context.NodeContext;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,49 +29,24 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged survives a crash and a power loss. Thread-safe.
 ///
 /// Each method's future fails with [StoreFailed], which says why, or with `IllegalStateException`
-/// when the node is stopped. A write that was under way when it stopped fails with a [StoreFailed]
+/// when the node is stopped. A write that was in flight when it stopped fails with a [StoreFailed]
 /// that is [StoreFailed#indeterminate].
 ///
 /// It is a group of one, so all that a replicated store can do works here as well: see
 /// [#keyValues].
 public final class NodeStore {
-  private final NodeLoop loop;
-  private final ResponseRouter deliveries;
+  private final NodeContext context;
   private final Group alone;
-  private final Path directory;
-  private final KeyTimes times;
 
-  /// @param refusal why it takes nothing, or empty
-  /// @param directory of the node
-  NodeStore(NodeLoop loop, ResponseRouter deliveries, String refusal, Path directory) {
-    this.directory = directory;
-    this.loop = loop;
-    this.deliveries = deliveries;
-    this.times = new KeyTimes(directory);
-    this.alone = new Group(loop, deliveries, refusal, times::written);
+  /// @param alone the group of this node alone
+  NodeStore(NodeContext context, Group alone) {
+    this.context = context;
+    this.alone = alone;
   }
 
   /// The same keys with transactions, leases and watches. Futures fail with [GroupFailed].
   public KeyValues keyValues() {
     return alone.keyValues();
-  }
-
-  /// The group of this node alone.
-  Group alone() {
-    return alone;
-  }
-
-  Path directory() {
-    return directory;
-  }
-
-  KeyTimes times() {
-    return times;
-  }
-
-  /// Whether it was ever used.
-  boolean begun() {
-    return Files.exists(directory.resolve(LogConfig.DEFAULT.directory()));
   }
 
   /// @param key 1 to 1,024 bytes
@@ -84,7 +56,7 @@ public final class NodeStore {
     return stored(() -> keyValues().put(key, value));
   }
 
-  /// @param timeToLive after which the key is gone; it begins anew when the node starts again
+  /// @param timeToLive after which the key is gone; it starts over when the node restarts
   public CompletableFuture<KvResult.Stored> put(byte[] key, byte[] value, Duration timeToLive) {
     return stored(() -> keyValues().put(key, value, timeToLive));
   }
@@ -132,20 +104,21 @@ public final class NodeStore {
   }
 
   public CompletableFuture<StoreAnswer.Status> status() {
-    return deliveries
-        .ask(loop::submit, Command.UseStore::new)
+    return context
+        .command(Command.UseStore::new)
         .thenCompose(
             delivery ->
                 switch (((Delivery.StoreAnswered) delivery).answer()) {
                   case StoreAnswer.Status status -> CompletableFuture.completedFuture(status);
                   case StoreAnswer.Rejected(String reason) ->
-                      CompletableFuture.failedFuture(new StoreFailed(reason, false));
+                      CompletableFuture.failedFuture(
+                          new StoreFailed(ErrorCode.FAILED_PRECONDITION, reason));
                   case StoreAnswer.Listed _, StoreAnswer.Checkpointed _ ->
                       throw new IllegalStateException("no answer to this question");
                 });
   }
 
-  /// Writes a checkpoint, in the background; writes go on meanwhile.
+  /// Writes a checkpoint, in the background; writes continue meanwhile.
   public CompletableFuture<StoreAnswer.Checkpointed> checkpoint() {
     return own(alone::checkpoint).thenApply(StoreAnswer.Checkpointed::new);
   }
@@ -155,7 +128,7 @@ public final class NodeStore {
     return own(alone::compact).thenApply(StoreAnswer.Checkpointed::new);
   }
 
-  /// Writes the state as it is now, on the calling thread; writes to the store go on meanwhile.
+  /// Writes the state as it is now, on the calling thread; writes to the store continue meanwhile.
   ///
   /// @return the position of that state
   /// @throws IOException also when there is no state to be had, in one sentence
@@ -207,11 +180,11 @@ public final class NodeStore {
               failure ->
                   CompletableFuture.failedFuture(
                       Failures.causeOf(failure) instanceof GroupFailed failed
-                          ? new StoreFailed(
-                              String.valueOf(failed.getMessage()), failed.indeterminate())
+                          ? new StoreFailed(failed.code(), failed.sentence())
                           : Failures.causeOf(failure)));
     } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(new StoreFailed(String.valueOf(e.getMessage()), false));
+      return CompletableFuture.failedFuture(
+          new StoreFailed(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
     }
   }
 }

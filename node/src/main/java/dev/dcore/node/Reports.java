@@ -131,7 +131,7 @@ final class Reports {
   /// Reads what is on this node, whether or not a majority is there.
   private MemberReport.@Nullable Store store() throws Exception {
     boolean replicated = node.group().isPresent();
-    if (!replicated && !node.store().begun()) {
+    if (node.replica().isEmpty()) {
       return null; // Only its user begins one.
     }
     Group group = node.home();

@@ -4,10 +4,11 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.store.RenewedLeases;
+import dev.dcore.node.store.TextWatch;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -17,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The replicated store with texts as keys and values. Each method waits until it is done, and
 /// throws [GroupFailed] when it is not, which says whether it may have been done all the same.
-/// Thread-safe; for bytes, futures, transactions and watches see [Group#keyValues].
+/// Thread-safe; for bytes, futures and revisions see [#bytes].
 public final class TextKeyValues {
   private static final int PAGE = 1_000;
 
   private final KeyValues bytes;
-  private final Set<KeptLease> leases;
+  private final RenewedLeases leases;
 
-  /// @param leases those that the node keeps alive
-  TextKeyValues(KeyValues bytes, Set<KeptLease> leases) {
+  /// @param leases those that the node or the client renews
+  TextKeyValues(KeyValues bytes, RenewedLeases leases) {
     this.leases = leases;
     this.bytes = bytes;
   }
@@ -33,6 +34,11 @@ public final class TextKeyValues {
   /// @param set whether the key held what was expected, and holds the new value now
   /// @param found what it held, or empty when there was no such key
   public record Compared(boolean set, Optional<String> found) {}
+
+  /// The same keys as bytes, with methods that return futures.
+  public KeyValues bytes() {
+    return bytes;
+  }
 
   public void put(String key, String value) throws GroupFailed, InterruptedException {
     await(bytes.put(Bytes.utf8(key), Bytes.utf8(value)));
@@ -151,9 +157,23 @@ public final class TextKeyValues {
   /// Grants a lease that is kept alive until it or its node is closed. When this program dies, or
   /// reaches no majority, it ends after that time, and its keys are gone.
   public KeptLease lease(Duration timeToLive) throws GroupFailed, InterruptedException {
-    long asked = System.nanoTime();
-    return new KeptLease(
-        bytes, await(bytes.grantLease(timeToLive)).lease(), timeToLive, asked, leases);
+    long asked = bytes.scheduler().nanoTime();
+    long id = await(bytes.grantLease(timeToLive)).lease();
+    return new KeptLease(leases.renew(bytes, id, timeToLive, asked));
+  }
+
+  /// Watches the keys with this prefix. The first event is a [KeyChange.Snapshot] of them, and
+  /// every later change follows once and in order. Close the watch when done.
+  public Watch<KeyChange> watch(String prefix) throws GroupFailed, InterruptedException {
+    byte[] start = Bytes.utf8(prefix);
+    TextWatch watch = new TextWatch(bytes, start, await(bytes.watch(start, 0)), bytes.scheduler());
+    try {
+      await(watch.firstRead());
+      return watch;
+    } catch (GroupFailed | InterruptedException | RuntimeException e) {
+      watch.close();
+      throw e;
+    }
   }
 
   private static Compared compared(KvAnswer.Decided decided, Optional<String> expected) {

@@ -44,12 +44,13 @@ public final class TextTransaction {
   private final Map<String, Optional<String>> written = new TreeMap<>();
 
   private int conflicts;
-  private long deadlineNanos = System.nanoTime() + Group.TIMEOUT.toNanos();
+  private long deadlineNanos;
   private volatile boolean ended;
 
   TextTransaction(KeyValues store) {
     this.store = store;
     this.turns = store.hotKeys().new Turns();
+    this.deadlineNanos = store.scheduler().nanoTime() + Group.TIMEOUT.toNanos();
   }
 
   /// @return what this transaction has put, or what the store has
@@ -113,7 +114,7 @@ public final class TextTransaction {
     if (compares.isEmpty() && writes.isEmpty()) {
       return true;
     }
-    long began = System.nanoTime();
+    long began = store.scheduler().nanoTime();
     KvAnswer.Decided decided =
         TextKeyValues.await(store.transact(new KvMutation.Txn(compares, writes, reads)));
     if (decided.succeeded()) {
@@ -121,7 +122,7 @@ public final class TextTransaction {
     } else {
       onConflict(decided);
     }
-    turns.committed(known, System.nanoTime() - began);
+    turns.committed(known, store.scheduler().nanoTime() - began);
     return decided.succeeded();
   }
 
@@ -141,7 +142,7 @@ public final class TextTransaction {
   ///
   /// @throws GroupFailed when it has tried for too long
   void awaitNextAttempt() throws GroupFailed, InterruptedException {
-    long now = System.nanoTime();
+    long now = store.scheduler().nanoTime();
     if (++conflicts > CONFLICTS_TOLERATED && now - deadlineNanos >= 0) {
       throw new GroupFailed("others write the keys of this transaction all the time", false);
     }
@@ -149,7 +150,7 @@ public final class TextTransaction {
     read.clear();
     written.clear();
     if (!turns.covers(contended) && turns.await(contended, known)) {
-      deadlineNanos += System.nanoTime() - now;
+      deadlineNanos += store.scheduler().nanoTime() - now;
     }
   }
 

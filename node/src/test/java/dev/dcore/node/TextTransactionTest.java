@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.HotKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ class TextTransactionTest {
 
   @Test
   void aTransactionDoesNotWaitForATurnThatIsStuck() throws Exception {
-    HotKeys hot = new HotKeys(Duration.ofMillis(1));
+    HotKeys hot = new HotKeys(Scheduler.SYSTEM, Duration.ofMillis(1));
     SortedSet<String> keys = new TreeSet<>(List.of("k"));
     try (HotKeys.Turns stuck = hot.new Turns();
         HotKeys.Turns next = hot.new Turns();
@@ -123,7 +124,7 @@ class TextTransactionTest {
 
   @Test
   void aNestedTransactionWaitsForNoTurnWhileTheOuterOneHasSome() throws Exception {
-    HotKeys hot = new HotKeys(Duration.ofDays(1));
+    HotKeys hot = new HotKeys(Scheduler.SYSTEM, Duration.ofDays(1));
     SortedSet<String> keys = new TreeSet<>(List.of("k"));
     try (HotKeys.Turns outer = hot.new Turns()) {
       assertTrue(outer.await(keys, new TreeMap<>()));

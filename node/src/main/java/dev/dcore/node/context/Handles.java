@@ -1,13 +1,15 @@
 package dev.dcore.node.context;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.KeptLease;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
+import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.messaging.MessageBus;
-import java.util.Set;
+import dev.dcore.node.store.RenewedLeases;
+import dev.dcore.node.store.Replica;
 
 /// The constructors of the public handles and exceptions. These types are in the exported root
 /// package and hide their constructors from users, so features and the client make them here.
@@ -35,10 +37,14 @@ public abstract class Handles {
 
   public abstract GroupFailed groupFailed(String sentence, boolean indeterminate);
 
-  public abstract KeyValues keyValues(KvStore store);
+  public abstract KeyValues keyValues(KvStore store, Scheduler scheduler);
 
   /// @param leases collects the leases that are kept alive, for the owner to revoke when it closes
-  public abstract TextKeyValues textKeyValues(KeyValues bytes, Set<KeptLease> leases);
+  public abstract TextKeyValues textKeyValues(KeyValues bytes, RenewedLeases leases);
 
   public abstract Messages messages(MessageBus bus);
+
+  public abstract Group group(Replica replica);
+
+  public abstract NodeStore nodeStore(NodeContext context, Group alone);
 }

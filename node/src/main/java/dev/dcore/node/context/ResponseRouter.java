@@ -2,15 +2,12 @@ package dev.dcore.node.context;
 
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
 import dev.dcore.node.ClusterEvent;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.RequestListener;
-import dev.dcore.node.Subscription;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import java.time.Duration;
@@ -18,12 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// Hands deliveries of the loop to their receivers, and never runs receivers' code on the loop.
 public final class ResponseRouter implements Outlet {
@@ -46,7 +41,6 @@ public final class ResponseRouter implements Outlet {
   private final Map<Long, LoopFuture<?>> asked = new ConcurrentHashMap<>();
   private final Map<Long, FeedWatch<MemberChange>> snapshots = new ConcurrentHashMap<>();
   private final Feed<StableView> stableViews;
-  private final List<RequestListener> listeners = new CopyOnWriteArrayList<>();
   private final CallbackQueue answers;
   private final AtomicLong nextTicket = new AtomicLong(1);
   private final CompletableFuture<Void> booted = new CompletableFuture<>();
@@ -138,22 +132,6 @@ public final class ResponseRouter implements Outlet {
 
   Feed<StableView> stableViews() {
     return stableViews;
-  }
-
-  public Subscription listen(RequestListener listener) {
-    listeners.add(listener);
-    return () -> listeners.remove(listener);
-  }
-
-  public void answered(boolean write, Outcome outcome, long tookNanos) {
-    for (RequestListener each : listeners) {
-      try {
-        each.answered(write, outcome, tookNanos);
-      } catch (RuntimeException e) {
-        // The request itself has its outcome all the same.
-        LoggerFactory.getLogger(ResponseRouter.class).warn("a listener of requests failed", e);
-      }
-    }
   }
 
   FeedWatch<MemberChange> watch(Predicate<Command> loop) {

@@ -1,6 +1,7 @@
 package dev.dcore.node.store;
 
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,18 +34,20 @@ public final class HotKeys {
   /// The turns that this thread has, in any store.
   private static final ThreadLocal<Turns> HELD = new ThreadLocal<>();
 
+  private final Scheduler scheduler;
   private final Duration stall;
   private final Map<String, Line> lines = new HashMap<>();
 
   /// @param stall time without a commit on a key after which its queue is not waited for
-  public HotKeys(Duration stall) {
+  public HotKeys(Scheduler scheduler, Duration stall) {
+    this.scheduler = scheduler;
     this.stall = stall;
   }
 
   /// The transactions that want one key. The first has the turn.
-  private static final class Line {
+  private final class Line {
     private final SequencedSet<CountDownLatch> turns = new LinkedHashSet<>();
-    private long answeredNanos = System.nanoTime();
+    private long answeredNanos = scheduler.nanoTime();
     private long commitNanos;
     private int commits;
 
@@ -98,7 +101,7 @@ public final class HotKeys {
       HELD.set(this);
       Duration pause = begin(known);
       if (pause.isPositive()) {
-        Thread.sleep(pause);
+        scheduler.sleep(pause);
       }
       return true;
     }
@@ -118,7 +121,7 @@ public final class HotKeys {
       while (true) {
         long left;
         synchronized (HotKeys.this) {
-          left = place.line.progressNanos() + stall.toNanos() - System.nanoTime();
+          left = place.line.progressNanos() + stall.toNanos() - scheduler.nanoTime();
         }
         boolean came = place.turn.await(left, TimeUnit.NANOSECONDS);
         if (came || left <= 0) {
@@ -153,7 +156,7 @@ public final class HotKeys {
       synchronized (HotKeys.this) {
         places.forEach(
             (key, place) -> {
-              place.line.answeredNanos = System.nanoTime();
+              place.line.answeredNanos = scheduler.nanoTime();
               place.line.commitNanos = nanos;
               place.line.commits++;
               place.line.latest = known.containsKey(key) ? Map.of(key, known.get(key)) : Map.of();

@@ -32,7 +32,7 @@ public final class KeyTimes {
   private final WriteTimes times = new WriteTimes();
   private boolean read;
 
-  public KeyTimes(Path directory) {
+  KeyTimes(Path directory) {
     file = directory.resolve(FILE);
   }
 
@@ -44,11 +44,6 @@ public final class KeyTimes {
   public synchronized long at(long revision) {
     read();
     return times.at(revision);
-  }
-
-  /// The store was written just now.
-  public void written(long revision) {
-    written(revision, System.currentTimeMillis());
   }
 
   public synchronized void written(long revision, long millis) {

@@ -16,14 +16,10 @@ import java.util.function.Function;
 /// The store as a member reaches it. Only a member can [#watch] a state machine, so a client's
 /// waits run at its agent.
 public final class LocalStorePort implements StorePort {
-  private final Group group;
-  private final Function<GroupRequest, CompletableFuture<GroupAnswer>> replica;
+  private final Replica replica;
   private final Map<String, Function<byte[], String>> guards = new ConcurrentHashMap<>();
 
-  /// @param replica sends a request to this node's replica of the group
-  public LocalStorePort(
-      Group group, Function<GroupRequest, CompletableFuture<GroupAnswer>> replica) {
-    this.group = group;
+  LocalStorePort(Replica replica) {
     this.replica = replica;
   }
 
@@ -38,48 +34,50 @@ public final class LocalStorePort implements StorePort {
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {
     String refusal = guards.getOrDefault(machine, _ -> "").apply(command);
     return refusal.isEmpty()
-        ? group.submit(addressed(machine, command))
+        ? replica.submit(addressed(machine, command), Group.TIMEOUT)
         : CompletableFuture.failedFuture(Handles.make().groupFailed(refusal, false));
   }
 
   @Override
   public CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level) {
-    return group.ask(addressed(machine, query), level);
+    return replica.ask(addressed(machine, query), level, Group.TIMEOUT);
   }
 
   @Override
   public CompletableFuture<byte[]> askLeader(String machine, byte[] question) {
-    return group.askLeader(addressed(machine, question));
+    return replica.askLeader(addressed(machine, question));
   }
 
   private static byte[] addressed(String machine, byte[] request) {
-    return machine.equals(KEYS) ? request : NamedMachines.request(machine, request);
+    return machine.equals(KEYS) ? request.clone() : NamedMachines.request(machine, request);
   }
 
   /// Begins to collect the notices that a state machine gives under a name.
   public Notices watch(String machine, String name) {
     byte[] watched = addressed(machine, name.getBytes(StandardCharsets.UTF_8));
-    return new Notices(replica.apply(new GroupRequest.Watch(watched)));
+    return new Notices(
+        replica.request(new GroupRequest.Watch(watched), GroupAnswer.Watching.class));
   }
 
   /// A watch in this node's replica.
   public final class Notices implements AutoCloseable {
     private final CompletableFuture<Long> watch;
 
-    private Notices(CompletableFuture<GroupAnswer> opened) {
-      this.watch = opened.thenApply(answer -> ((GroupAnswer.Watching) answer).watch());
+    private Notices(CompletableFuture<GroupAnswer.Watching> opened) {
+      this.watch = opened.thenApply(GroupAnswer.Watching::watch);
     }
 
     /// @return done when there are notices; fails on a node without a replica
     public CompletableFuture<List<byte[]>> next() {
       return watch
-          .thenCompose(id -> replica.apply(new GroupRequest.TakeNotices(id)))
-          .thenApply(answer -> ((GroupAnswer.Noticed) answer).notices());
+          .thenCompose(
+              id -> replica.request(new GroupRequest.TakeNotices(id), GroupAnswer.Noticed.class))
+          .thenApply(GroupAnswer.Noticed::notices);
     }
 
     @Override
     public void close() {
-      var _ = watch.thenCompose(id -> replica.apply(new GroupRequest.EndWatch(id)));
+      var _ = watch.thenAccept(replica::endWatch);
     }
   }
 }

@@ -16,7 +16,7 @@ public final class EntryTimes implements Tracer {
   /// One entry; a time is 0 when it has not come, or was not seen.
   ///
   /// @param leads whether this node led when the entry came
-  public record Times(boolean leads, long appendedNanos, long durableNanos, long appliedNanos) {}
+  record Times(boolean leads, long appendedNanos, long durableNanos, long appliedNanos) {}
 
   // Guarded by this. An entry is at its index modulo KEPT; the arrays are made with the first one.
   private long[] appended = {};
@@ -78,7 +78,7 @@ public final class EntryTimes implements Tracer {
   }
 
   /// @return null when the entry is not here, or was too long ago
-  public synchronized @Nullable Times of(long index) {
+  synchronized @Nullable Times of(long index) {
     int at = at(index);
     return isKept(index) && appended[at] != 0
         ? new Times(leads && index >= leadsSince, appended[at], durable[at], applied[at])

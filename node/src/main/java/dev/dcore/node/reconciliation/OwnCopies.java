@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.reconciliation;
 
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.reconciliation.Copies;
@@ -8,8 +8,11 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvDeletions;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Codec;
+import dev.dcore.node.Messages;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.store.KeyTimes;
+import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,19 +51,18 @@ final class OwnCopies {
   /// @param failures why an edit was not done, or empty, for each of them
   record Done(List<String> failures) {}
 
-  private final Node node;
+  private final StoreFeature store;
   private final KeyTimes times;
 
-  OwnCopies(Node node, KeyTimes times) {
-    this.node = node;
-    this.times = times;
+  OwnCopies(StoreFeature store, Messages messages) {
+    this.store = store;
+    this.times = store.ownTimes();
     Codec json = Codec.JSON_RECORDS;
-    Messages messages = node.messages();
-    messages.onBeside(READ, (body, _) -> json.encode(read(json.decode(body, Question.class))));
+    messages.onUnordered(READ, (body, _) -> json.encode(read(json.decode(body, Question.class))));
     for (String name : List.of(WRITE, DELETE)) {
-      messages.onBeside(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
+      messages.onUnordered(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
     }
-    messages.onBeside(
+    messages.onUnordered(
         DELETIONS, (body, _) -> json.encode(deletions(json.decode(body, Keys.class))));
   }
 
@@ -69,17 +71,18 @@ final class OwnCopies {
   }
 
   private Copies read(Question asked) throws InterruptedException {
-    if (node.sharesKeyValues()) {
+    if (store.sharesKeyValues()) {
       return new Copies(List.of(), false, SHARED);
     }
-    if (!node.store().begun()) {
+    if (store.replica().isEmpty()) {
       return new Copies(List.of(), false, ""); // Only its user begins one.
     }
     KvAnswer.Found found;
     try {
       byte @Nullable [] after = asked.after().length == 0 ? null : asked.after();
       found =
-          node.store()
+          store
+              .own()
               .keyValues()
               .list(asked.prefix(), after, KEYS_MAX, ReadLevel.LINEARIZABLE)
               .get();
@@ -105,11 +108,14 @@ final class OwnCopies {
   }
 
   private Deletions deletions(Keys asked) throws IOException, InterruptedException {
-    if (!node.store().begun()) {
+    if (store.sharesKeyValues()) {
+      throw new IllegalStateException(SHARED);
+    }
+    if (store.replica().isEmpty()) {
       return new Deletions(Collections.nCopies(asked.keys().size(), 0L));
     }
     List<Long> millis = new ArrayList<>();
-    try (StateView state = node.store().alone().snapshot()) {
+    try (StateView state = store.homeReplica().snapshot()) {
       for (byte[] key : asked.keys()) {
         long revision = KvDeletions.revision(state, key);
         millis.add(revision == 0 ? 0 : times.at(revision));
@@ -119,13 +125,14 @@ final class OwnCopies {
   }
 
   private Done write(Edits asked) {
-    if (node.sharesKeyValues()) {
+    if (store.sharesKeyValues()) {
       throw new IllegalStateException(SHARED);
     }
     List<CompletableFuture<String>> begun = new ArrayList<>();
     for (Edit edit : asked.edits()) {
       begun.add(
-          node.store()
+          store
+              .own()
               .keyValues()
               .transact(edit.mutation())
               .handle((decided, failure) -> outcome(edit, decided, failure)));

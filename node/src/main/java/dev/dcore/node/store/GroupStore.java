@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.store;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
@@ -17,6 +17,8 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.Group;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +26,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /// A connection to the keys and values of a group, by its node.
-final class GroupStore implements KvStore {
+public final class GroupStore implements KvStore {
   private static final Guarantees GUARANTEES =
       new Guarantees(
           Guarantees.Reads.LINEARIZABLE,
@@ -37,12 +40,12 @@ final class GroupStore implements KvStore {
           Guarantees.Leases.SHARED,
           Guarantees.Durability.MAJORITY);
 
-  private final Group group;
+  private final Replica replica;
   private final Set<GroupNotices> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  GroupStore(Group group) {
-    this.group = group;
+  public GroupStore(Replica replica) {
+    this.replica = replica;
   }
 
   @Override
@@ -72,15 +75,16 @@ final class GroupStore implements KvStore {
     if (closed) {
       return refuse();
     }
-    WriteTraces.Ended ended = group.traceWrite();
-    return group.submit(body, Group.TIMEOUT, all -> traced(read(all), ended), GroupStore::known);
+    LongConsumer ended = replica.beginWrite();
+    return replica.submit(body, Group.TIMEOUT, all -> written(read(all), ended), GroupStore::known);
   }
 
-  private static KvAnswer traced(KvAnswer answer, WriteTraces.Ended ended) {
+  private KvAnswer written(KvAnswer answer, LongConsumer ended) {
     if (answer instanceof KvAnswer.Stored
         || answer instanceof KvAnswer.Deleted
         || answer instanceof KvAnswer.Decided) {
-      ended.at(answer.revision());
+      replica.written(answer.revision());
+      ended.accept(answer.revision());
     }
     return answer;
   }
@@ -88,19 +92,21 @@ final class GroupStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
     byte[] body = KvMessages.QUERIES.encode(query);
-    return closed ? refuse() : group.ask(body, level, Group.TIMEOUT, this::read, GroupStore::known);
+    return closed
+        ? refuse()
+        : replica.ask(body, level, Group.TIMEOUT, GroupStore::read, GroupStore::known);
   }
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
     byte[] body = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
-    return closed ? refuse() : group.askLeader(body, this::read, GroupStore::known);
+    return closed ? refuse() : replica.askLeader(body, GroupStore::read, GroupStore::known);
   }
 
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
     GroupRequest request = new GroupRequest.Watch(WatchMessages.WATCHES.encode(watch));
-    return closed ? refuse() : group.request(request, this::begun, GroupStore::known);
+    return closed ? refuse() : replica.request(request, this::begun, GroupStore::known);
   }
 
   private Notices begun(GroupAnswer answer) {
@@ -110,7 +116,7 @@ final class GroupStore implements KvStore {
     return notices;
   }
 
-  /// Ends its watches; the group goes on.
+  /// Ends its watches; the group keeps running.
   @Override
   public void close() {
     closed = true;
@@ -142,7 +148,7 @@ final class GroupStore implements KvStore {
       UnaryOperator<Throwable> failure = why -> open.contains(this) ? known(why) : ended();
       CompletableFuture<List<WatchNotice>> next =
           open.contains(this)
-              ? group.request(new GroupRequest.TakeNotices(watch), GroupStore::notices, failure)
+              ? replica.request(new GroupRequest.TakeNotices(watch), GroupStore::notices, failure)
               : CompletableFuture.failedFuture(ended());
       last = next;
       return next;
@@ -152,7 +158,7 @@ final class GroupStore implements KvStore {
     public void end() {
       if (open.remove(this)) {
         last.completeExceptionally(ended());
-        group.endWatch(watch);
+        replica.endWatch(watch);
       }
     }
   }
@@ -171,11 +177,9 @@ final class GroupStore implements KvStore {
     return notices;
   }
 
-  private KvAnswer read(byte[] body) throws KvStoreFailed {
+  private static KvAnswer read(byte[] body) throws KvStoreFailed {
     try {
-      KvAnswer read = KvMessages.ANSWERS.decode(body);
-      group.written(read);
-      return read;
+      return KvMessages.ANSWERS.decode(body);
     } catch (MalformedFrame e) {
       throw new KvStoreFailed(
           "the group's state machine is not the key-value store: " + e.reason(), true);
@@ -184,7 +188,7 @@ final class GroupStore implements KvStore {
 
   private static Throwable known(Throwable failure) {
     return failure instanceof GroupFailed failed
-        ? new KvStoreFailed(String.valueOf(failed.getMessage()), failed.indeterminate())
+        ? new KvStoreFailed(failed.code(), failed.sentence())
         : failure;
   }
 }

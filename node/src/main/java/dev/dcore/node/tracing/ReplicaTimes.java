@@ -1,8 +1,10 @@
-package dev.dcore.node;
+package dev.dcore.node.tracing;
 
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Group;
+import dev.dcore.node.Messages;
 import dev.dcore.node.WriteTrace.Part;
-import dev.dcore.node.tracing.EntryTimes;
+import dev.dcore.node.context.NodeContext;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +18,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the replicas when entries went through them, and answers for this one. Thread-safe.
@@ -36,7 +37,7 @@ final class ReplicaTimes {
   private static final EntryTimes.Times UNKNOWN = new EntryTimes.Times(false, 0, 0, 0);
 
   /// After it all replicas have heard that an entry is agreed on.
-  private static final long HEARD_MILLIS = 150;
+  private static final Duration HEARD = Duration.ofMillis(150);
 
   private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
@@ -59,27 +60,29 @@ final class ReplicaTimes {
     }
   }
 
-  private final Node node;
+  private final NodeContext context;
+  private final Group group;
+  private final Messages messages;
   private final EntryTimes times;
-  private final LongSupplier clock;
 
   /// By the names of the replicas.
   private final Map<String, Clock> clocks = new ConcurrentHashMap<>();
 
-  ReplicaTimes(Node node, EntryTimes times, LongSupplier clock) {
-    this.node = node;
+  ReplicaTimes(NodeContext context, Group group, Messages messages, EntryTimes times) {
+    this.context = context;
+    this.group = group;
+    this.messages = messages;
     this.times = times;
-    this.clock = clock;
-    node.messages().onBeside(NAME, (question, _) -> answer(question));
+    messages.onUnordered(NAME, (question, _) -> answer(question));
   }
 
   /// Waits until all replicas can know of these entries, and asks them. One that does not answer is
   /// left out.
   List<Heard> hear(long[] positions) {
     try {
-      Thread.sleep(HEARD_MILLIS);
+      context.scheduler().sleep(HEARD);
     } catch (InterruptedException _) {
-      // It was for this collection. Parts that go on say so.
+      // It was for this collection. Unfinished parts say so.
     }
     ByteBuffer question = ByteBuffer.allocate(positions.length * Long.BYTES);
     question.asLongBuffer().put(positions);
@@ -95,10 +98,10 @@ final class ReplicaTimes {
 
   /// The names of the members that vote, and of this one.
   private Set<String> replicas() {
-    Set<String> names = new TreeSet<>(Set.of(node.name()));
+    Set<String> names = new TreeSet<>(Set.of(context.name()));
     try {
-      List<NodeId> voters = node.home().status().join().raft().configuration().all();
-      node.members().stream()
+      List<NodeId> voters = group.status().join().raft().configuration().all();
+      context.members().stream()
           .filter(member -> member.alive() && voters.contains(member.id()))
           .forEach(member -> names.add(member.name()));
     } catch (CompletionException | IllegalStateException _) {
@@ -108,7 +111,7 @@ final class ReplicaTimes {
   }
 
   private CompletableFuture<Heard> ask(String replica, byte[] question) {
-    if (replica.equals(node.name())) {
+    if (replica.equals(context.name())) {
       return CompletableFuture.completedFuture(
           new Heard(replica, ByteBuffer.wrap(answer(question)), 0));
     }
@@ -121,16 +124,16 @@ final class ReplicaTimes {
   }
 
   private boolean isRecent(@Nullable Clock known) {
-    return known != null && (clock.getAsLong() - known.atNanos) / DRIFT < known.roundTrip;
+    return known != null && (context.loopNanos() - known.atNanos) / DRIFT < known.roundTrip;
   }
 
   private CompletableFuture<Heard> request(String replica, byte[] question) {
-    long asked = clock.getAsLong();
-    return node.messages()
+    long asked = context.loopNanos();
+    return messages
         .request(replica, NAME, question, byte[].class, ANSWER_MAX)
         .thenApply(
             body -> {
-              long roundTrip = clock.getAsLong() - asked;
+              long roundTrip = context.loopNanos() - asked;
               if (body.length != answerBytes(question)) {
                 throw new IllegalStateException(replica + " answers another question");
               }
@@ -152,7 +155,7 @@ final class ReplicaTimes {
       answer.put((byte) (known.leads() ? 1 : 0)).putLong(known.appendedNanos());
       answer.putLong(known.durableNanos()).putLong(known.appliedNanos());
     }
-    return answer.putLong(0, clock.getAsLong()).array();
+    return answer.putLong(0, context.loopNanos()).array();
   }
 
   /// The work of all replicas for one entry, in the order in which it began.

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.reconciliation;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
@@ -7,9 +7,14 @@ import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
 import dev.dcore.kernel.reconciliation.Reconciliation;
 import dev.dcore.kernel.reconciliation.Rule;
+import dev.dcore.node.Codec;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Reconciled;
 import dev.dcore.node.context.Failures;
-import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.messaging.InboundDispatcher;
+import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,28 +28,39 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /// Merges the keys that each member keeps by itself. Thread-safe.
-record Reconciler(Node node) {
+public final class ReconciliationFeature implements Feature {
   /// A store that opens replays its log first.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// Of one message. It is JSON, with four characters for three bytes.
   private static final int PART_BYTES = 1 << 20;
 
+  private final NodeContext context;
+  private final StoreFeature store;
+  private final Messages messages;
+
+  public ReconciliationFeature(NodeContext context, StoreFeature store, Messages messages) {
+    this.context = context;
+    this.store = store;
+    this.messages = messages;
+    OwnCopies _ = new OwnCopies(store, messages);
+  }
+
   /// @param after the last key of the step before, or empty
   /// @param write whether members get the result
-  CompletableFuture<Reconciled> step(byte[] prefix, byte[] after, Rule rule, boolean write) {
-    if (node.sharesKeyValues()) {
+  public CompletableFuture<Reconciled> step(byte[] prefix, byte[] after, Rule rule, boolean write) {
+    if (store.sharesKeyValues()) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("all agents share one store, so nothing can diverge"));
     }
     return CompletableFuture.supplyAsync(
-        () -> stepNow(prefix, after, rule, write), Scheduler.SYSTEM);
+        () -> stepNow(prefix, after, rule, write), context.scheduler());
   }
 
   private Reconciled stepNow(byte[] prefix, byte[] after, Rule rule, boolean write) {
     Map<String, String> silent = new TreeMap<>();
     Map<String, String> ids = new TreeMap<>();
-    for (Member member : node.members()) {
+    for (Member member : context.members()) {
       if (member.state().participates()) {
         // Several members can have one name for a while.
         String id = member.id().toString();
@@ -148,7 +164,7 @@ record Reconciler(Node node) {
           for (List<Edit> alike :
               all.stream().collect(Collectors.partitioningBy(Edit::deletes)).values()) {
             begun.add(
-                CompletableFuture.supplyAsync(() -> write(name, id, alike), Scheduler.SYSTEM));
+                CompletableFuture.supplyAsync(() -> write(name, id, alike), context.scheduler()));
           }
         });
     return begun.stream().flatMap(each -> each.join().stream()).toList();
@@ -193,7 +209,7 @@ record Reconciler(Node node) {
 
   private <T> CompletableFuture<T> ask(String id, String name, Object question, Class<T> type) {
     try {
-      return node.messages()
+      return messages
           .request(id, name, Codec.JSON_RECORDS.encode(question), byte[].class, TIMEOUT)
           .thenApply(
               answer -> {

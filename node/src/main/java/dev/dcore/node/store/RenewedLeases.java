@@ -1,0 +1,104 @@
+package dev.dcore.node.store;
+
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+
+/// The leases that one node or client renews, and revokes when it closes. Thread-safe.
+public final class RenewedLeases {
+  /// Renewals in one time to live: two may fail before the lease expires.
+  private static final int PERIODS = 3;
+
+  private final Scheduler scheduler;
+  private final Set<Lease> renewed = ConcurrentHashMap.newKeySet();
+
+  public RenewedLeases(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /// Begins to renew a lease that was just granted.
+  ///
+  /// @param askedNanos when the grant was requested, by the scheduler's clock
+  public Lease renew(KeyValues store, long id, Duration timeToLive, long askedNanos) {
+    Lease lease = new Lease(store, id, timeToLive, askedNanos);
+    renewed.add(lease);
+    lease.renewer.start();
+    return lease;
+  }
+
+  /// Idempotent.
+  ///
+  /// @return done when all leases have ended, or after [OrderlyStop#CLEANUP]; never fails
+  public CompletableFuture<?> revokeAll() {
+    CompletableFuture<?>[] revoked =
+        renewed.stream().map(Lease::revoke).toArray(CompletableFuture<?>[]::new);
+    return scheduler
+        .timeout(CompletableFuture.allOf(revoked), OrderlyStop.CLEANUP)
+        .handle((_, _) -> true);
+  }
+
+  /// The renewal behind a [dev.dcore.node.KeptLease].
+  public final class Lease {
+    private final KeyValues store;
+    private final long id;
+    private final Duration timeToLive;
+    private final Thread renewer;
+    private volatile long endNanos;
+    private volatile boolean revoked;
+
+    private Lease(KeyValues store, long id, Duration timeToLive, long askedNanos) {
+      this.store = store;
+      this.id = id;
+      this.timeToLive = timeToLive;
+      this.endNanos = askedNanos + timeToLive.toNanos();
+      this.renewer = scheduler.thread("dcore-lease", this::renew);
+    }
+
+    public long id() {
+      return id;
+    }
+
+    public boolean held() {
+      return !revoked && scheduler.nanoTime() - endNanos < 0;
+    }
+
+    public CompletableFuture<?> revoke() {
+      revoked = true;
+      stopRenewing();
+      try {
+        return store.revokeLease(id);
+      } catch (IllegalStateException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+
+    public void stopRenewing() {
+      renewed.remove(this);
+      renewer.interrupt();
+    }
+
+    private void renew() {
+      try {
+        while (held()) {
+          scheduler.sleep(timeToLive.dividedBy(PERIODS));
+          long asked = scheduler.nanoTime();
+          try {
+            store.keepAlive(id).get();
+            endNanos = asked + timeToLive.toNanos();
+          } catch (ExecutionException _) {
+            // The next attempt may be in time.
+          }
+        }
+      } catch (InterruptedException _) {
+        // The renewal is stopped.
+      } finally {
+        renewed.remove(this);
+      }
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.persistence.log.LogConfig;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.UserMachine;
+import dev.dcore.node.Group;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.NodeStore;
+import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.NodeContext;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The stores of a node, and which of them has what. Thread-safe.
+///
+/// | the node has | queues, topics, state machines ([#home]) | [#sharedKeyValues] |
+/// |---|---|---|
+/// | a group | the group | the group |
+/// | no group | its [own store][#own], a group of one | its own store |
+/// | a [coordinator][#useCoordinator] with keys | as above | the coordinator |
+public final class StoreFeature implements Feature {
+  private final NodeContext context;
+  private final String storageEngine;
+  private final boolean grouped;
+
+  /// Whether a state machine of the program takes the place of the group's keys and values.
+  private final boolean ownMachine;
+
+  private final KeyTimes times;
+  private final Replica replica;
+  private final Group home;
+  private final NodeStore own;
+  private final LocalStorePort port;
+  private final RenewedLeases leases;
+  private volatile String coordinator;
+  private volatile @Nullable KeyValues elsewhere;
+
+  /// @param group null for a node without one
+  /// @param storageEngine the name of what holds the replica's state
+  public StoreFeature(NodeContext context, @Nullable GroupConfig group, String storageEngine) {
+    this.context = context;
+    this.storageEngine = storageEngine;
+    this.grouped = group != null;
+    this.ownMachine = group != null && group.machine() instanceof UserMachine;
+    this.coordinator = grouped ? "raft" : "gossip";
+    this.times = new KeyTimes(context.dataDirectory());
+    this.replica = new Replica(context, "", grouped ? _ -> {} : this::onOwnWrite);
+    this.home = Handles.make().group(replica);
+    Group alone =
+        grouped
+            ? Handles.make()
+                .group(new Replica(context, "this node's store is the one of its group", _ -> {}))
+            : home;
+    this.own = Handles.make().nodeStore(context, alone);
+    this.port = new LocalStorePort(replica);
+    this.leases = new RenewedLeases(context.scheduler());
+  }
+
+  private void onOwnWrite(long revision) {
+    times.written(revision, context.scheduler().currentMillis());
+  }
+
+  /// The node's group, or else the group of this node alone.
+  public Group home() {
+    return home;
+  }
+
+  /// The replica of [#home].
+  public Replica homeReplica() {
+    return replica;
+  }
+
+  /// The state machines of [#home].
+  public LocalStorePort port() {
+    return port;
+  }
+
+  public Optional<Group> group() {
+    return grouped ? Optional.of(home) : Optional.empty();
+  }
+
+  /// @throws IllegalStateException when the node has no group
+  public Group replicated() {
+    if (!grouped) {
+      throw new IllegalStateException(
+          context.name() + " has no replicated store: start it with NodeBuilder.expect or voters");
+    }
+    return home;
+  }
+
+  /// [#home], unless that is an own store that was never used: any request would create it.
+  public Optional<Group> replica() {
+    return grouped || Files.exists(context.dataDirectory().resolve(LogConfig.DEFAULT.directory()))
+        ? Optional.of(home)
+        : Optional.empty();
+  }
+
+  /// The store that is not replicated. In a group it refuses all requests.
+  public NodeStore own() {
+    return own;
+  }
+
+  /// When the keys of [#own] were written.
+  public KeyTimes ownTimes() {
+    return times;
+  }
+
+  public String storageEngine() {
+    return storageEngine;
+  }
+
+  /// Called once, while the node starts.
+  ///
+  /// @param keys null for a coordinator that keeps none
+  public void useCoordinator(String name, @Nullable KvStore keys) {
+    coordinator = name;
+    elsewhere = keys == null ? null : Handles.make().keyValues(keys, context.scheduler());
+  }
+
+  /// The name of the system that keeps what the nodes share.
+  public String coordinator() {
+    return coordinator;
+  }
+
+  /// Whether other nodes have the same [#sharedKeyValues].
+  public boolean sharesKeyValues() {
+    return elsewhere != null || grouped;
+  }
+
+  /// False when the group replicates a state machine of the program in place of keys and values.
+  public boolean hasKeyValues() {
+    return elsewhere != null || !ownMachine;
+  }
+
+  public KeyValues sharedKeyValues() {
+    KeyValues there = elsewhere;
+    return there == null ? home.keyValues() : there;
+  }
+
+  /// Connects to what has [#sharedKeyValues].
+  public KvStore connectShared() {
+    KeyValues there = elsewhere;
+    return there == null ? home.connect() : there.store();
+  }
+
+  /// [#sharedKeyValues] as texts.
+  ///
+  /// @throws IllegalStateException when the node shares none
+  public TextKeyValues keyValues() {
+    return Handles.make()
+        .textKeyValues(sharesKeyValues() ? sharedKeyValues() : replicated().keyValues(), leases);
+  }
+
+  /// Revokes the leases of [#keyValues], as [RenewedLeases#revokeAll]. Whoever holds the connection
+  /// to a coordinator calls this before closing it.
+  public CompletableFuture<?> revokeLeases() {
+    return leases.revokeAll();
+  }
+
+  /// Members that share keys at a coordinator expect to share jobs and messages too. Without a
+  /// group they do not, so a node takes no new ones; those that it has can still be taken.
+  ///
+  /// @return one sentence, or empty when the node takes them
+  public String whyNotShared() {
+    if (grouped
+        || elsewhere == null
+        || context.members().stream().filter(each -> each.state() != MemberState.LEFT).count()
+            <= 1) {
+      return "";
+    }
+    return ("%s keeps no queues and topics, so other members would never get this from %s: let"
+            + " workers and subscribers finish, then start all agents with empty directories"
+            + " and --expect beside --coordinator (NodeBuilder.expect); for `dcore up`, delete"
+            + " the folders n1, n2, … after `dcore down`")
+        .formatted(coordinator, context.name());
+  }
+}

@@ -1,0 +1,197 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.KeyChange;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.Watch;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Turns the notices of a prefix into a snapshot of its keys and the changes after it. Thread-safe.
+///
+/// The keys are read in pages, with writes in between. So each page has a revision of its own, and
+/// a change is skipped when the page of its key already contains it.
+public final class TextWatch implements Watch<KeyChange> {
+  private static final int PAGE = 1_000;
+
+  /// @param revisions of the pages, by the key after which each begins
+  private record Listing(SortedMap<String, String> keys, NavigableMap<byte[], Long> revisions) {
+    boolean contains(KvItem change) {
+      return change.revision()
+          <= Objects.requireNonNull(revisions.lowerEntry(change.key())).getValue();
+    }
+
+    boolean containsAllUpTo(long revision) {
+      return revisions.values().stream().allMatch(page -> revision <= page);
+    }
+  }
+
+  private final KeyValues store;
+  private final byte[] prefix;
+  private final Watch<WatchNotice> notices;
+  private final Scheduler scheduler;
+  private volatile CompletableFuture<Listing> reading;
+
+  // The fields below are guarded by the lock.
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Backoff backoff;
+  private final Deque<KeyChange> ready = new ArrayDeque<>();
+
+  /// Null while the keys are being read.
+  private @Nullable Listing listed;
+
+  /// @param notices of the prefix; they have begun already, so none is lost during the first read
+  public TextWatch(
+      KeyValues store, byte[] prefix, Watch<WatchNotice> notices, Scheduler scheduler) {
+    this.store = store;
+    this.prefix = prefix;
+    this.notices = notices;
+    this.scheduler = scheduler;
+    this.backoff = scheduler.backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+    this.reading = scheduler.supply(this::list);
+  }
+
+  /// Done when the first snapshot is read. Call it before the first poll.
+  public CompletableFuture<?> firstRead() {
+    return reading;
+  }
+
+  @Override
+  public @Nullable KeyChange poll(Duration timeout) throws InterruptedException {
+    long begun = scheduler.nanoTime();
+    long nanos = TimeUnit.NANOSECONDS.convert(timeout);
+    if (!lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
+      return null;
+    }
+    try {
+      while (ready.isEmpty()) {
+        long left = Math.max(0, nanos - (scheduler.nanoTime() - begun));
+        if (!(listed == null ? awaitListing(left) : awaitNotice(listed, left))) {
+          return null;
+        }
+      }
+      return ready.poll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean isClosed() {
+    return notices.isClosed();
+  }
+
+  @Override
+  public void close() {
+    notices.close();
+    reading.cancel(false);
+  }
+
+  /// @return false when the time is over, or the watch has ended
+  private boolean awaitNotice(Listing known, long nanos) throws InterruptedException {
+    switch (notices.poll(Duration.ofNanos(nanos))) {
+      case null -> {
+        return false;
+      }
+      case WatchNotice.Events(long _, List<KvEvent> events) ->
+          events.stream()
+              .filter(each -> !known.contains(each.item()))
+              .map(TextWatch::change)
+              .forEach(ready::add);
+      case WatchNotice.Resync(long revision) -> {
+        if (!known.containsAllUpTo(revision)) {
+          readAfter(Duration.ZERO);
+        }
+      }
+    }
+    return true;
+  }
+
+  /// @return false when the time is over, or the watch has ended
+  private boolean awaitListing(long nanos) throws InterruptedException {
+    try {
+      Listing read = reading.get(nanos, TimeUnit.NANOSECONDS);
+      ready.add(new KeyChange.Snapshot(read.keys()));
+      listed = new Listing(new TreeMap<>(), read.revisions()); // The values are not needed again.
+      backoff.reset();
+      return true;
+    } catch (TimeoutException | CancellationException _) {
+      return false;
+    } catch (ExecutionException e) {
+      if (Failures.causeOf(e) instanceof Coded failed
+          && (failed.code().retryable() || failed.code().indeterminate())) {
+        readAfter(backoff.next());
+        return true;
+      }
+      if (!isClosed()) {
+        LoggerFactory.getLogger(TextWatch.class)
+            .warn("a watch of keys ends: {}", Failures.lineOf(Failures.causeOf(e)));
+      }
+      notices.close();
+      return false;
+    }
+  }
+
+  private void readAfter(Duration pause) {
+    listed = null;
+    reading =
+        scheduler.supply(
+            () -> {
+              scheduler.sleep(pause);
+              return list();
+            });
+    if (isClosed()) {
+      reading.cancel(false);
+    }
+  }
+
+  private Listing list() {
+    Listing all = new Listing(new TreeMap<>(), new TreeMap<>(Arrays::compareUnsigned));
+    byte @Nullable [] after = null;
+    KvAnswer.Found page;
+    do {
+      page = store.list(prefix, after, PAGE, ReadLevel.LINEARIZABLE).join();
+      all.revisions().put(after == null ? new byte[0] : after, page.revision());
+      for (KvItem item : page.items()) {
+        all.keys().put(text(item.key()), text(item.value()));
+        after = item.key();
+      }
+    } while (page.more());
+    return all;
+  }
+
+  private static KeyChange change(KvEvent event) {
+    KvItem item = event.item();
+    return event.deleted()
+        ? new KeyChange.Deleted(text(item.key()), item.revision())
+        : new KeyChange.Put(text(item.key()), text(item.value()), item.revision());
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}

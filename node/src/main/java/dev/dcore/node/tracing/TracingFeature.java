@@ -1,0 +1,195 @@
+package dev.dcore.node.tracing;
+
+import dev.dcore.node.Messages;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.WriteTrace;
+import dev.dcore.node.WriteTrace.Part;
+import dev.dcore.node.WriteTraces.Caller;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Assembles the traces of [dev.dcore.node.WriteTraces] from the times of all replicas.
+/// Thread-safe.
+public final class TracingFeature implements Feature {
+  private static final Logger LOG = LoggerFactory.getLogger(TracingFeature.class);
+
+  private static final int SLOWEST = 20;
+  private static final Duration SLOW_FOR = Duration.ofMinutes(10);
+  private static final long BAR_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// A write that is only slow is left out when so many wait: a stalled store makes all slow.
+  private static final int SLOW_WAITING_MAX = 256;
+
+  private record Listener(double share, Consumer<WriteTrace> told) {
+    boolean wants(@Nullable Caller caller, Scheduler scheduler) {
+      return (caller != null && caller.wants()) || scheduler.random().nextDouble() < share;
+    }
+
+    void tell(WriteTrace trace) {
+      try {
+        told.accept(trace);
+      } catch (RuntimeException | Error e) {
+        LOG.warn("a listener of write traces failed", e);
+      }
+    }
+  }
+
+  /// A write that is over, and is to be explained.
+  private record Write(
+      long began,
+      long took,
+      @Nullable Caller caller,
+      long position,
+      boolean slow,
+      List<Listener> told) {}
+
+  private final NodeContext context;
+  private final ReplicaTimes replicas;
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+  // Guarded by this.
+  private final List<Write> waiting = new ArrayList<>();
+  private int onlySlow;
+  private boolean collecting;
+
+  /// The slowest first. Guarded by itself.
+  private final List<WriteTrace> slowest = new ArrayList<>();
+
+  /// A write that took less is not among the slowest, but for one a minute: with that the slowest
+  /// of long ago are forgotten.
+  private volatile long slowNanos;
+
+  private volatile long keptNanos;
+
+  /// @param times has seen the node's trace events from its first step on
+  public TracingFeature(
+      NodeContext context, StoreFeature store, Messages messages, EntryTimes times) {
+    this.context = context;
+    this.replicas = new ReplicaTimes(context, store.home(), messages, times);
+    store.homeReplica().observeWrites(this::begin);
+  }
+
+  /// The slowest writes of the last ten minutes that this node was asked for, the slowest first.
+  public List<WriteTrace> slowest() {
+    synchronized (slowest) {
+      forget();
+      return List.copyOf(slowest);
+    }
+  }
+
+  /// As [dev.dcore.node.WriteTraces#subscribe].
+  public Subscription subscribe(double share, Consumer<WriteTrace> told) {
+    Listener listener = new Listener(share, told);
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  private LongConsumer begin() {
+    long began = context.loopNanos();
+    Caller caller = TraceContext.current();
+    return position -> onEnded(began, caller, position);
+  }
+
+  private void onEnded(long began, @Nullable Caller caller, long position) {
+    long now = context.loopNanos();
+    long took = now - began;
+    boolean slow = took > slowNanos || now - keptNanos > BAR_NANOS;
+    List<Listener> told = List.of();
+    for (Listener each : listeners) {
+      if (each.wants(caller, context.scheduler())) {
+        told = Stream.concat(told.stream(), Stream.of(each)).toList();
+      }
+    }
+    if (slow || !told.isEmpty()) {
+      add(new Write(began, took, caller, position, slow, told));
+    }
+  }
+
+  private synchronized void add(Write write) {
+    boolean wanted = !write.told.isEmpty() || onlySlow++ < SLOW_WAITING_MAX;
+    if (wanted && waiting.size() < ReplicaTimes.ASKED_MAX) {
+      waiting.add(write);
+    }
+    if (!collecting) {
+      collecting = true;
+      context.scheduler().execute(this::collect);
+    }
+  }
+
+  /// When there are none, the next write begins another collection.
+  private synchronized List<Write> take() {
+    List<Write> taken = List.copyOf(waiting);
+    waiting.clear();
+    onlySlow = 0;
+    collecting = !taken.isEmpty();
+    return taken;
+  }
+
+  private void collect() {
+    for (List<Write> writes = take(); !writes.isEmpty(); writes = take()) {
+      List<ReplicaTimes.Heard> heard =
+          replicas.hear(writes.stream().mapToLong(Write::position).toArray());
+      Instant zero = context.scheduler().now().minusNanos(context.loopNanos());
+      for (int i = 0; i < writes.size(); i++) {
+        Write write = writes.get(i);
+        WriteTrace trace = trace(write, zero, ReplicaTimes.parts(heard, i, write.began));
+        if (write.slow) {
+          keep(trace);
+        }
+        write.told.forEach(each -> each.tell(trace));
+      }
+    }
+  }
+
+  private void keep(WriteTrace trace) {
+    keptNanos = context.loopNanos();
+    synchronized (slowest) {
+      slowest.add(trace);
+      slowest.sort(Comparator.comparing(WriteTrace::took).reversed());
+      forget();
+      if (slowest.size() > SLOWEST) {
+        slowest.removeLast();
+      }
+      slowNanos = slowest.size() < SLOWEST ? 0 : slowest.getLast().took().toNanos();
+    }
+  }
+
+  private void forget() {
+    Instant oldest = context.scheduler().now().minus(SLOW_FOR);
+    if (slowest.removeIf(each -> each.at().isBefore(oldest))) {
+      slowNanos = 0;
+    }
+  }
+
+  /// @param zero of the node's clock, by the wall clock
+  private WriteTrace trace(Write write, Instant zero, List<Part> parts) {
+    Caller caller = write.caller;
+    return new WriteTrace(
+        caller == null ? random() + random() : caller.traceId(),
+        caller == null ? "" : caller.parentId(),
+        context.name(),
+        write.position,
+        zero.plusNanos(write.began),
+        Duration.ofNanos(write.took),
+        parts);
+  }
+
+  private String random() {
+    return HexFormat.of().toHexDigits(context.scheduler().random().nextLong() | 1);
+  }
+}
