@@ -4,6 +4,8 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -23,6 +25,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -55,7 +58,8 @@ final class EtcdCalls implements AutoCloseable {
   private static final String NO_ANSWER = "no answer in time";
   private static final String NO_USER = "etcdserver: user name is empty";
 
-  private static final int PAUSE_MILLIS = 100;
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(200);
   private static final int PROBE_MILLIS = 2_000;
 
   /// Room for the answer to the largest transaction, which has the former value of each key that it
@@ -145,7 +149,7 @@ final class EtcdCalls implements AutoCloseable {
       throws KvStoreFailed, StatusException, InterruptedException {
     if (System.nanoTime() - began() > CALL_NANOS) {
       Status late = Status.DEADLINE_EXCEEDED.withDescription(NO_ANSWER);
-      throw new KvStoreFailed(Failures.unreachable(servers, late), false);
+      throw new KvStoreFailed(ErrorCode.UNAVAILABLE, Failures.unreachable(servers, late));
     }
     return end(beginWrite(method, request));
   }
@@ -168,6 +172,7 @@ final class EtcdCalls implements AutoCloseable {
 
   /// Waits for the answer to a request, and sends it again while that is safe.
   <Q, A> A end(Attempt<Q, A> first) throws KvStoreFailed, StatusException, InterruptedException {
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (Attempt<Q, A> attempt = first; ; attempt = attempt.again()) {
       Status status;
       try {
@@ -188,12 +193,12 @@ final class EtcdCalls implements AutoCloseable {
         leave(attempt.connection);
       }
       if (outcome == Outcome.UNKNOWN && !first.repeatable) {
-        throw new KvStoreFailed(Failures.unknown(status), true);
+        throw new KvStoreFailed(ErrorCode.INDETERMINATE, Failures.unknown(status));
       }
       if (System.nanoTime() - first.began > AGAIN_NANOS) {
-        throw new KvStoreFailed(Failures.unreachable(servers, status), false);
+        throw new KvStoreFailed(ErrorCode.UNAVAILABLE, Failures.unreachable(servers, status));
       }
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(backoff.next());
     }
   }
 
@@ -297,7 +302,8 @@ final class EtcdCalls implements AutoCloseable {
       // Servers that ask for no password take any.
       if (!Outcome.sentence(e.getStatus()).equals("etcdserver: authentication is not enabled")) {
         throw new KvStoreFailed(
-            "etcd does not accept the user " + user + " or the password", false);
+            ErrorCode.UNAUTHENTICATED,
+            "etcd does not accept the user " + user + " or the password");
       }
     } finally {
       signingIn.unlock();

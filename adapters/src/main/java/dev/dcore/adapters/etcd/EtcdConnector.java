@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import io.grpc.StatusException;
 import io.grpc.netty.GrpcSslContexts;
@@ -37,7 +38,7 @@ public final class EtcdConnector implements KvConnector {
       throw e;
     } catch (StatusException e) {
       store.close();
-      throw new KvStoreFailed(Failures.refused(e.getStatus()), false);
+      throw Failures.refused(e.getStatus());
     }
   }
 
@@ -57,13 +58,14 @@ public final class EtcdConnector implements KvConnector {
       }
       return builder.build();
     } catch (IllegalArgumentException | IOException e) {
-      throw new KvStoreFailed("TLS cannot be used: " + e.getMessage(), false);
+      throw new KvStoreFailed(ErrorCode.INVALID_ARGUMENT, "TLS cannot be used: " + e.getMessage());
     }
   }
 
   private static File readable(Path file) throws KvStoreFailed {
     if (!Files.isReadable(file)) {
-      throw new KvStoreFailed("the file " + file + " is missing, or cannot be read", false);
+      throw new KvStoreFailed(
+          ErrorCode.INVALID_ARGUMENT, "the file " + file + " is missing, or cannot be read");
     }
     return file.toFile();
   }

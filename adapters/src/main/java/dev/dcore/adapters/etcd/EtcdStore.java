@@ -6,6 +6,8 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
 import dev.dcore.kernel.coordinators.WatchResume;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
@@ -108,9 +110,9 @@ final class EtcdStore implements KvStore {
     if (executor.isShutdown()) {
       return CompletableFuture.failedFuture(closed());
     }
-    String refusal = refusal(command);
+    Refusal refusal = refusal(command);
     if (!refusal.isEmpty()) {
-      return CompletableFuture.failedFuture(new KvStoreFailed(refusal, false));
+      return CompletableFuture.failedFuture(new KvStoreFailed(refusal.code(), refusal.sentence()));
     }
     if (command instanceof KvOp.Put put) {
       // The most frequent write needs its thread only when the answer is there.
@@ -132,10 +134,12 @@ final class EtcdStore implements KvStore {
 
   /// Why a command cannot be executed, or empty. Not of two commands at once, since [MemoryKeys] is
   /// confined to one thread.
-  private synchronized String refusal(KvMutation command) {
+  private synchronized Refusal refusal(KvMutation command) {
     return command instanceof KvMutation.Compact
-        ? "other programs may need etcd's history: compact it with etcdctl"
-        : limits.refusal(command);
+        ? new Refusal(
+            ErrorCode.UNSUPPORTED,
+            "other programs may need etcd's history: compact it with etcdctl")
+        : limits.codedRefusal(command);
   }
 
   private KvAnswer apply(KvMutation command)
@@ -191,7 +195,9 @@ final class EtcdStore implements KvStore {
           return new KvAnswer.Deleted(deleted.revision(), keys);
         }
       } catch (KvStoreFailed e) {
-        throw keys == 0 ? e : new KvStoreFailed(String.valueOf(e.getMessage()), true);
+        throw keys == 0
+            ? e
+            : new KvStoreFailed(ErrorCode.INDETERMINATE, String.valueOf(e.getMessage()));
       }
     }
   }
@@ -273,8 +279,8 @@ final class EtcdStore implements KvStore {
                 predecessor(range, revision, local);
             case KvQuery.Leases _ ->
                 throw new KvStoreFailed(
-                    "etcd has one list of leases for all its users: see `etcdctl lease list`",
-                    false);
+                    ErrorCode.UNSUPPORTED,
+                    "etcd has one list of leases for all its users: see `etcdctl lease list`");
           };
         });
   }
@@ -349,7 +355,7 @@ final class EtcdStore implements KvStore {
     try {
       return watch.next().get(OLDEST_SECONDS, TimeUnit.SECONDS).getFirst().revision();
     } catch (ExecutionException | TimeoutException e) {
-      throw new KvStoreFailed("the revision was compacted", false);
+      throw new KvStoreFailed(ErrorCode.COMPACTED, "the revision was compacted");
     } finally {
       watch.end();
     }
@@ -372,8 +378,8 @@ final class EtcdStore implements KvStore {
     int most = WatchLimits.DEFAULT.watchersMax();
     if (watches.size() >= most) {
       throw new KvStoreFailed(
-          "this program has " + most + " watches, the most that it may have; end one of them",
-          false);
+          ErrorCode.LIMIT_EXCEEDED,
+          "this program has " + most + " watches, the most that it may have; end one of them");
     }
     WatchResume resume = new WatchResume(from, WatchLimits.DEFAULT);
     EtcdWatch begun = new EtcdWatch(space, calls, executor, range, now, resume);
@@ -416,8 +422,7 @@ final class EtcdStore implements KvStore {
             try {
               answer.complete(ScopedValue.where(EtcdCalls.BEGAN, began).call(work::run));
             } catch (StatusException e) {
-              answer.completeExceptionally(
-                  new KvStoreFailed(Failures.refused(e.getStatus()), false));
+              answer.completeExceptionally(Failures.refused(e.getStatus()));
             } catch (InterruptedException _) {
               answer.completeExceptionally(closed());
             } catch (Exception e) {

@@ -191,7 +191,7 @@ final class EtcdWatch implements KvStore.Notices {
               long revision = calls.revision(range);
               step(tooLarge ? new Input.Forgotten(number, revision) : new Input.Broken(number));
             } catch (StatusException e) {
-              end(new KvStoreFailed(Failures.refused(e.getStatus()), false));
+              end(Failures.refused(e.getStatus()));
             } catch (KvStoreFailed _) {
               step(new Input.Broken(number));
             } catch (InterruptedException _) {

@@ -1,15 +1,41 @@
 package dev.dcore.adapters.etcd;
 
 import dev.dcore.io.coordinators.KvServers;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import io.grpc.Status;
 
-/// Failures of etcd and of connections to it, in sentences for people.
+/// Failures of etcd and of connections to it, as codes and sentences. etcd tells its own errors
+/// apart by their text only, as its clients do.
 final class Failures {
   private Failures() {}
 
   /// The server refuses a request.
-  static String refused(Status status) {
-    String why = Outcome.sentence(status);
+  static KvStoreFailed refused(Status status) {
+    return new KvStoreFailed(code(status), refusal(Outcome.sentence(status)));
+  }
+
+  private static ErrorCode code(Status status) {
+    return switch (status.getCode()) {
+      case INVALID_ARGUMENT ->
+          switch (Outcome.sentence(status)) {
+            case "etcdserver: user name is empty" -> ErrorCode.UNAUTHENTICATED;
+            case "etcdserver: request is too large",
+                "etcdserver: too many operations in txn request" ->
+                ErrorCode.LIMIT_EXCEEDED;
+            default -> ErrorCode.INVALID_ARGUMENT;
+          };
+      case UNAUTHENTICATED -> ErrorCode.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> ErrorCode.PERMISSION_DENIED;
+      case NOT_FOUND -> ErrorCode.NOT_FOUND;
+      case ALREADY_EXISTS -> ErrorCode.CONFLICT;
+      case RESOURCE_EXHAUSTED -> ErrorCode.LIMIT_EXCEEDED;
+      case UNIMPLEMENTED -> ErrorCode.UNSUPPORTED;
+      default -> ErrorCode.FAILED_PRECONDITION;
+    };
+  }
+
+  private static String refusal(String why) {
     return switch (why) {
       case "etcdserver: user name is empty" -> "etcd wants a user and a password";
       case "etcdserver: permission denied" -> "the user may not do this in etcd";

@@ -3,6 +3,7 @@ package dev.dcore.adapters.telemetry;
 import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.dcore.io.retry.Backoff;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +20,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +116,7 @@ final class Outbox implements AutoCloseable {
   }
 
   private void run() {
-    Duration backoff = shortestPause;
+    Backoff backoff = new Backoff(shortestPause, LONGEST_PAUSE);
     boolean away = false;
     try {
       for (Message next = first(); next != null; next = first()) {
@@ -127,18 +127,14 @@ final class Outbox implements AutoCloseable {
             warnings.accept("The collector " + next.to() + " answers again; " + lost());
           }
           away = false;
-          backoff = shortestPause;
+          backoff.reset();
         } else {
           if (!away) {
             warnings.accept(
                 "The collector " + next.to() + " takes nothing, which waits: " + retry.why());
           }
           away = true;
-          // The jitter keeps the agents of a cluster from returning at the same moment.
-          long nanos = backoff.toNanos();
-          pause.sleep(
-              retry.after().plusNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos)));
-          backoff = Duration.ofNanos(Math.min(2 * nanos, LONGEST_PAUSE.toNanos()));
+          pause.sleep(retry.after().plus(backoff.next()));
         }
       }
     } catch (InterruptedException _) {

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,7 +94,8 @@ final class Call {
       throw unanswered();
     } catch (KeeperException.SessionExpiredException _) {
       // The client says so also of what it had sent, when it closes or gives up its session.
-      throw new KvStoreFailed("the session ended before ZooKeeper answered", true);
+      throw new KvStoreFailed(
+          ErrorCode.INDETERMINATE, "the session ended before ZooKeeper answered");
     }
   }
 
@@ -104,7 +106,8 @@ final class Call {
 
   /// The failure of a write that may have been executed.
   static KvStoreFailed unanswered() {
-    return new KvStoreFailed("the connection to ZooKeeper broke before it answered", true);
+    return new KvStoreFailed(
+        ErrorCode.INDETERMINATE, "the connection to ZooKeeper broke before it answered");
   }
 
   // ----------------------------------------------------------------------------------------- reads
@@ -309,9 +312,9 @@ final class Call {
       }
       if (before.getNumChildren() > CHILDREN_MAX) {
         throw new KvStoreFailed(
+            ErrorCode.LIMIT_EXCEEDED,
             "%s has %d keys and directories; ZooKeeper can list %d: use more directories"
-                .formatted(directory, before.getNumChildren(), CHILDREN_MAX),
-            false);
+                .formatted(directory, before.getNumChildren(), CHILDREN_MAX));
       }
       Stat stat = new Stat();
       return new Listing(repeat(client -> client.getChildren(directory, false, stat)), stat);
@@ -512,7 +515,7 @@ final class Call {
 
   /// The failure of a command of which a part was executed.
   static KvStoreFailed halfDone(KvStoreFailed failed) {
-    return new KvStoreFailed(String.valueOf(failed.getMessage()), true);
+    return new KvStoreFailed(ErrorCode.INDETERMINATE, String.valueOf(failed.getMessage()));
   }
 
   // --------------------------------------------------------------------------------------- watches
@@ -545,12 +548,18 @@ final class Call {
   }
 
   private KvStoreFailed failed(KeeperException e) {
-    return new KvStoreFailed(
-        e instanceof KeeperException.NoAuthException
-            ? ensemble.refusal(space.root())
-            : e instanceof KeeperException.UnimplementedException
-                ? "this ZooKeeper is too old: the servers need version 3.6 or later"
-                : "ZooKeeper refused it: " + e.getMessage(),
-        false);
+    return switch (e) {
+      case KeeperException.NoAuthException _ ->
+          new KvStoreFailed(ErrorCode.PERMISSION_DENIED, ensemble.refusal(space.root()));
+      case KeeperException.UnimplementedException _ ->
+          new KvStoreFailed(
+              ErrorCode.UNSUPPORTED,
+              "this ZooKeeper is too old: the servers need version 3.6 or later");
+      case KeeperException.QuotaExceededException _ ->
+          new KvStoreFailed(ErrorCode.STORE_FULL, "ZooKeeper refused it: " + e.getMessage());
+      default ->
+          new KvStoreFailed(
+              ErrorCode.FAILED_PRECONDITION, "ZooKeeper refused it: " + e.getMessage());
+    };
   }
 }

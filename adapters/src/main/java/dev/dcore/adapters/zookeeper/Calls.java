@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,8 @@ final class Calls implements AutoCloseable {
         call -> {
           if (room.getQueueLength() > WAITING_MAX
               || !room.tryAcquire(Call.BEGIN_NANOS, TimeUnit.NANOSECONDS)) {
-            throw new KvStoreFailed("too many calls of this program wait for ZooKeeper", false);
+            throw new KvStoreFailed(
+                ErrorCode.OVERLOADED, "too many calls of this program wait for ZooKeeper");
           }
           return withRoom(task, call);
         });
@@ -90,7 +92,8 @@ final class Calls implements AutoCloseable {
         sent.forEach(
             (call, answer) -> {
               if (call.isOverdue() && sent.remove(call) != null) {
-                KvStoreFailed late = new KvStoreFailed("ZooKeeper did not answer in time", true);
+                KvStoreFailed late =
+                    new KvStoreFailed(ErrorCode.INDETERMINATE, "ZooKeeper did not answer in time");
                 Thread.startVirtualThread(() -> answer.completeExceptionally(late));
               }
             });

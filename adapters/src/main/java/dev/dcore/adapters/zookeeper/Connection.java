@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -91,10 +92,10 @@ final class Connection implements AutoCloseable {
       long left = untilNanos - System.nanoTime();
       if (left <= 0) {
         throw new KvStoreFailed(
+            connected ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
             connected
                 ? "ZooKeeper did not get it done in time"
-                : "no ZooKeeper server answers at " + ensemble,
-            false);
+                : "no ZooKeeper server answers at " + ensemble);
       }
       ZooKeeper current = client;
       if (connected && current != null) {

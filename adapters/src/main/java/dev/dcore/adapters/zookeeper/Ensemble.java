@@ -3,6 +3,7 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,8 @@ final class Ensemble {
         config.setProperty(names.getSslKeystorePasswdProperty(), own.password());
       }
     } catch (IOException e) {
-      throw new KvStoreFailed("the certificate cannot be used: " + e.getMessage(), false);
+      throw new KvStoreFailed(
+          ErrorCode.INVALID_ARGUMENT, "the certificate cannot be used: " + e.getMessage());
     }
   }
 
@@ -117,7 +119,8 @@ final class Ensemble {
       return opened;
     } catch (IOException | IllegalArgumentException e) {
       throw new KvStoreFailed(
-          "these are no servers (HOST:PORT): " + servers + " (" + e.getMessage() + ")", false);
+          ErrorCode.INVALID_ARGUMENT,
+          "these are no servers (HOST:PORT): " + servers + " (" + e.getMessage() + ")");
     }
   }
 

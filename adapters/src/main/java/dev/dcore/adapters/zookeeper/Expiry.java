@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.retry.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -122,14 +123,16 @@ final class Expiry implements AutoCloseable {
   }
 
   private void run() {
+    Backoff backoff = new Backoff(RETRY.dividedBy(4), RETRY);
     try {
       while (true) {
         try {
           step();
+          backoff.reset();
           Thread.sleep(PAUSE);
         } catch (KvStoreFailed _) {
           onReturn();
-          Thread.sleep(RETRY);
+          Thread.sleep(backoff.next());
         }
       }
     } catch (InterruptedException | IllegalStateException _) {

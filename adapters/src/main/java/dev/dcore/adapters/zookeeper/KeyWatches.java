@@ -2,6 +2,8 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStore.Notices;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;
@@ -10,6 +12,7 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.store.Watcher;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -40,7 +43,8 @@ final class KeyWatches {
 
   private static final int TOGETHER = 64;
   private static final int TAKEN_MAX = 1_024;
-  private static final long PAUSE_MILLIS = 500;
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
   private static final Comparator<KvItem> IN_ORDER =
       Comparator.comparingLong(KvItem::revision)
@@ -76,8 +80,8 @@ final class KeyWatches {
   Notices begin(KvWatch asked, Call call) throws KvStoreFailed, InterruptedException {
     if (watches.size() >= LIMITS.watchersMax()) {
       throw new KvStoreFailed(
-          "this program has " + LIMITS.watchersMax() + " watches, the most that it can have",
-          false);
+          ErrorCode.LIMIT_EXCEEDED,
+          "this program has " + LIMITS.watchersMax() + " watches, the most that it can have");
     }
     Watch watch = new Watch(asked.range());
     watches.add(watch); // From now on it takes changes.
@@ -174,6 +178,7 @@ final class KeyWatches {
 
     /// Reads what was changed, until there is nothing more.
     private void work() {
+      Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
       try {
         while (true) {
           boolean again;
@@ -196,11 +201,12 @@ final class KeyWatches {
             } else {
               tell(read(nodes, call));
             }
+            backoff.reset();
           } catch (KvStoreFailed _) {
             synchronized (this) {
               missed = true;
             }
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(backoff.next());
           }
         }
       } catch (InterruptedException _) {

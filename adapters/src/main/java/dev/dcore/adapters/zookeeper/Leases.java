@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.Lease;
@@ -66,9 +67,9 @@ final class Leases {
       Node all = now.nodes().getFirst();
       if (all != null && all.stat().getNumChildren() >= LEASES_MAX) {
         throw new KvStoreFailed(
+            ErrorCode.LIMIT_EXCEEDED,
             "the cluster has %d leases, the limit with ZooKeeper: let keys share a lease"
-                .formatted(LEASES_MAX),
-            false);
+                .formatted(LEASES_MAX));
       }
       long id = now.revision();
       List<Op> steps =

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -61,12 +62,14 @@ final class Reading {
 
   private static void requireUnchanged(long changed, long since, long now) throws KvStoreFailed {
     if (since > now) {
-      throw new KvStoreFailed("revision " + since + " does not exist yet; this is " + now, false);
+      throw new KvStoreFailed(
+          ErrorCode.FAILED_PRECONDITION,
+          "revision " + since + " does not exist yet; this is " + now);
     }
     if (changed > since) {
       throw new KvStoreFailed(
-          "ZooKeeper keeps no earlier values, and there were changes since revision " + since,
-          false);
+          ErrorCode.COMPACTED,
+          "ZooKeeper keeps no earlier values, and there were changes since revision " + since);
     }
   }
 

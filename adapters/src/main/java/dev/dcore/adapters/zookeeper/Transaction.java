@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -95,7 +96,8 @@ final class Transaction {
             .filter(step -> step instanceof KvOp.Get || step instanceof KvOp.Scan)
             .count();
     if (reads != 0 && reads != steps.size()) {
-      throw new KvStoreFailed("a transaction of ZooKeeper cannot write and read", false);
+      throw new KvStoreFailed(
+          ErrorCode.UNSUPPORTED, "a transaction of ZooKeeper cannot write and read");
     }
     return reads == 0 && !steps.isEmpty();
   }
@@ -134,8 +136,8 @@ final class Transaction {
 
   private static KvStoreFailed tooLarge() {
     return new KvStoreFailed(
-        "the command has more than " + Call.REQUEST_BYTES_MAX + " bytes, the most for ZooKeeper",
-        false);
+        ErrorCode.LIMIT_EXCEEDED,
+        "the command has more than " + Call.REQUEST_BYTES_MAX + " bytes, the most for ZooKeeper");
   }
 
   private void add(byte[] key, Set<String> paths) {
@@ -147,8 +149,8 @@ final class Transaction {
     long slashes = IntStream.range(0, key.length).filter(at -> key[at] == '/').count();
     if (slashes > SLASHES_MAX) {
       throw new KvStoreFailed(
-          "the key has %d slashes; with ZooKeeper the limit is %d".formatted(slashes, SLASHES_MAX),
-          false);
+          ErrorCode.LIMIT_EXCEEDED,
+          "the key has %d slashes; with ZooKeeper the limit is %d".formatted(slashes, SLASHES_MAX));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvMutation;
@@ -33,7 +34,8 @@ final class Writing {
       case KvMutation.PutForTime put -> put(put);
       case KvMutation.GrantLease(long lease, long ttl) -> {
         if (lease != 0) {
-          throw new KvStoreFailed("ZooKeeper numbers leases by itself: ask for lease 0", false);
+          throw new KvStoreFailed(
+              ErrorCode.UNSUPPORTED, "ZooKeeper numbers leases by itself: ask for lease 0");
         }
         yield leases.grant(ttl, false, call);
       }
@@ -42,9 +44,10 @@ final class Writing {
           leases.revoke(lease, keys, call);
       case KvMutation.DeletePart part -> delete(part);
       case KvMutation.ExpireLease _ ->
-          throw new KvStoreFailed("ZooKeeper ends leases itself", false);
+          throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "ZooKeeper ends leases itself");
       case KvMutation.Compact _ ->
-          throw new KvStoreFailed("ZooKeeper keeps no replaced values to forget", false);
+          throw new KvStoreFailed(
+              ErrorCode.UNSUPPORTED, "ZooKeeper keeps no replaced values to forget");
     };
   }
 

@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
@@ -88,14 +89,14 @@ final class ZooKeeperStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    String refusal;
+    Refusal refusal;
     synchronized (rules) {
-      refusal = rules.refusal(command);
+      refusal = rules.codedRefusal(command);
     }
     if (!refusal.isEmpty()) {
       return calls.start(
           _ -> {
-            throw new KvStoreFailed(refusal, false);
+            throw new KvStoreFailed(refusal.code(), refusal.sentence());
           });
     }
     Calls.Task<KvAnswer> whole = call -> new Writing(call, space, leases).execute(command);

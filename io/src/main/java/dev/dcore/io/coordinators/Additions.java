@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
@@ -139,7 +140,8 @@ final class Additions {
     try {
       return Long.parseLong(Names.text(item.value()));
     } catch (NumberFormatException _) {
-      throw new KvStoreFailed("the key " + Names.text(item.key()) + " holds no number", false);
+      throw new KvStoreFailed(
+          ErrorCode.FAILED_PRECONDITION, "the key " + Names.text(item.key()) + " holds no number");
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -26,7 +27,11 @@ import java.util.concurrent.CompletableFuture;
 public final class Barrier {
   private static final byte[] OPEN = {};
   private static final byte[] RESET = Bytes.utf8("reset");
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(300);
+
+  /// An attempt that fails within this time was refused, and has not waited for the store.
+  private static final long AT_ONCE_NANOS = Duration.ofMillis(200).toNanos();
 
   /// Attempts in a row that fail at once: for longer than a change of leaders takes.
   private static final int REFUSALS_MAX = 100;
@@ -53,6 +58,7 @@ public final class Barrier {
     String call = parties + " " + UUID.randomUUID();
     long round = -1;
     int refusals = 0;
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       long began = System.nanoTime();
       try {
@@ -67,11 +73,11 @@ public final class Barrier {
         }
       } catch (KvStoreFailed e) {
         long now = System.nanoTime();
-        refusals = now - began < PAUSE.toNanos() ? refusals + 1 : 0;
+        refusals = now - began < AT_ONCE_NANOS ? refusals + 1 : 0;
         if (e instanceof NotGranted || now >= end || refusals > REFUSALS_MAX) {
           throw e;
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(backoff.next());
       }
     }
   }

@@ -1,8 +1,10 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.TokenBase;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -32,7 +34,8 @@ public final class Lock {
   /// The first wait in the program for a lock that is free after the caller's time is over.
   private static final long FREE_NANOS = 20_000_000L;
 
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(50);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(400);
 
   /// Follows the number of permits in the key of a semaphore's contender.
   static final String OF_PERMITS = "of";
@@ -183,6 +186,7 @@ public final class Lock {
   }
 
   private List<KvItem> holders(long end) throws NotGranted, InterruptedException {
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       try {
         return StoreCalls.list(loop.store(), Bytes.utf8(queue.all));
@@ -190,7 +194,7 @@ public final class Lock {
         if (System.nanoTime() >= end) {
           throw unanswered(String.valueOf(e.getMessage()));
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(backoff.next());
       }
     }
   }
@@ -241,7 +245,7 @@ public final class Lock {
       Grant grant = new Grant(loop, session, own, StoreCalls.await(own.held));
       granted = grant.held();
       if (!granted) {
-        throw new KvStoreFailed("the session has ended", false);
+        throw new KvStoreFailed(ErrorCode.UNAVAILABLE, "the session has ended");
       }
       return grant;
     } finally {

@@ -2,6 +2,8 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.Companion;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
@@ -64,11 +66,11 @@ public final class MemoryStore implements KvStore {
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
     return run(
         answer -> {
-          String refusal = memory.keys.refusal(command);
+          Refusal refusal = memory.keys.codedRefusal(command);
           if (refusal.isEmpty()) {
             answer.complete(memory.keys.execute(System.nanoTime(), command));
           } else {
-            answer.completeExceptionally(new KvStoreFailed(refusal, false));
+            answer.completeExceptionally(new KvStoreFailed(refusal.code(), refusal.sentence()));
           }
         });
   }
@@ -93,7 +95,7 @@ public final class MemoryStore implements KvStore {
             memory.watches.put(begun.id, begun);
             answer.complete(begun);
           } else {
-            answer.completeExceptionally(new KvStoreFailed(refusal, false));
+            answer.completeExceptionally(new KvStoreFailed(ErrorCode.LIMIT_EXCEEDED, refusal));
           }
         });
   }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.ReadLevel;
@@ -94,7 +95,7 @@ final class ProtocolRunner {
 
   void end(String reason) {
     ended.complete(reason);
-    held.completeExceptionally(new KvStoreFailed(reason, false));
+    held.completeExceptionally(new KvStoreFailed(ErrorCode.UNAVAILABLE, reason));
     looked.complete(false);
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -28,7 +29,7 @@ public final class StoreCalls {
       throws KvStoreFailed, InterruptedException {
     KvAnswer given = await(answer);
     if (given instanceof KvAnswer.Failed failed) {
-      throw new KvStoreFailed(failed.message(), false);
+      throw new KvStoreFailed(failed.failure().code(), failed.message());
     }
     return type.cast(given);
   }
@@ -44,7 +45,7 @@ public final class StoreCalls {
     } catch (TimeoutException _) {
       String why = trouble.get();
       throw new KvStoreFailed(
-          "the store does not answer" + (why.isEmpty() ? "" : ": " + why), false);
+          ErrorCode.UNAVAILABLE, "the store does not answer" + (why.isEmpty() ? "" : ": " + why));
     } catch (ExecutionException _) {
       return await(answer);
     }
@@ -66,7 +67,8 @@ public final class StoreCalls {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof KvStoreFailed known
         ? known
-        : new KvStoreFailed(cause == null ? "" : String.valueOf(cause.getMessage()), true);
+        : new KvStoreFailed(
+            ErrorCode.INDETERMINATE, cause == null ? "" : String.valueOf(cause.getMessage()));
   }
 
   /// A key as it is now, or empty when there is none.

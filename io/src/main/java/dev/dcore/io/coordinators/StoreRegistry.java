@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 final class StoreRegistry implements Registry {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRegistry.class);
 
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
   private final SessionLoop loop;
@@ -82,13 +84,14 @@ final class StoreRegistry implements Registry {
   }
 
   private void putAgain() {
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     try {
       while (!loop.isClosed()) {
         try {
           keep(put());
           return;
         } catch (KvStoreFailed _) {
-          Thread.sleep(PAUSE);
+          Thread.sleep(backoff.next());
         }
       }
     } catch (InterruptedException _) {
@@ -137,6 +140,7 @@ final class StoreRegistry implements Registry {
 
   private void pump(Consumer<List<Participant>> listener, AtomicBoolean wanted) {
     KvWatch watch = new KvWatch(KeyRange.ofPrefix(Bytes.utf8(prefix)), 0);
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     try {
       while (!loop.isClosed()) {
         try {
@@ -152,14 +156,15 @@ final class StoreRegistry implements Registry {
               if (next.isCompletedExceptionally()) {
                 break;
               }
+              backoff.reset();
             }
           } finally {
             notices.end();
           }
         } catch (KvStoreFailed | IllegalStateException _) {
-          // It is tried again.
+          // Retried below.
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(backoff.next());
       }
     } catch (InterruptedException _) {
       // It was ended.
