@@ -1,12 +1,14 @@
 package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
+import java.util.List;
 
 /// Calls the hidden constructors of this package. [Handles] loads it by name.
 final class HandleFactory extends Handles {
@@ -38,5 +40,10 @@ final class HandleFactory extends Handles {
   @Override
   public NodeStore nodeStore(NodeContext context, Group alone) {
     return new NodeStore(context, alone);
+  }
+
+  @Override
+  public List<Feature> features(Node node) {
+    return node.features.all();
   }
 }

@@ -82,7 +82,7 @@ public final class Node implements AutoCloseable {
   private final NodeLoop loop;
   private final ResponseRouter deliveries;
   private final NodeContext context;
-  private final Features features;
+  final Features features;
   private final Cluster cluster;
   private final StoreFeature store;
   private final Messages messages;

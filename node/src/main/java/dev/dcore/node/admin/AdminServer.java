@@ -7,6 +7,10 @@ import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
+import dev.dcore.node.api.OpenApi;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -100,6 +104,13 @@ public final class AdminServer implements AutoCloseable {
     AccessRoutes _ = new AccessRoutes(access, routes);
     DashboardRoutes _ = new DashboardRoutes(node, routes, access);
     SUBJECTS.forEach(each -> each.register(node, routes));
+    for (Feature feature : Handles.make().features(node)) {
+      if (feature instanceof Served served) {
+        String in = feature.getClass().getPackageName();
+        served.serve(routes.server(in.substring(in.lastIndexOf('.') + 1)));
+      }
+    }
+    routes.server().respond(OpenApi.DOCUMENT, (_, _) -> Routes.json(routes.openApi()));
     more.forEach(each -> each.register(node, routes));
     return routes;
   }

@@ -12,6 +12,7 @@ import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import dev.dcore.node.WriteTraces;
 import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.OpenApi;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
@@ -66,6 +67,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
   private final AgentMetrics metrics;
   private final InFlight inFlight;
   private final Map<String, Map<String, Route>> byPath = new LinkedHashMap<>();
+  private final Map<Endpoint<?, ?>, String> declared = new LinkedHashMap<>();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
   Routes(Access access, AuditLog audit, AgentFacts facts, AgentMetrics metrics, InFlight inFlight) {
@@ -162,9 +164,23 @@ public final class Routes implements RequestHandler, AutoCloseable {
     return route;
   }
 
-  /// Adds routes by their declarations.
+  /// Adds routes of the agent as a whole by their declarations.
   Server server() {
-    return new Server(this, this::add);
+    return server("agent");
+  }
+
+  /// @param subject the feature that the reference lists them under
+  Server server(String subject) {
+    return new Server(
+        this,
+        (endpoint, handler) -> {
+          declared.put(endpoint, subject);
+          add(endpoint, handler);
+        });
+  }
+
+  JsonObject openApi() {
+    return OpenApi.of(declared);
   }
 
   private void add(Endpoint<?, ?> endpoint, BodyHandler handler) {

@@ -5,11 +5,13 @@ import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
+import dev.dcore.node.Node;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
+import java.util.List;
 
 /// The constructors of the public handles and exceptions. These types are in the exported root
 /// package and hide their constructors from users, so features and the client make them here.
@@ -47,4 +49,7 @@ public abstract class Handles {
   public abstract Group group(Replica replica);
 
   public abstract NodeStore nodeStore(NodeContext context, Group alone);
+
+  /// The features of a node, in the order in which they start.
+  public abstract List<Feature> features(Node node);
 }
