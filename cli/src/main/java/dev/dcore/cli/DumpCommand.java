@@ -13,6 +13,12 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.MembersApi.OfMember;
+import dev.dcore.node.members.MembersApi.Verdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -100,14 +106,14 @@ final class DumpCommand extends AskingCommand {
 
   private static Map<String, String> routes() {
     Map<String, String> routes = new LinkedHashMap<>();
-    routes.put("status.json", "/v1/status");
-    routes.put("members.json", "/v1/members");
-    routes.put("stable-view.json", "/v1/stable-view");
+    routes.put("status.json", MembersApi.STATUS.path());
+    routes.put("members.json", MembersApi.MEMBERS.path());
+    routes.put("stable-view.json", MembersApi.STABLE_VIEW.path());
     routes.put("group.json", "/v1/group");
     routes.put("store.json", "/v1/store");
-    routes.put("ready.json", "/health/ready");
-    routes.put("metrics.txt", "/metrics");
-    routes.put("process.txt", "/v1/process");
+    routes.put("ready.json", DiagnosticsApi.READY.path());
+    routes.put("metrics.txt", DiagnosticsApi.METRICS.path());
+    routes.put("process.txt", DiagnosticsApi.PROCESS.path());
     return routes;
   }
 
@@ -180,8 +186,8 @@ final class DumpCommand extends AskingCommand {
     }
     for (AdminClient agent : running) {
       try {
-        for (JsonObject member : agent.within(TIMEOUT).list("/v1/members")) {
-          secrets.keepId(member.exact("id"));
+        for (MemberInfo member : Caller.of(agent.within(TIMEOUT)).call(MembersApi.MEMBERS)) {
+          secrets.keepId(member.id());
         }
       } catch (IOException _) {
         // Another one may know them.
@@ -245,16 +251,16 @@ final class DumpCommand extends AskingCommand {
       }
       add(zip, folder + route.getKey(), answer.toString(StandardCharsets.UTF_8));
     }
-    add(zip, folder + "explain.json", explanations(agent));
+    add(zip, folder + "explain.json", explanations(Caller.of(agent)));
   }
 
   /// Why members are not alive.
-  private static String explanations(AdminClient agent) {
-    List<JsonObject> all = new ArrayList<>();
+  private static String explanations(Caller agent) {
+    List<Verdict> all = new ArrayList<>();
     try {
-      for (JsonObject member : agent.list("/v1/members")) {
-        if (!member.text("state").equals("alive") && all.size() < EXPLAINED_MAX) {
-          all.add(agent.get("/v1/explain", "member", member.exact("id")));
+      for (MemberInfo member : agent.call(MembersApi.MEMBERS)) {
+        if (!member.alive() && all.size() < EXPLAINED_MAX) {
+          all.add(agent.call(MembersApi.EXPLAIN, new OfMember(member.id())));
         }
       }
       return Output.prettyJson(all) + "\n";

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.chaos.Courses;
 import dev.dcore.cli.cluster.FreePorts;
-import dev.dcore.cli.members.MemberRow;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,10 +118,10 @@ class ClusterIT {
   @Order(1)
   void whenUpReturnsAllSeeAll() throws Exception {
     for (int attempt = 1; ; attempt++) {
-      List<MemberRow> notAlive = new ArrayList<>();
+      List<MemberInfo> notAlive = new ArrayList<>();
       for (String observer : NAMES) {
-        List<MemberRow> view = dcore.members(observer);
-        assertEquals(NAMES, view.stream().map(MemberRow::name).sorted().toList(), observer);
+        List<MemberInfo> view = dcore.members(observer);
+        assertEquals(NAMES, view.stream().map(MemberInfo::name).sorted().toList(), observer);
         view.stream().filter(member -> !member.alive()).forEach(notAlive::add);
       }
       if (notAlive.isEmpty()) {
@@ -414,7 +414,7 @@ class ClusterIT {
           observer + " sees " + leader + " alive with a higher incarnation",
           DETECTION,
           () -> {
-            MemberRow thawed = dcore.member(observer, leader);
+            MemberInfo thawed = dcore.member(observer, leader);
             return thawed.alive() && thawed.incarnation() > incarnation;
           });
     }
@@ -679,7 +679,7 @@ class ClusterIT {
   /// All know the new incarnation when `up` returns, though it may have missed a probe since.
   private void assertSeenRestarted(String name, long oldIncarnation) throws Exception {
     for (String observer : NAMES) {
-      MemberRow seen = dcore.member(observer, name);
+      MemberInfo seen = dcore.member(observer, name);
       assertTrue(seen.incarnation() > oldIncarnation, seen::toString);
       assertTrue(seen.alive() || seen.state().equals("suspect"), seen::toString);
     }

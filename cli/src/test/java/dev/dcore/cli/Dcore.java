@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
-import dev.dcore.cli.members.MemberRow;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.process.Processes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -228,8 +230,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   }
 
   /// The members as this agent sees them.
-  public List<MemberRow> members(String agent) throws Exception {
-    return MemberRow.listOf(client(agent).list("/v1/members"));
+  public List<MemberInfo> members(String agent) throws Exception {
+    return Caller.of(client(agent)).call(MembersApi.MEMBERS);
   }
 
   public AdminClient client(String agent) throws Exception {
@@ -239,7 +241,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return new AdminClient(agent, Address.parse(node.admin()), token).within(TIMEOUT);
   }
 
-  public MemberRow member(String agent, String name) throws Exception {
+  public MemberInfo member(String agent, String name) throws Exception {
     return members(agent).stream()
         .filter(member -> member.name().equals(name))
         .findFirst()

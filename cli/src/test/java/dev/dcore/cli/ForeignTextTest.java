@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.members.ChangeText;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.members.MembersApi;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -69,6 +71,7 @@ class ForeignTextTest {
         Dcore.Ended hostile = run(command + form, HOSTILE);
         String said = hostile.out() + hostile.err();
         assertFalse(said.contains("internal error"), said);
+        assertFalse(said.contains("is missing or not"), () -> "complete the mock answer: " + said);
         assertEquals(plain.exitCode(), hostile.exitCode(), said);
         // What a value is, its user has stored.
         if (!command.equals("kv get k")) {
@@ -84,11 +87,16 @@ class ForeignTextTest {
     for (String event :
         List.of(
             "'kind': 'join-refused', 'reason': ~",
-            "'kind': 'event', 'event': {'name': ~, 'payload': ~, 'origin': ~}",
+            "'kind': 'event', 'event': {'name': ~, 'payload': ~, 'origin': ~, 'payloadBase64': ~,"
+                + " 'time': 1, 'coalesced': false}",
             "'kind': 'died', 'accuser': ~, 'member': " + ANSWERS.get("member"),
             "'kind': 'resync', 'members': [" + ANSWERS.get("member") + "]")) {
       String line =
-          ChangeText.of(filled("{'at': '2026-01-01T12:00:00Z', " + event + "}", HOSTILE), "n1");
+          ChangeText.of(
+              Endpoint.parseEvent(
+                  MembersApi.CHANGES,
+                  filled("{'at': '2026-01-01T12:00:00Z', " + event + "}", HOSTILE)),
+              "n1");
       assertTrue(ShownText.isHarmless(line), line);
     }
   }
@@ -145,7 +153,10 @@ class ForeignTextTest {
             + " 'rttMillis': null, 'tags': {'zone': ~}}";
     String item = "'key': ~, 'value': ~, 'encoding': 'utf-8', 'version': 1";
     answers.put("member", member);
-    answers.put("/v1/status", "{'name': 'n1'}");
+    answers.put(
+        "/v1/status",
+        "{'name': 'n1', 'cluster': ~, 'address': ~, 'admin': ~, 'pid': 1, 'id': ~, 'phase': 'up',"
+            + " 'startedAt': '2026-01-01T12:00:00Z', 'incarnation': 1, 'alive': 1, 'protocol': 1}");
     answers.put("/v1/members", "[" + member + "]");
     answers.put(
         "/v1/stable-view",
@@ -158,16 +169,19 @@ class ForeignTextTest {
             + step
             + ", 'accuserSteps': "
             + step
-            + ", 'confirmedBy': [~, ~], 'note': ~}");
+            + ", 'id': ~, 'observedAt': '2026-01-01T12:00:00Z', 'confirmedBy': [~, ~], 'note': ~}");
+    String near = "'y': 2, 'z': 3, 'height': 0, 'adjustment': 0, 'error': 0";
     answers.put(
         "/v1/topology",
-        "{'members': [{'name': ~, 'zone': ~, 'state': ~, 'coordinate': {'x': 1, 'y': 2, 'z': 3}},"
-            + " {'name': 'n1', 'zone': 'a', 'state': ~, 'coordinate': {'x': 3, 'y': 2, 'z': 3}}],"
-            + " 'roundTrips': [{'from': ~, 'to': ~, 'millis': 1.5}]}");
+        ("{'observer': ~, 'members': [{'name': ~, 'zone': ~, 'state': ~, 'coordinate': {'x': 1,"
+             + " %s}}, {'name': 'n1', 'zone': 'a', 'state': ~, 'coordinate': {'x': 3, %s}}],"
+             + " 'roundTrips': [{'from': ~, 'to': ~, 'millis': 1.5, 'pairs': 1}]}")
+            .formatted(near, near));
     answers.put(
         "/v1/reachability",
-        "{'members': [~, 'n1'], 'paths': [{'from': ~, 'to': 'n1', 'last': ~}], 'broken': [{'from':"
-            + " ~, 'to': ~, 'certain': false}], 'silent': [{'name': ~, 'reason': ~}]}");
+        "{'observer': ~, 'members': [~, 'n1'], 'paths': [{'from': ~, 'to': 'n1', 'state': ~,"
+            + " 'last': ~}], 'broken': [{'from': ~, 'to': ~, 'bothWays': false, 'certain': false}],"
+            + " 'silent': [{'name': ~, 'reason': ~}]}");
     answers.put(
         "/v1/rtt",
         "{'from': ~, 'to': ~, 'estimatedMillis': 1.5, 'error': 0.1, 'measuredMillis': null, 'note':"

@@ -3,10 +3,10 @@ package dev.dcore.cli;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.ClusterPlan;
-import dev.dcore.cli.members.MemberRow;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ final class LocalAgents implements AutoCloseable {
             name + " sees all agents",
             TIMEOUT,
             () ->
-                dcore.members(name).stream().filter(MemberRow::alive).count()
+                dcore.members(name).stream().filter(MemberInfo::alive).count()
                     == cluster.nodes().size());
       }
       return started;

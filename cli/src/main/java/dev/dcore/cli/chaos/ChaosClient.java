@@ -8,19 +8,25 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.node.Chaos;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.None;
+import dev.dcore.node.chaos.ChaosApi;
+import dev.dcore.node.chaos.ChaosApi.ActiveFault;
+import dev.dcore.node.chaos.ChaosApi.ActiveFaults;
+import dev.dcore.node.chaos.ChaosApi.Heal;
+import dev.dcore.node.chaos.ChaosApi.Healed;
+import dev.dcore.node.chaos.ChaosApi.Inject;
+import dev.dcore.node.chaos.ChaosApi.Injected;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Makes faults by the admin API of agents. One agent tells the others; those that its messages do
 /// not reach are told by their own admin API, which no fault cuts off.
 final class ChaosClient {
-  private static final String ROUTE = "/v1/chaos";
-
   /// Longer than an agent waits for the others.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(8);
 
@@ -30,48 +36,25 @@ final class ChaosClient {
     this.agents = agents;
   }
 
-  /// @return as the route answers; `missing` has the agents that do not take part
-  JsonObject begin(Fault fault, Duration lasts, boolean force)
+  /// @return `missing` has the agents that do not take part
+  Injected begin(Fault fault, Duration lasts, boolean force)
       throws CommandFailed, InterruptedException {
-    JsonObject begun =
-        ask(
-            agents.any(fault.victim()),
-            agent ->
-                agent.post(
-                    ROUTE,
-                    "fault",
-                    fault,
-                    "for",
-                    lasts.toMillis(),
-                    "force",
-                    force ? "true" : null));
-    return told(
-        begun,
-        agent -> {
-          JsonObject _ = join(agent, begun, lasts.toMillis());
-        });
-  }
-
-  private static JsonObject join(AdminClient agent, JsonObject fault, long millis)
-      throws IOException {
-    return agent.post(ROUTE, "fault", fault.text("fault"), "for", millis, "id", fault.text("id"));
+    String text = fault.toString();
+    Injected injected =
+        call(agents.any(fault.victim()), ChaosApi.INJECT, new Inject(text, lasts, force, null));
+    Inject alone = new Inject(text, lasts, false, injected.id());
+    List<String> missing = notify(injected.missing(), ChaosApi.INJECT, alone);
+    return new Injected(injected.id(), injected.fault(), injected.lasts(), missing);
   }
 
   /// Ends all faults.
-  ///
-  /// @return as the route answers
-  JsonObject heal() throws CommandFailed, InterruptedException {
-    JsonObject healed = ask(agents.any(), agent -> agent.delete(ROUTE));
-    return told(
-        healed,
-        agent -> {
-          JsonObject _ = agent.delete(ROUTE, "alone", "true");
-        });
+  Healed heal() throws CommandFailed, InterruptedException {
+    Healed healed = call(agents.any(), ChaosApi.HEAL, new Heal(false));
+    return new Healed(healed.name(), notify(healed.missing(), ChaosApi.HEAL, new Heal(true)));
   }
 
-  /// The faults that are under way.
-  JsonObject list() throws CommandFailed, InterruptedException {
-    return ask(agents.any(), agent -> agent.get(ROUTE));
+  ActiveFaults list() throws CommandFailed, InterruptedException {
+    return call(agents.any(), ChaosApi.LIST, None.NONE);
   }
 
   boolean runs(String name) throws CommandFailed {
@@ -90,59 +73,50 @@ final class ChaosClient {
   /// Ends the process of an agent if it runs, and starts it again.
   void restart(String name) throws CommandFailed, InterruptedException {
     if (runs(name)) {
-      JsonObject _ = begin(new Fault.Kill(name), Chaos.LASTS, true);
+      var _ = begin(new Fault.Kill(name), Chaos.LASTS, true);
     }
     start(name);
   }
 
-  /// Starts an agent that was killed, and tells it of the faults that are under way.
+  /// Starts an agent that was killed, and tells it of the active faults.
   void start(String name) throws CommandFailed, InterruptedException {
     AgentRestart.start(agents.directory(), name);
-    JsonObject known = ask(agents.any(name), agent -> agent.get(ROUTE));
+    List<ActiveFault> active = call(agents.any(name), ChaosApi.LIST, None.NONE).faults();
     for (AdminClient started : agents.recorded()) {
-      if (started.name().equals(name)) {
-        ask(started, agent -> join(agent, known));
+      for (ActiveFault fault : active) {
+        if (started.name().equals(name) && !name.equals(fault.victim())) {
+          Duration left = fault.left().isPositive() ? fault.left() : Duration.ofMillis(1);
+          var _ =
+              call(started, ChaosApi.INJECT, new Inject(fault.fault(), left, false, fault.id()));
+        }
       }
     }
   }
 
-  private static JsonObject join(AdminClient started, JsonObject known) throws IOException {
-    for (JsonObject fault : known.list("faults")) {
-      if (!started.name().equals(fault.textOrNull("victim"))) {
-        JsonObject _ = join(started, fault, Math.max(1, fault.number("leftMillis")));
-      }
-    }
-    return known;
-  }
-
-  private interface Telling {
-    void tell(AdminClient agent) throws IOException;
-  }
-
-  /// Tells those agents of this machine that are missing.
-  private JsonObject told(JsonObject answer, Telling telling) throws CommandFailed {
-    List<String> missing = new ArrayList<>();
-    try {
-      missing.addAll(answer.texts("missing"));
-    } catch (IOException e) {
-      throw new CommandFailed(String.valueOf(e.getMessage()), e);
-    }
+  /// Calls those of the missing agents that run on this machine.
+  ///
+  /// @return the agents that are still missing
+  private <Q> List<String> notify(List<String> missing, Endpoint<Q, ?> endpoint, Q request)
+      throws CommandFailed {
+    List<String> left = new ArrayList<>(missing);
     for (AdminClient agent : missing.isEmpty() ? List.<AdminClient>of() : agents.recorded()) {
       if (missing.contains(agent.name())) {
         try {
-          telling.tell(agent.within(ANSWER_MAX));
-          missing.remove(agent.name());
+          var _ = Caller.of(agent.within(ANSWER_MAX)).call(endpoint, request);
+          left.remove(agent.name());
         } catch (IOException _) {
           // It stays missing.
         }
       }
     }
-    return answer.with("missing", missing);
+    return left;
   }
 
-  private static <T extends @Nullable Object> T ask(
-      AdminClient agent, AgentOptions.Question<T> question)
+  private static <Q, A> A call(AdminClient agent, Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {
-    return AgentOptions.ask(agent.within(ANSWER_MAX), question, AgentOptions::refused);
+    return AgentOptions.ask(
+        agent.within(ANSWER_MAX),
+        asked -> Caller.of(asked).call(endpoint, request),
+        AgentOptions::refused);
   }
 }

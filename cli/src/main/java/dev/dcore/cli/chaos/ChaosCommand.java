@@ -1,12 +1,13 @@
 package dev.dcore.cli.chaos;
 
+import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.chaos.ChaosApi.ActiveFault;
+import dev.dcore.node.chaos.ChaosApi.ActiveFaults;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -193,9 +194,9 @@ public final class ChaosCommand extends CommandGroup {
     }
 
     @Override
-    int ask(ChaosClient chaos) throws IOException, CommandFailed, InterruptedException {
-      int code = super.ask(chaos);
-      chaos.awaitEnd(agent);
+    public Integer call() throws CommandFailed, InterruptedException {
+      int code = super.call();
+      new ChaosClient(agents).awaitEnd(agent);
       return code;
     }
   }
@@ -205,39 +206,39 @@ public final class ChaosCommand extends CommandGroup {
       name = "restart",
       description = "Ends the process of an agent if it runs, and starts it again.")
   static final class Restart extends Kill {
+    private record Restarted(String restarted) {}
+
     @Override
-    int ask(ChaosClient chaos) throws IOException, CommandFailed, InterruptedException {
+    public Integer call() throws CommandFailed, InterruptedException {
+      ChaosClient chaos = new ChaosClient(agents);
       if (chaos.runs(agent)) {
-        JsonObject _ = begin(chaos);
+        var _ = begin(chaos);
       }
       chaos.start(agent);
-      return output.line(
-          new JsonObject().with("restarted", agent),
-          done -> done.text("restarted") + " runs again");
+      return output.line(new Restarted(agent), done -> done.restarted() + " runs again");
     }
   }
 
   /// `dcore chaos list`.
-  @Command(name = "list", description = "Lists the faults under way, and when they end.")
-  static final class ListFaults extends AskingChaos {
+  @Command(name = "list", description = "Lists the active faults, and when they end.")
+  static final class ListFaults extends AskingCommand {
     @Override
-    int ask(ChaosClient chaos) throws IOException, CommandFailed, InterruptedException {
-      return output.lines(chaos.list(), ListFaults::text);
+    public Integer call() throws CommandFailed, InterruptedException {
+      return output.lines(new ChaosClient(agents).list(), ListFaults::text);
     }
 
-    private static String text(JsonObject answer) throws IOException {
-      List<JsonObject> faults = answer.list("faults");
+    private static String text(ActiveFaults answer) {
+      List<ActiveFault> faults = answer.faults();
       if (faults.isEmpty()) {
-        return "no fault is under way"
-            + (answer.flag("enabled") ? "" : ", and " + answer.text("name") + " takes part in none")
+        return "no fault is active"
+            + (answer.enabled() ? "" : ", and " + answer.name() + " takes part in none")
             + "\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("FAULT", "KIND", "ENDS IN"));
-      for (JsonObject each : faults) {
-        long seconds = Math.ceilDiv(each.number("leftMillis"), 1_000L);
-        rows.add(
-            List.of(each.text("fault"), each.text("kind"), SpanConverter.text(seconds * 1_000)));
+      for (ActiveFault each : faults) {
+        long seconds = Math.ceilDiv(each.left().toMillis(), 1_000L);
+        rows.add(List.of(each.fault(), each.kind(), SpanConverter.text(seconds * 1_000)));
       }
       return Output.table(rows);
     }
@@ -245,11 +246,12 @@ public final class ChaosCommand extends CommandGroup {
 
   /// `dcore chaos heal`.
   @Command(name = "heal", description = "Ends all faults.")
-  static final class Heal extends AskingChaos {
+  static final class Heal extends AskingCommand {
     @Override
-    int ask(ChaosClient chaos) throws IOException, CommandFailed, InterruptedException {
+    public Integer call() throws CommandFailed, InterruptedException {
       return output.line(
-          chaos.heal(), healed -> "all faults have ended" + FaultCommand.missing(healed));
+          new ChaosClient(agents).heal(),
+          healed -> "all faults have ended" + FaultCommand.missing(healed.missing()));
     }
   }
 }

@@ -1,17 +1,17 @@
 package dev.dcore.cli.chaos;
 
+import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.node.Chaos;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.chaos.ChaosApi.Injected;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /// A command that begins one fault.
-abstract class FaultCommand extends AskingChaos {
+abstract class FaultCommand extends AskingCommand {
   @Option(
       names = "--force",
       description = "Also takes the majority from the voters of the store, which then stops.")
@@ -41,11 +41,11 @@ abstract class FaultCommand extends AskingChaos {
   }
 
   @Override
-  int ask(ChaosClient chaos) throws IOException, CommandFailed, InterruptedException {
-    return output.line(begin(chaos), FaultCommand::text);
+  public Integer call() throws CommandFailed, InterruptedException {
+    return output.line(begin(new ChaosClient(agents)), FaultCommand::text);
   }
 
-  final JsonObject begin(ChaosClient chaos) throws CommandFailed, InterruptedException {
+  final Injected begin(ChaosClient chaos) throws CommandFailed, InterruptedException {
     Fault fault;
     try {
       fault = Fault.parse(fault());
@@ -55,17 +55,16 @@ abstract class FaultCommand extends AskingChaos {
     return chaos.begin(fault, lasts(), force);
   }
 
-  private static String text(JsonObject begun) throws IOException {
-    String what = begun.text("fault");
+  private static String text(Injected begun) {
+    String what = begun.fault();
     return (what.startsWith("kill ")
             ? what + ": `dcore chaos restart` starts it again"
-            : what + " for " + SpanConverter.text(begun.number("forMillis")))
-        + missing(begun);
+            : what + " for " + SpanConverter.text(begun.lasts().toMillis()))
+        + missing(begun.missing());
   }
 
   /// The end of a sentence.
-  static String missing(JsonObject answer) throws IOException {
-    List<String> missing = answer.texts("missing");
+  static String missing(List<String> missing) {
     return missing.isEmpty()
         ? ""
         : "; not told, since they do not answer: " + String.join(", ", missing);

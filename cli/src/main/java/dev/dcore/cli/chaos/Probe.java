@@ -2,6 +2,7 @@ package dev.dcore.cli.chaos;
 
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.node.admin.AdminClient;
@@ -39,8 +40,6 @@ final class Probe {
 
   /// Time for the agents to recover after the last fault, on a busy machine.
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
-
-  private static final Duration RETRY = Duration.ofMillis(500);
 
   /// Results of all clients.
   ///
@@ -102,6 +101,7 @@ final class Probe {
       thread.join();
     }
     long deadline = System.nanoTime() + RECOVERY_MAX.toNanos();
+    Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     while (true) {
       long invoked = System.nanoTime();
       try {
@@ -116,7 +116,7 @@ final class Probe {
                   + e.getMessage(),
               e);
         }
-        Thread.sleep(RETRY);
+        Thread.sleep(backoff.next());
       }
     }
   }

@@ -8,11 +8,15 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.members.MemberRow;
 import dev.dcore.cli.store.StoreView;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.AgentStatus;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,16 +61,7 @@ record ClusterStatus(
       @Nullable Long pid,
       @Nullable String state,
       String address,
-      @Nullable String admin) {
-    JsonObject json() {
-      return new JsonObject()
-          .with("name", name)
-          .with("pid", pid)
-          .with("state", state)
-          .with("address", address)
-          .with("admin", admin);
-    }
-  }
+      @Nullable String admin) {}
 
   ClusterStatus {
     nodes =
@@ -99,7 +94,7 @@ record ClusterStatus(
     // One that is shut out believes all others dead.
     List<AdminClient> inside =
         running.stream().filter(each -> !rejections.containsKey(each.name())).toList();
-    Map<String, MemberRow> believed = beliefs(inside.isEmpty() ? running : inside, agreements);
+    Map<String, MemberInfo> believed = beliefs(inside.isEmpty() ? running : inside, agreements);
     Map<String, NodeStatus> nodes = new TreeMap<>();
     String label = "";
     Optional<ClusterFile> recorded =
@@ -123,7 +118,7 @@ record ClusterStatus(
               facts.address(),
               facts.admin()));
     }
-    for (MemberRow member : believed.values()) {
+    for (MemberInfo member : believed.values()) {
       nodes.putIfAbsent(
           member.name(),
           new NodeStatus(member.name(), null, member.state(), member.address(), null));
@@ -147,7 +142,7 @@ record ClusterStatus(
         threads.execute(
             () -> {
               try {
-                String why = agent.within(TIMEOUT).get("/v1/status").textOrNull("rejection");
+                String why = status(agent).rejection();
                 if (why != null) {
                   found.put(agent.name(), why);
                 }
@@ -172,9 +167,13 @@ record ClusterStatus(
     return null;
   }
 
+  private static AgentStatus status(AdminClient agent) throws IOException {
+    return Output.shown(Caller.of(agent.within(TIMEOUT)).call(MembersApi.STATUS));
+  }
+
   private static String label(AdminClient agent) throws CommandFailed {
     try {
-      return agent.within(TIMEOUT).get("/v1/status").text("cluster");
+      return status(agent).facts().cluster();
     } catch (IOException e) {
       throw new CommandFailed("the agent " + agent.name() + " failed: " + e.getMessage(), e);
     }
@@ -231,7 +230,7 @@ record ClusterStatus(
     if (coordinator != null) {
       json.put("coordinator", coordinator.json());
     }
-    json.put("nodes", nodes.stream().map(NodeStatus::json).toList());
+    json.put("nodes", Json.tree(nodes));
     if (!rejections.isEmpty()) {
       json.put("rejections", new JsonObject(rejections));
     }
@@ -239,7 +238,7 @@ record ClusterStatus(
   }
 
   private static NodeStatus ofRecorded(
-      RecordedNode node, Path dataDirectory, @Nullable MemberRow believed) {
+      RecordedNode node, Path dataDirectory, @Nullable MemberInfo believed) {
     Optional<AgentProcess> process = node.running(dataDirectory);
     return new NodeStatus(
         node.name(),
@@ -250,15 +249,15 @@ record ClusterStatus(
   }
 
   /// By name; each as seen by another member where there is one that answers.
-  private static Map<String, MemberRow> beliefs(
+  private static Map<String, MemberInfo> beliefs(
       List<AdminClient> running, List<Double> agreements) {
-    Map<String, MemberRow> beliefs = new LinkedHashMap<>();
+    Map<String, MemberInfo> beliefs = new LinkedHashMap<>();
     String firstObserver = "";
     for (AdminClient observer : running) {
       try {
-        List<MemberRow> members = MemberRow.listOf(observer.within(TIMEOUT).list("/v1/members"));
-        Double agreement =
-            observer.within(TIMEOUT).get("/v1/status").decimalOrNull("viewAgreement");
+        List<MemberInfo> members =
+            Output.shown(Caller.of(observer.within(TIMEOUT)).call(MembersApi.MEMBERS));
+        Double agreement = status(observer).viewAgreement();
         if (agreement != null) {
           agreements.add(agreement);
         }
@@ -279,7 +278,7 @@ record ClusterStatus(
     return beliefs;
   }
 
-  private static @Nullable String state(@Nullable MemberRow believed) {
+  private static @Nullable String state(@Nullable MemberInfo believed) {
     return believed == null ? null : believed.state();
   }
 }

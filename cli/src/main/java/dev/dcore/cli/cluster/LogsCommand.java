@@ -7,11 +7,17 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentLog;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
+import dev.dcore.node.diagnostics.DiagnosticsApi.LogLine;
+import dev.dcore.node.diagnostics.DiagnosticsApi.ReadLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +25,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,8 +46,6 @@ import picocli.CommandLine.Option;
 public final class LogsCommand extends AskingCommand {
   /// Lines that wait for a slow terminal; agents wait with further ones.
   private static final int WAITING_MAX = 1_000;
-
-  private static final Duration RETRY = Duration.ofSeconds(1);
 
   @Option(
       names = {"-f", "--follow"},
@@ -70,7 +76,7 @@ public final class LogsCommand extends AskingCommand {
   private @Nullable Duration since;
 
   /// A line of one agent's log.
-  private record Line(String agent, AgentLog.Entry entry) {}
+  private record Line(String agent, @Field(flat = true) AgentLog.Entry entry) {}
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
@@ -118,8 +124,7 @@ public final class LogsCommand extends AskingCommand {
 
   private List<Line> read(String agent, Path home) throws CommandFailed {
     Instant from = since == null ? Instant.EPOCH : Instant.now().minus(since);
-    TraceEvent.Level least = TraceEvent.Level.valueOf(level.name());
-    try (AgentLog log = new AgentLog(home, new AgentLog.Wanted(lines, least, from))) {
+    try (AgentLog log = new AgentLog(home, new AgentLog.Wanted(lines, least(), from))) {
       return log.past().stream().map(entry -> new Line(agent, entry)).toList();
     } catch (IOException e) {
       throw new CommandFailed("the log of " + agent + " in " + home + " cannot be read", e);
@@ -129,18 +134,14 @@ public final class LogsCommand extends AskingCommand {
   private List<Line> ask(AdminClient agent) throws CommandFailed, InterruptedException {
     return AgentOptions.ask(
         agent,
-        asked -> {
-          List<Line> past = new ArrayList<>();
-          for (JsonObject entry :
-              asked.list("/v1/log", "lines", lines, "level", level, "since", sinceMillis())) {
-            past.add(new Line(agent.name(), AgentLog.Entry.of(entry)));
-          }
-          return past;
-        });
+        asked ->
+            Caller.of(asked).call(DiagnosticsApi.LOG, new ReadLog(lines, least(), since)).stream()
+                .map(entry -> new Line(agent.name(), entry))
+                .toList());
   }
 
-  private @Nullable Long sinceMillis() {
-    return since == null ? null : since.toMillis();
+  private TraceEvent.Level least() {
+    return TraceEvent.Level.valueOf(level.name());
   }
 
   /// Begins to follow this agent's log.
@@ -153,45 +154,50 @@ public final class LogsCommand extends AskingCommand {
         agent,
         asked -> {
           List<Line> past = new ArrayList<>();
-          AdminClient.Events events = follow(asked, lines, sinceMillis(), past);
-          Thread.startVirtualThread(() -> goOn(agent.name(), events, next));
+          Events<LogLine> events = follow(asked, lines, since, past);
+          Thread.startVirtualThread(() -> keepFollowing(agent.name(), events, next));
           return past;
         });
   }
 
-  private AdminClient.Events follow(
-      AdminClient agent, int count, @Nullable Long millis, List<Line> past) throws IOException {
-    AdminClient.Events events =
-        agent.stream("/v1/log/follow", "lines", count, "level", level, "since", millis);
-    long there = JsonObject.parse(line(events)).number("past");
-    for (int i = 0; i < there; i++) {
-      past.add(new Line(agent.name(), AgentLog.Entry.of(JsonObject.parse(line(events)))));
+  private Events<LogLine> follow(
+      AdminClient agent, int count, @Nullable Duration age, List<Line> past) throws IOException {
+    Events<LogLine> events =
+        Caller.of(agent).stream(DiagnosticsApi.FOLLOW_LOG, new ReadLog(count, least(), age));
+    for (int left = next(events, LogLine::past); left > 0; left--) {
+      past.add(new Line(agent.name(), next(events, LogLine::entry)));
     }
     return events;
   }
 
-  private static String line(AdminClient.Events events) throws IOException {
-    return Objects.requireNonNull(events.next(Long.MAX_VALUE));
+  private static <T> T next(Events<LogLine> events, Function<LogLine, @Nullable T> part)
+      throws IOException {
+    T value = part.apply(Objects.requireNonNull(events.next(Long.MAX_VALUE)));
+    if (value == null) {
+      throw new IOException("a line of the log is damaged");
+    }
+    return value;
   }
 
   /// Follows an agent from when it runs again.
   private void await(String agent, BlockingQueue<Line> next) {
     if (follow) {
-      Thread.startVirtualThread(() -> goOn(agent, null, next));
+      Thread.startVirtualThread(() -> keepFollowing(agent, null, next));
     }
   }
 
   /// Until the command ends: an agent that stops may come back.
   ///
   /// @param begun null when it does not run now
-  private void goOn(String agent, AdminClient.@Nullable Events begun, BlockingQueue<Line> next) {
-    AdminClient.Events events = begun;
+  private void keepFollowing(
+      String agent, @Nullable Events<LogLine> begun, BlockingQueue<Line> next) {
+    Events<LogLine> events = begun;
     Instant last = Instant.now();
     try {
       while (true) {
-        try (AdminClient.Events open = events) {
+        try (Events<LogLine> open = events) {
           while (open != null) {
-            Line line = new Line(agent, AgentLog.Entry.of(JsonObject.parse(line(open))));
+            Line line = new Line(agent, next(open, LogLine::entry));
             last = line.entry().at();
             next.put(line);
           }
@@ -199,7 +205,7 @@ public final class LogsCommand extends AskingCommand {
           System.err.println(agent + " stopped answering: " + e.getMessage());
         }
         List<Line> missed = new ArrayList<>();
-        events = again(agent, last, missed);
+        events = reconnect(agent, last, missed);
         for (Line line : missed) {
           if (line.entry().at().isAfter(last)) {
             next.put(line);
@@ -211,14 +217,16 @@ public final class LogsCommand extends AskingCommand {
     }
   }
 
-  private AdminClient.Events again(String agent, Instant last, List<Line> missed)
+  private Events<LogLine> reconnect(String agent, Instant last, List<Line> missed)
       throws InterruptedException {
+    Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(2));
     while (true) {
-      Thread.sleep(RETRY);
+      Thread.sleep(backoff.next());
       missed.clear();
       try {
-        long millis = Duration.between(last, Instant.now()).toMillis();
-        return follow(agents.named(agent), WAITING_MAX, Math.max(0, millis), missed);
+        Duration age = Duration.between(last, Instant.now());
+        return follow(
+            agents.named(agent), WAITING_MAX, age.isNegative() ? Duration.ZERO : age, missed);
       } catch (CommandFailed | IOException _) {
         // Not yet.
       }
@@ -227,16 +235,14 @@ public final class LogsCommand extends AskingCommand {
 
   private void print(Line line) throws CommandFailed {
     AgentLog.Entry entry = line.entry();
-    JsonObject json = new JsonObject().with("agent", line.agent());
-    json.putAll(entry.json());
     Output.next(
         output.json()
-            ? Output.json(json)
+            ? Output.json(line)
             : String.format(
                 "%s %s %-7s %s",
                 entry.at(),
                 ShownText.of(line.agent()),
-                json.get("level"),
+                entry.level().name().toLowerCase(Locale.ROOT),
                 ShownText.lines(entry.text())));
   }
 }

@@ -1,7 +1,10 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
-import dev.dcore.cli.members.MemberRow;
+import dev.dcore.cli.command.Output;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,16 +43,15 @@ public final class Readiness {
 
   /// @return what is missing, or null when the cluster is ready
   public @Nullable String missing(List<RecordedNode> nodes) {
-    Map<String, List<MemberRow>> views = new LinkedHashMap<>();
+    Map<String, List<MemberInfo>> views = new LinkedHashMap<>();
     for (RecordedNode node : nodes) {
       if (node.serving(dataDirectory).isEmpty()) {
         return node.name() + " is not listening yet";
       }
       try {
-        List<MemberRow> view =
-            MemberRow.listOf(node.client(dataDirectory).within(TIMEOUT).list("/v1/members"));
+        List<MemberInfo> view = Output.shown(caller(node).call(MembersApi.MEMBERS));
         // Of dozens that start, the first with a gap says enough; the others have work to do.
-        if (view.stream().filter(MemberRow::alive).count() < nodes.size()) {
+        if (view.stream().filter(MemberInfo::alive).count() < nodes.size()) {
           return gap(node, view, nodes);
         }
         views.put(node.name(), view);
@@ -61,8 +63,8 @@ public final class Readiness {
   }
 
   /// Why an agent does not see all others. Waiting does not help one that is shut out.
-  private String gap(RecordedNode observer, List<MemberRow> view, List<RecordedNode> nodes) {
-    List<String> seen = view.stream().filter(MemberRow::alive).map(MemberRow::name).toList();
+  private String gap(RecordedNode observer, List<MemberInfo> view, List<RecordedNode> nodes) {
+    List<String> seen = view.stream().filter(MemberInfo::alive).map(MemberInfo::name).toList();
     Optional<RecordedNode> unseen =
         nodes.stream().filter(node -> !seen.contains(node.name())).findFirst();
     return shutOut(observer)
@@ -72,18 +74,21 @@ public final class Readiness {
 
   private Optional<String> shutOut(RecordedNode node) {
     try {
-      String why =
-          node.client(dataDirectory).within(TIMEOUT).get("/v1/status").textOrNull("rejection");
+      String why = Output.shown(caller(node).call(MembersApi.STATUS)).rejection();
       return Optional.ofNullable(why).map(said -> node.name() + " is shut out (" + said + ")");
     } catch (IOException _) {
       return Optional.empty(); // It still starts.
     }
   }
 
+  private Caller caller(RecordedNode node) throws IOException {
+    return Caller.of(node.client(dataDirectory).within(TIMEOUT));
+  }
+
   /// @param views by observer, which is the first of its own view
-  static @Nullable String disagreement(Map<String, List<MemberRow>> views) {
+  static @Nullable String disagreement(Map<String, List<MemberInfo>> views) {
     for (var view : views.entrySet()) {
-      MemberRow self = view.getValue().getFirst();
+      MemberInfo self = view.getValue().getFirst();
       if (!takesPart(self.phase())) {
         return view.getKey() + " is still " + self.phase();
       }
@@ -101,7 +106,7 @@ public final class Readiness {
     return phase.equals("up") || phase.equals("draining");
   }
 
-  private static boolean isAlive(MemberRow seen, MemberRow self) {
+  private static boolean isAlive(MemberInfo seen, MemberInfo self) {
     return seen.id().equals(self.id()) && seen.alive() && seen.incarnation() >= self.incarnation();
   }
 }

@@ -3,6 +3,8 @@ package dev.dcore.cli.cluster;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +63,7 @@ final class RollingRestart {
     long toldNanos = since;
     while (System.nanoTime() - since < STEADY.toNanos()) {
       try {
-        var _ = node.client(dataDirectory).get("/health/ready");
+        var _ = Caller.of(node.client(dataDirectory)).call(DiagnosticsApi.READY);
       } catch (IOException e) {
         since = System.nanoTime();
         if (since > end) {

@@ -7,7 +7,7 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.cluster.CoordinatorStatus;
 import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.cluster.Readiness;
-import dev.dcore.cli.members.MemberRow;
+import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
 import dev.dcore.kernel.base.TypedSpan;
@@ -15,7 +15,14 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.chaos.ChaosApi;
+import dev.dcore.node.chaos.ChaosApi.ActiveFault;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.AgentStatus;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.MembersApi.ViewInfo;
+import dev.dcore.node.members.MembersApi.ViewMember;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.monitoring.Sample;
 import java.io.IOException;
@@ -54,7 +61,7 @@ final class AgentChecks {
 
   private final Path dataDirectory;
   private final List<Finding> found = new ArrayList<>();
-  private final SequencedMap<String, List<MemberRow>> views = new LinkedHashMap<>();
+  private final SequencedMap<String, List<MemberInfo>> views = new LinkedHashMap<>();
   private final StoreChecks store = new StoreChecks(found);
   private final Set<String> ids = new TreeSet<>();
   private final Set<String> dropped = new TreeSet<>();
@@ -137,8 +144,8 @@ final class AgentChecks {
 
   private void voters(boolean allRun) {
     Set<String> alive = new TreeSet<>();
-    for (List<MemberRow> view : views.values()) {
-      view.stream().filter(MemberRow::alive).map(MemberRow::id).forEach(alive::add);
+    for (List<MemberInfo> view : views.values()) {
+      view.stream().filter(MemberInfo::alive).map(MemberInfo::id).forEach(alive::add);
     }
     store.leader();
     try {
@@ -229,27 +236,27 @@ final class AgentChecks {
     }
     try {
       AdminClient client = node.client(dataDirectory).within(TIMEOUT);
-      JsonObject status = client.get("/v1/status");
-      String rejection = status.textOrNull("rejection");
+      Caller caller = Caller.of(client);
+      AgentStatus status = Output.shown(caller.call(MembersApi.STATUS));
+      String rejection = status.rejection();
       if (rejection != null) {
         // All else that it reports follows from this, and would blame the network.
         found.add(Finding.wrong(check, who + " is shut out: " + rejection));
-        shutOut.add(status.text("id"));
+        shutOut.add(status.id());
         return;
       }
-      views.put(node.name(), MemberRow.listOf(client.list("/v1/members")));
-      String phase = status.text("phase");
-      String why = status.textOrNull("phaseDetail");
-      chaos(client);
-      stableView(client);
+      views.put(node.name(), Output.shown(caller.call(MembersApi.MEMBERS)));
+      String phase = status.phase();
+      String why = status.phaseDetail();
+      chaos(caller);
+      stableView(caller);
       alerts(check, who, client);
       if (replicated || alone) {
         replica(check, who, client);
       }
       found.add(
           Readiness.takesPart(phase)
-              ? Finding.ok(
-                  check, who + " is " + phase + " and sees " + status.number("alive") + " alive")
+              ? Finding.ok(check, who + " is " + phase + " and sees " + status.alive() + " alive")
               : Finding.wrong(
                   check,
                   who
@@ -273,12 +280,12 @@ final class AgentChecks {
   }
 
   /// Faults that were made on purpose explain most of what else is found.
-  private void chaos(AdminClient client) {
+  private void chaos(Caller agent) {
     try {
-      for (JsonObject each : client.get("/v1/chaos").list("faults")) {
-        String fault = each.text("fault");
+      for (ActiveFault each : Output.shown(agent.call(ChaosApi.LIST)).faults()) {
+        String fault = each.fault();
         if (said.add(fault)) {
-          String left = TypedSpan.text(each.number("leftMillis"));
+          String left = TypedSpan.text(each.left().toMillis());
           found.add(
               Finding.note(
                   "chaos",
@@ -294,9 +301,9 @@ final class AgentChecks {
     }
   }
 
-  private void stableView(AdminClient client) {
+  private void stableView(Caller agent) {
     try {
-      stuck(client.get("/v1/stable-view"))
+      stuck(Output.shown(agent.call(MembersApi.STABLE_VIEW)))
           .filter(finding -> said.add(finding.check()))
           .ifPresent(found::add);
     } catch (IOException _) {
@@ -305,17 +312,17 @@ final class AgentChecks {
   }
 
   /// A stable view changes only by a majority of its members, and the dead may live behind a split.
-  static Optional<Finding> stuck(JsonObject view) throws IOException {
-    List<JsonObject> members = view.list("members");
+  static Optional<Finding> stuck(ViewInfo view) {
+    List<ViewMember> members = view.members();
     List<String> silent = new ArrayList<>();
     int left = 0;
-    for (JsonObject member : members) {
-      String state = member.textOrNull("state");
+    for (ViewMember member : members) {
+      String state = member.state();
       if (state == null) {
         // Another agent has its name now.
-        silent.add(member.text("id"));
+        silent.add(member.id());
       } else if (state.equals("dead")) {
-        silent.add(member.text("name"));
+        silent.add(String.valueOf(member.name()));
       } else if (state.equals("left")) {
         left++;
       }
@@ -403,7 +410,7 @@ final class AgentChecks {
 
   private void agreement() {
     String first = views.firstEntry().getKey();
-    List<MemberRow> seen = views.firstEntry().getValue();
+    List<MemberInfo> seen = views.firstEntry().getValue();
     for (var other : views.entrySet()) {
       String differs = difference(first, seen, other.getKey(), other.getValue());
       if (differs != null) {
@@ -418,17 +425,17 @@ final class AgentChecks {
         Finding.ok("view", "all " + views.size() + " agents that answer see the same members"));
   }
 
-  private static String belief(MemberRow member) {
+  private static String belief(MemberInfo member) {
     return member.id() + " " + member.state() + " " + member.incarnation();
   }
 
   /// @return in which member two views differ, or null
   static @Nullable String difference(
-      String one, List<MemberRow> ones, String other, List<MemberRow> others) {
-    Map<String, MemberRow> byId = new LinkedHashMap<>();
+      String one, List<MemberInfo> ones, String other, List<MemberInfo> others) {
+    Map<String, MemberInfo> byId = new LinkedHashMap<>();
     others.forEach(member -> byId.put(member.id(), member));
-    for (MemberRow member : ones) {
-      MemberRow there = byId.remove(member.id());
+    for (MemberInfo member : ones) {
+      MemberInfo there = byId.remove(member.id());
       if (there == null) {
         return other + " does not know " + member.name() + ", which " + one + " knows";
       }

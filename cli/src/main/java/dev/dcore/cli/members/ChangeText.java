@@ -1,8 +1,11 @@
 package dev.dcore.cli.members;
 
 import dev.dcore.cli.command.NaturalOrder;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.cli.command.Output;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.Changed;
+import dev.dcore.node.members.MembersApi.EventInfo;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,23 +14,29 @@ import java.util.stream.Collectors;
 public final class ChangeText {
   private ChangeText() {}
 
-  /// @param line an object of the admin API's stream of events
   /// @param observer the member that sees the change
-  public static String of(String line, String observer) throws IOException {
-    JsonObject change = JsonObject.parse(line);
-    String clock = ExplainCommand.clock(change.text("at"));
-    String kind = change.text("kind");
-    if (kind.equals("resync")) {
-      return clock + " " + snapshot(MemberRow.listOf(change.list("members")), observer);
+  public static String of(Change change, String observer) {
+    return ExplainCommand.clock(change.at()) + " " + text(Output.shown(change), observer);
+  }
+
+  private static String text(Change change, String observer) {
+    Changed changed = change.changed();
+    EventInfo event = change.event();
+    if (changed != null) {
+      return member(change.kind(), changed);
+    } else if (event != null) {
+      return event(event);
     }
-    if (kind.equals("event")) {
-      return clock + " " + event(change.object("event"));
-    }
-    if (kind.equals("join-refused")) {
-      return clock + " " + observer + " cannot join: " + change.text("reason");
-    }
-    MemberRow member = MemberRow.of(change.object("member"));
-    String accuser = change.textOrNull("accuser");
+    return switch (change.kind()) {
+      case "resync" -> snapshot(change.members(), observer);
+      case "join-refused" -> observer + " cannot join: " + change.reason();
+      default -> change.kind();
+    };
+  }
+
+  private static String member(String kind, Changed changed) {
+    MemberInfo member = changed.member();
+    String accuser = changed.accuser();
     String accused = accuser == null ? "" : " (accused by " + accuser + ")";
     String said =
         switch (kind) {
@@ -45,26 +54,26 @@ public final class ChangeText {
                   + ")";
           default -> kind;
         };
-    return clock + " " + member.name() + " " + said;
+    return member.name() + " " + said;
   }
 
   /// A payload that is no text is shown as its bytes in base 64.
-  private static String event(JsonObject event) throws IOException {
-    String payload = event.textOrNull("payload");
-    String shown = payload == null ? event.text("payloadBase64") + " (base64)" : payload;
+  private static String event(EventInfo event) {
+    String payload = event.payload();
+    String shown = payload == null ? event.payloadBase64() + " (base64)" : payload;
     return "event "
-        + event.text("name")
+        + event.name()
         + (shown.isEmpty() ? "" : " " + shown)
         + " (from "
-        + event.text("origin")
+        + event.origin()
         + ")";
   }
 
-  private static String snapshot(List<MemberRow> members, String observer) {
+  private static String snapshot(List<MemberInfo> members, String observer) {
     String states =
         members.stream()
-            .sorted(Comparator.comparing(MemberRow::name, NaturalOrder.BY_NAME))
-            .map(member -> member.name() + " " + member.standing())
+            .sorted(Comparator.comparing(MemberInfo::name, NaturalOrder.BY_NAME))
+            .map(member -> member.name() + " " + MembersCommand.state(member))
             .collect(Collectors.joining(", "));
     return observer + " sees " + states;
   }

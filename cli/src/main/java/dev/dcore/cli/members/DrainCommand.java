@@ -7,6 +7,10 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.Drain;
+import dev.dcore.node.members.MembersApi.Drained;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +27,7 @@ import picocli.CommandLine.Parameters;
           + "should get no new work."
     })
 public final class DrainCommand extends AskingCommand {
-  private static final long LOOK_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   @Parameters(
       index = "0",
@@ -53,16 +57,16 @@ public final class DrainCommand extends AskingCommand {
     return AgentOptions.ask(
         asked,
         agent -> {
-          JsonObject answer = agent.post("/v1/drain", "on", !off);
+          Drained answer = Caller.of(agent).call(MembersApi.DRAIN, new Drain(!off));
           if (wait && !off) {
-            awaitEmpty(agent, answer.text("name"));
+            awaitEmpty(agent, Output.shown(answer.name()));
           }
           return output.line(
               answer,
               done ->
-                  done.text("name")
+                  done.name()
                       + " is "
-                      + done.text("phase")
+                      + done.phase()
                       + (wait && !off ? ", and has no resources" : ""));
         },
         AgentOptions::refused);
@@ -91,7 +95,7 @@ public final class DrainCommand extends AskingCommand {
                 + Output.count(left, "resource")
                 + ": see `dcore resource list`, and why one stays with `dcore resource explain`");
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 }

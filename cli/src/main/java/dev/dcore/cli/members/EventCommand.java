@@ -4,6 +4,9 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.SendEvent;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,8 +49,8 @@ public final class EventCommand extends AskingCommand {
         asked,
         agent ->
             output.line(
-                agent.send("POST", "/v1/event", body, "name", name, "coalesced", coalesce),
-                sent -> sent.text("origin") + " sent the event " + sent.text("sent")),
+                Caller.of(agent).call(MembersApi.SEND_EVENT, new SendEvent(name, coalesce, body)),
+                sent -> sent.origin() + " sent the event " + sent.sent()),
         refused -> {
           String why = asked.name() + " did not send it: " + refused.getMessage();
           return refused.status() == CONFLICT

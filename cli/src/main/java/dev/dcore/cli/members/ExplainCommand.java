@@ -4,8 +4,11 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.Explanation;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.OfMember;
+import dev.dcore.node.members.MembersApi.Verdict;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -53,43 +56,45 @@ public final class ExplainCommand extends AskingCommand {
     }
     return AgentOptions.ask(
         agents.any(node),
-        agent -> output.lines(agent.get("/v1/explain", "member", node), ExplainCommand::text),
+        agent ->
+            output.lines(
+                Caller.of(agent).call(MembersApi.EXPLAIN, new OfMember(node)),
+                ExplainCommand::text),
         AgentOptions::unknownMember);
   }
 
-  static String text(JsonObject json) throws IOException {
-    String member = json.text("member");
-    String observer = json.text("observer");
-    String accuser = json.textOrNull("accuser");
+  static String text(Verdict verdict) {
+    String member = verdict.member();
+    String observer = verdict.observer();
+    String accuser = verdict.accuser();
     StringBuilder text = new StringBuilder();
-    text.append(verdict(json, member, observer, accuser)).append('\n');
-    if (json.get("accuserSteps") != null && accuser != null) {
-      append(
-          text, accuser + ", whose probe failed, saw:", accuser, member, json.list("accuserSteps"));
+    text.append(headline(verdict, member, observer, accuser)).append('\n');
+    List<Explanation.Step> accuserSteps = verdict.accuserSteps();
+    if (accuserSteps != null && accuser != null) {
+      append(text, accuser + ", whose probe failed, saw:", accuser, member, accuserSteps);
     }
-    List<JsonObject> own = json.list("steps");
+    List<Explanation.Step> own = verdict.steps();
     if (!own.isEmpty()) {
       append(text, observer + " saw:", observer, member, own);
     }
-    String note = json.textOrNull("note");
+    String note = verdict.note();
     if (note != null) {
       text.append("\nNote: ").append(note).append(".\n");
     }
     return text.toString();
   }
 
-  private static String verdict(
-      JsonObject json, String member, String observer, @Nullable String accuser)
-      throws IOException {
-    String state = json.text("state");
+  private static String headline(
+      Verdict verdict, String member, String observer, @Nullable String accuser) {
+    String state = verdict.state();
     String why =
         switch (state) {
           case "alive" ->
-              json.list("steps").isEmpty()
+              verdict.steps().isEmpty()
                   ? ": no member has accused it"
                   : ": it refuted the last accusation";
-          case "suspect" -> failed(json, accuser) + ", and it can still refute this";
-          case "dead" -> failed(json, accuser) + ", and it did not refute this in time";
+          case "suspect" -> failed(verdict, accuser) + ", and it can still refute this";
+          case "dead" -> failed(verdict, accuser) + ", and it did not refute this in time";
           case "left" ->
               accuser == null || accuser.isEmpty()
                   ? ": it left by itself"
@@ -101,35 +106,37 @@ public final class ExplainCommand extends AskingCommand {
         + state
         + why
         + " (incarnation "
-        + json.number("incarnation")
+        + verdict.incarnation()
         + ", as "
         + observer
         + " sees it)";
   }
 
-  private static String failed(JsonObject json, @Nullable String accuser) throws IOException {
-    List<String> agreed = json.get("confirmedBy") == null ? List.of() : json.texts("confirmedBy");
+  private static String failed(Verdict verdict, @Nullable String accuser) {
+    List<String> agreed = verdict.confirmedBy();
     String others = agreed.isEmpty() ? "" : ", as did those of " + String.join(", ", agreed);
     return ": the probe of " + accuser + " failed" + others;
   }
 
   private static void append(
-      StringBuilder text, String title, String observer, String member, List<JsonObject> steps)
-      throws IOException {
+      StringBuilder text,
+      String title,
+      String observer,
+      String member,
+      List<Explanation.Step> steps) {
     text.append('\n').append(title).append('\n');
     List<List<String>> rows = new ArrayList<>();
-    for (JsonObject step : steps) {
+    for (Explanation.Step step : steps) {
       rows.add(
           List.of(
-              "  " + clock(step.text("at")),
-              sentence(
-                  observer, member, step.text("kind"), step.text("via"), step.text("detail"))));
+              "  " + clock(step.at()),
+              sentence(observer, member, step.kind(), step.via(), step.detail())));
     }
     text.append(Output.table(rows));
   }
 
-  static String clock(String instant) {
-    return CLOCK.format(Instant.parse(instant));
+  static String clock(Instant instant) {
+    return CLOCK.format(instant);
   }
 
   private static String sentence(

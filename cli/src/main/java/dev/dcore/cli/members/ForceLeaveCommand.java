@@ -3,7 +3,11 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.ForcedToLeave;
+import dev.dcore.node.members.MembersApi.OfMember;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,7 +20,7 @@ import picocli.CommandLine.Parameters;
           + "and stays."
     })
 public final class ForceLeaveCommand extends AskingCommand {
-  private static final int NOT_FOUND = 404;
+  private record Marked(String forcedToLeave, String before) {}
 
   @Parameters(paramLabel = "NODE", description = "The member: name or id.")
   private String node = "";
@@ -26,15 +30,13 @@ public final class ForceLeaveCommand extends AskingCommand {
     return AgentOptions.ask(
         agents.any(node),
         agent -> {
-          JsonObject answer = agent.post("/v1/force-leave", "member", node);
-          String name = answer.object("member").text("name");
-          String before = answer.text("before");
+          ForcedToLeave answer = Caller.of(agent).call(MembersApi.FORCE_LEAVE, new OfMember(node));
           return output.line(
-              new JsonObject().with("forcedToLeave", name).with("before", before),
-              _ -> text(name, before));
+              new Marked(answer.member().name(), answer.before()),
+              marked -> text(marked.forcedToLeave(), marked.before()));
         },
         refused ->
-            refused.status() == NOT_FOUND
+            refused.code() == ErrorCode.NOT_FOUND
                 ? AgentOptions.unknownMember(refused)
                 : AgentOptions.refused(refused));
   }

@@ -3,13 +3,18 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.None;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.Join;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -32,14 +37,17 @@ public final class JoinCommand extends AskingCommand {
       description = "Address of a member of that cluster.")
   private String member = "";
 
+  private record Joined(String name, String with) {}
+
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     return AgentOptions.ask(agents.one(), this::join, AgentOptions::refused);
   }
 
   private int join(AdminClient agent) throws IOException, CommandFailed {
-    try (AdminClient.Events events = agent.stream("/v1/events")) {
-      List<String> asked = agent.post("/v1/join", "member", member).texts("asked");
+    Caller caller = Caller.of(agent);
+    try (Events<Change> events = caller.stream(MembersApi.CHANGES, None.NONE)) {
+      List<String> asked = caller.call(MembersApi.JOIN, new Join(member)).asked();
       String found = await(agent.name(), events, asked);
       if (found == null) {
         throw new CommandFailed(
@@ -51,39 +59,25 @@ public final class JoinCommand extends AskingCommand {
                 + " s: see whether a member listens there");
       }
       return output.line(
-          new JsonObject().with("name", agent.name()).with("with", found),
-          _ -> agent.name() + " has joined " + found);
+          new Joined(agent.name(), found),
+          joined -> joined.name() + " has joined " + joined.with());
     }
   }
 
-  private static @Nullable String await(String name, AdminClient.Events events, List<String> asked)
+  /// @return the name of the member that let the agent in, or null when the time is over
+  private static @Nullable String await(String name, Events<Change> events, List<String> asked)
       throws CommandFailed, IOException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    for (String line = events.next(deadline); line != null; line = events.next(deadline)) {
-      JsonObject event = JsonObject.parse(line);
-      if (event.text("kind").equals("join-refused")) {
-        throw new CommandFailed(name + " cannot join: " + event.text("reason"));
+    for (Change change = events.next(deadline); change != null; change = events.next(deadline)) {
+      if (change.kind().equals("join-refused")) {
+        throw new CommandFailed(name + " cannot join: " + Output.shown(change).reason());
       }
-      Optional<MemberRow> found =
-          members(event).stream()
-              .filter(each -> each.alive() && asked.contains(each.address()))
-              .findFirst();
-      if (found.isPresent()) {
-        return found.get().name();
+      for (MemberInfo each : change.described()) {
+        if (each.alive() && asked.contains(each.address())) {
+          return each.name();
+        }
       }
     }
     return null;
-  }
-
-  /// A resync has `members`, a change of one has `member`, and other events have neither.
-  private static List<MemberRow> members(JsonObject event) throws IOException {
-    List<MemberRow> members = new ArrayList<>();
-    if (event.containsKey("members")) {
-      members.addAll(MemberRow.listOf(event.list("members")));
-    }
-    if (event.containsKey("member")) {
-      members.add(MemberRow.of(event.object("member")));
-    }
-    return members;
   }
 }

@@ -4,7 +4,9 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.Leaving;
 import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -20,15 +22,16 @@ public final class LeaveCommand extends AskingCommand {
   /// Longer than the orderly stop of an agent takes at most.
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
+  private record Left(String left) {}
+
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     return AgentOptions.ask(
         agents.one(),
         agent -> {
-          String name = agent.get("/v1/status").text("name");
-          var _ = agent.post("/v1/leave");
+          Leaving leaving = Caller.of(agent).call(MembersApi.LEAVE);
           awaitGone(agent);
-          return output.line(new JsonObject().with("left", name), _ -> name + " has left");
+          return output.line(new Left(leaving.leaving()), left -> left.left() + " has left");
         });
   }
 
@@ -36,7 +39,7 @@ public final class LeaveCommand extends AskingCommand {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       try {
-        agent.get("/v1/status");
+        var _ = Caller.of(agent).call(MembersApi.STATUS);
         Thread.sleep(Duration.ofMillis(50));
       } catch (IOException _) {
         return;

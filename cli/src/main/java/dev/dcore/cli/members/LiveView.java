@@ -3,8 +3,14 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.cli.command.Output;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.None;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.Change;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param deadlineNanos of `System.nanoTime()`, or `Long.MAX_VALUE`
 public record LiveView(
     AgentOptions agents, boolean json, BooleanSupplier over, long deadlineNanos) {
-  private static final Duration RETRY = Duration.ofMillis(200);
+  /// Time that `down` takes to record that it has seen the last agent end.
+  private static final Duration DOWN_RECORDED = Duration.ofMillis(200);
 
   /// Ends by itself when the time is over or no agent runs any more.
   ///
@@ -46,12 +53,12 @@ public record LiveView(
   ///
   /// @return why it is gone, or null when the time is over
   @Nullable String follow(AdminClient agent) {
-    try (AdminClient.Events events = agent.stream("/v1/events")) {
-      String line = events.next(deadlineNanos);
-      while (line != null) {
-        System.out.println(json ? ShownText.json(line) : ChangeText.of(line, agent.name()));
+    try (Events<Change> events = Caller.of(agent).stream(MembersApi.CHANGES, None.NONE)) {
+      Change change = events.next(deadlineNanos);
+      while (change != null) {
+        System.out.println(json ? Output.json(change) : ChangeText.of(change, agent.name()));
         System.out.flush();
-        line = events.next(deadlineNanos);
+        change = events.next(deadlineNanos);
       }
       return null;
     } catch (IOException e) {
@@ -66,16 +73,16 @@ public record LiveView(
   /// One that answers, another than the last if there is one; none when none runs.
   private Optional<AdminClient> next(String last) throws CommandFailed, InterruptedException {
     Optional<AdminClient> found = agents.answering(last);
+    Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     while (found.isEmpty() && !isOver() && !agents.recorded().isEmpty()) {
-      Thread.sleep(RETRY);
+      Thread.sleep(backoff.next());
       found = agents.answering(last);
     }
     return found;
   }
 
   private int end() throws CommandFailed, InterruptedException {
-    // `down` says so when it has seen the last agent end.
-    Thread.sleep(RETRY);
+    Thread.sleep(DOWN_RECORDED);
     boolean stopped =
         ClusterFile.read(agents.directory()).stream()
             .flatMap(cluster -> cluster.nodes().stream())

@@ -5,6 +5,10 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,33 +49,53 @@ public final class MembersCommand extends AskingCommand {
     return AgentOptions.ask(
         agents.any(),
         agent -> {
-          List<MemberRow> members = wanted(MemberRow.listOf(agent.list("/v1/members")), zone, tags);
-          System.out.print(
-              view == View.STABLE
-                  ? StableView.render(StableView.await(agent, members), members, output.json())
-                  : render(members, output.json()));
+          Caller caller = Caller.of(agent);
+          List<MemberInfo> members = wanted(caller.call(MembersApi.MEMBERS), zone, tags);
+          if (view == View.STABLE) {
+            return output.lines(
+                StableView.only(StableView.await(caller, members), members), StableView::text);
+          }
+          System.out.print(render(members, output.json()));
           return 0;
         });
   }
 
-  static List<MemberRow> wanted(
-      List<MemberRow> members, @Nullable String zone, Map<String, String> tags) {
+  static List<MemberInfo> wanted(
+      List<MemberInfo> members, @Nullable String zone, Map<String, String> tags) {
     return members.stream()
         .filter(member -> zone == null || zone.equals(member.zone()))
         .filter(member -> member.tags().entrySet().containsAll(tags.entrySet()))
         .toList();
   }
 
-  static String render(List<MemberRow> members, boolean json) {
-    List<MemberRow> sorted = new ArrayList<>(members);
-    sorted.sort(Comparator.comparing(MemberRow::name, NaturalOrder.BY_NAME));
+  static String render(List<MemberInfo> members, boolean json) {
+    List<MemberInfo> sorted = new ArrayList<>(members);
+    sorted.sort(Comparator.comparing(MemberInfo::name, NaturalOrder.BY_NAME));
     if (json) {
-      return Output.prettyJson(sorted.stream().map(MemberRow::json).toList()) + "\n";
+      return Output.prettyJson(sorted) + "\n";
     }
     List<List<String>> rows = new ArrayList<>();
-    rows.add(MemberRow.head());
-    sorted.forEach(member -> rows.add(member.cells()));
+    rows.add(List.of("NAME", "ADDRESS", "STATE", "INCARNATION", "TAGS", "ROUND TRIP"));
+    sorted.forEach(member -> rows.add(cells(member)));
     return Output.table(rows);
+  }
+
+  static List<String> cells(MemberInfo member) {
+    List<String> pairs = new ArrayList<>();
+    member.tags().forEach((key, value) -> pairs.add(key + "=" + ShownText.among(',', value)));
+    return List.of(
+        member.name(),
+        member.address(),
+        state(member),
+        Long.toString(member.incarnation()),
+        Output.orDash(String.join(",", pairs)),
+        TopologyCommand.millis(member.rttMillis()));
+  }
+
+  /// The state, with the phase of a member that is alive but not up.
+  static String state(MemberInfo member) {
+    boolean plain = !member.alive() || member.phase().equals("up");
+    return plain ? member.state() : member.state() + " (" + member.phase() + ")";
   }
 
   private enum View {

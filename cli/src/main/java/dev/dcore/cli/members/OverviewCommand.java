@@ -5,16 +5,15 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.MemberReport;
+import dev.dcore.node.Overview;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -33,16 +32,13 @@ public final class OverviewCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     return AgentOptions.ask(
-        agents.any(), agent -> output.lines(agent.get("/v1/overview"), OverviewCommand::text));
+        agents.any(),
+        agent -> output.lines(Caller.of(agent).call(MembersApi.OVERVIEW), OverviewCommand::text));
   }
 
-  static String text(JsonObject overview) throws IOException {
-    List<JsonObject> members = new ArrayList<>();
-    for (JsonObject member : overview.list("members")) {
-      members.add(member.with("name", member.text("name")));
-    }
-    members.sort(
-        Comparator.comparing(each -> String.valueOf(each.get("name")), NaturalOrder.BY_NAME));
+  static String text(Overview overview) {
+    List<MemberReport> members = new ArrayList<>(overview.members());
+    members.sort(Comparator.comparing(MemberReport::name, NaturalOrder.BY_NAME));
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
@@ -57,65 +53,41 @@ public final class OverviewCommand extends AskingCommand {
             "TOPICS",
             "VERSION",
             "REPORTS"));
-    Map<String, DoubleSummaryStatistics> numbers = new TreeMap<>();
+    TreeSet<String> statements = new TreeSet<>();
     TreeSet<String> coordinators = new TreeSet<>();
     StringBuilder notes = new StringBuilder();
-    for (JsonObject member : members) {
+    for (MemberReport member : members) {
       rows.add(row(member));
-      coordinators.add(member.text("coordinator"));
-      member
-          .object("reports")
-          .forEach(
-              (name, value) -> {
-                if (value instanceof Number number) {
-                  numbers
-                      .computeIfAbsent(name, _ -> new DoubleSummaryStatistics())
-                      .accept(number.doubleValue());
-                }
-              });
-      if (!member.text("trouble").isEmpty()) {
-        notes.append(member.text("name")).append(" cannot show its store: ");
-        notes.append(member.text("trouble")).append('\n');
+      coordinators.add(member.coordinator());
+      statements.addAll(member.reports().keySet());
+      if (!member.trouble().isEmpty()) {
+        notes.append(member.name() + " cannot show its store: " + member.trouble() + "\n");
       }
     }
-    JsonObject silent = overview.object("silent");
-    for (String name : silent.keySet()) {
-      notes
-          .append(ShownText.of(name))
-          .append(" did not answer: ")
-          .append(silent.text(name))
-          .append('\n');
-    }
-    overview
-        .texts("conflicts")
-        .forEach(each -> notes.append("conflict: ").append(each).append('\n'));
-    numbers.forEach((name, all) -> notes.append(summary(name, all)));
+    overview.silent().forEach((name, why) -> notes.append(name + " did not answer: " + why + "\n"));
+    overview.conflicts().forEach(each -> notes.append("conflict: " + each + "\n"));
+    statements.forEach(name -> notes.append(summary(name, overview.numbers(name))));
     return (coordinators.isEmpty() ? "" : "coordinator " + String.join(", ", coordinators) + "\n")
         + Output.table(rows)
         + notes;
   }
 
-  private static List<String> row(JsonObject member) throws IOException {
-    boolean stored = member.get("store") != null;
-    JsonObject store = stored ? member.object("store") : new JsonObject();
-    Double load = member.decimalOrNull("load");
+  private static List<String> row(MemberReport member) {
+    MemberReport.Store store = member.store();
     return List.of(
-        member.text("name"),
-        member.text("phase"),
-        load == null || load < 0
+        member.name(),
+        member.phase(),
+        member.load() < 0
             ? "-"
-            : String.format(Locale.ROOT, "%.1f of %d", load, member.number("processors")),
-        mebibytes(member.number("heapBytes"))
-            + " of "
-            + mebibytes(member.number("heapBytesMax"))
-            + " MiB",
-        Output.orDash(store.get("keys")),
-        stored ? size(store.number("bytes")) : "-",
-        Output.orDash(store.get("position")),
-        stored ? queues(store.number("queues"), store.number("jobs")) : "-",
-        Output.orDash(store.get("topics")),
-        member.text("version"),
-        member.object("reports").entrySet().stream()
+            : String.format(Locale.ROOT, "%.1f of %d", member.load(), member.processors()),
+        mebibytes(member.heapBytes()) + " of " + mebibytes(member.heapBytesMax()) + " MiB",
+        store == null ? "-" : Long.toString(store.keys()),
+        store == null ? "-" : size(store.bytes()),
+        store == null ? "-" : Long.toString(store.position()),
+        store == null ? "-" : queues(store.queues(), store.jobs()),
+        store == null ? "-" : Integer.toString(store.topics()),
+        member.version(),
+        member.reports().entrySet().stream()
             .map(each -> each.getKey() + " " + each.getValue())
             .collect(Collectors.joining(", ")));
   }
@@ -133,7 +105,10 @@ public final class OverviewCommand extends AskingCommand {
   }
 
   private static String summary(String name, DoubleSummaryStatistics all) {
-    return ShownText.of(name)
+    if (all.getCount() == 0) {
+      return "";
+    }
+    return name
         + ": "
         + number(all.getSum())
         + " in all, "

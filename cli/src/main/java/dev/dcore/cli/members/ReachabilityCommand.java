@@ -5,8 +5,12 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.Reachability;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.NetworkApi;
+import dev.dcore.node.members.NetworkApi.PathInfo;
+import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.members.NetworkApi.Silent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,18 +38,19 @@ public final class ReachabilityCommand extends AskingCommand {
     return AgentOptions.ask(
         agents.any(),
         agent ->
-            output.lines(agent.within(TIMEOUT).get("/v1/reachability"), ReachabilityCommand::text));
+            output.lines(
+                Caller.of(agent.within(TIMEOUT)).call(NetworkApi.REACHABILITY),
+                ReachabilityCommand::text));
   }
 
-  static String text(JsonObject reachability) throws IOException {
-    List<String> names =
-        reachability.texts("members").stream().sorted(NaturalOrder.BY_NAME).toList();
+  static String text(ReachabilityInfo reachability) {
+    List<String> names = reachability.members().stream().sorted(NaturalOrder.BY_NAME).toList();
     List<String> troubles = troubles(reachability);
     StringBuilder text = new StringBuilder();
     if (names.size() <= MATRIX_MEMBERS_MAX) {
       text.append(
-          "last direct ping from each member (row) to each other (column), in " + "milliseconds\n");
-      text.append(matrix(names, reachability.list("paths"))).append('\n');
+          "last direct ping from each member (row) to each other (column), in milliseconds\n");
+      text.append(matrix(names, reachability.paths())).append('\n');
     }
     if (troubles.isEmpty()) {
       text.append("no path between the ")
@@ -56,10 +61,10 @@ public final class ReachabilityCommand extends AskingCommand {
     return text.toString();
   }
 
-  private static String matrix(List<String> names, List<JsonObject> paths) throws IOException {
+  private static String matrix(List<String> names, List<PathInfo> paths) {
     Map<String, String> cells = new LinkedHashMap<>();
-    for (JsonObject path : paths) {
-      cells.put(path.text("from") + " " + path.text("to"), cell(path));
+    for (PathInfo path : paths) {
+      cells.put(path.from() + " " + path.to(), cell(path));
     }
     List<List<String>> rows = new ArrayList<>();
     List<String> head = new ArrayList<>();
@@ -77,26 +82,26 @@ public final class ReachabilityCommand extends AskingCommand {
     return Output.table(rows);
   }
 
-  private static String cell(JsonObject path) throws IOException {
-    Double millis = path.decimalOrNull("roundTripMillis");
-    return switch (path.text("last")) {
+  private static String cell(PathInfo path) {
+    Double millis = path.roundTripMillis();
+    return switch (path.last()) {
       case "answered" -> millis == null ? "ok" : String.format(Locale.ROOT, "%.2f", millis);
       case "missed" -> "missed";
       default -> "-";
     };
   }
 
-  private static List<String> troubles(JsonObject reachability) throws IOException {
+  private static List<String> troubles(ReachabilityInfo reachability) {
     List<String> sentences = new ArrayList<>();
-    for (JsonObject silent : reachability.list("silent")) {
-      sentences.add(silent.text("name") + " did not answer when asked: " + silent.text("reason"));
+    for (Silent silent : reachability.silent()) {
+      sentences.add(silent.name() + " did not answer when asked: " + silent.reason());
     }
-    for (JsonObject broken : reachability.list("broken")) {
-      String from = broken.text("from");
-      String to = broken.text("to");
-      if (!broken.flag("certain")) {
+    for (Reachability.Broken broken : reachability.broken()) {
+      String from = broken.from();
+      String to = broken.to();
+      if (!broken.certain()) {
         sentences.add(from + " had no answer from " + to + " to its last direct ping");
-      } else if (broken.flag("bothWays")) {
+      } else if (broken.bothWays()) {
         sentences.add("datagrams pass neither from " + from + " to " + to + " nor back");
       } else {
         sentences.add("datagrams from " + from + " do not arrive at " + to);

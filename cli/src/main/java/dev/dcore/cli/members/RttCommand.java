@@ -3,8 +3,10 @@ package dev.dcore.cli.members;
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.NetworkApi;
+import dev.dcore.node.members.NetworkApi.Between;
+import dev.dcore.node.members.NetworkApi.RoundTripInfo;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,17 +30,20 @@ public final class RttCommand extends AskingCommand {
   public Integer call() throws CommandFailed, InterruptedException {
     return AgentOptions.ask(
         agents.any(),
-        agent -> output.lines(agent.get("/v1/rtt", "from", from, "to", to), RttCommand::text),
+        agent ->
+            output.lines(
+                Caller.of(agent).call(NetworkApi.ROUND_TRIP, new Between(from, to)),
+                RttCommand::text),
         AgentOptions::unknownMember);
   }
 
-  static String text(JsonObject roundTrip) throws IOException {
-    String pair = roundTrip.text("from") + " to " + roundTrip.text("to") + ": ";
-    Double estimated = roundTrip.decimalOrNull("estimatedMillis");
-    Double error = roundTrip.decimalOrNull("error");
-    Double measured = roundTrip.decimalOrNull("measuredMillis");
-    String note = roundTrip.textOrNull("note");
-    String foretold =
+  static String text(RoundTripInfo roundTrip) {
+    String pair = roundTrip.from() + " to " + roundTrip.to() + ": ";
+    Double estimated = roundTrip.estimatedMillis();
+    Double error = roundTrip.error();
+    Double measured = roundTrip.measuredMillis();
+    String note = roundTrip.note();
+    String estimate =
         estimated == null
             ? "no estimate"
             : String.format(
@@ -50,6 +55,6 @@ public final class RttCommand extends AskingCommand {
         measured == null
             ? "not measured"
             : String.format(Locale.ROOT, "last measured %.2f ms", measured);
-    return pair + foretold + ", " + seen + "\n" + (note == null ? "" : "Note: " + note + "\n");
+    return pair + estimate + ", " + seen + "\n" + (note == null ? "" : "Note: " + note + "\n");
   }
 }

@@ -2,22 +2,27 @@ package dev.dcore.cli.members;
 
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.MembersApi.ViewInfo;
+import dev.dcore.node.members.MembersApi.ViewMember;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The stable view, as `members --view stable` prints it.
 final class StableView {
   /// Twice the time that a cluster takes when its members start together.
   private static final Duration LIMIT = Duration.ofSeconds(12);
-
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final int NOT_FOUND = 404;
 
   private StableView() {}
 
@@ -26,65 +31,57 @@ final class StableView {
   ///
   /// @param members as the agent sees them now
   /// @throws IOException also when there is none in time
-  static JsonObject await(AdminClient agent, List<MemberRow> members)
+  static ViewInfo await(Caller agent, List<MemberInfo> members)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    long alive = members.stream().filter(MemberRow::alive).count();
+    long alive = members.stream().filter(MemberInfo::alive).count();
+    Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofMillis(400));
     while (true) {
       boolean late = System.nanoTime() > deadline;
       try {
-        JsonObject view = agent.get("/v1/stable-view");
+        ViewInfo view = agent.call(MembersApi.STABLE_VIEW);
         if (late || !isForming(view, alive)) {
           return view;
         }
       } catch (AdminClient.Refused e) {
-        if (late || e.status() != NOT_FOUND) {
+        if (late || e.code() != ErrorCode.NOT_FOUND) {
           throw e;
         }
       }
-      Thread.sleep(POLL);
+      Thread.sleep(backoff.next());
     }
   }
 
   /// A later view lacks a member for a reason.
-  static boolean isForming(JsonObject view, long alive) throws IOException {
-    return view.number("number") <= 1 && view.list("members").size() < alive;
+  static boolean isForming(ViewInfo view, long alive) {
+    return view.number() <= 1 && view.members().size() < alive;
   }
 
-  /// @param view as the admin API shows it
-  /// @param wanted of its members only these, and those that the weak view does not know
-  static String render(JsonObject view, List<MemberRow> wanted, boolean json) throws IOException {
-    Set<String> ids = new LinkedHashSet<>();
-    wanted.forEach(member -> ids.add(member.id()));
-    List<JsonObject> members = new ArrayList<>();
-    for (JsonObject member : view.list("members")) {
-      if (ids.contains(member.text("id")) || member.textOrNull("name") == null) {
-        members.add(member);
-      }
-    }
-    if (json) {
-      return Output.prettyJson(new JsonObject(view).with("members", members)) + "\n";
-    }
+  /// The view with only the wanted members, and those that the weak view does not know.
+  static ViewInfo only(ViewInfo view, List<MemberInfo> wanted) {
+    Set<String> ids = wanted.stream().map(MemberInfo::id).collect(Collectors.toSet());
+    List<ViewMember> members =
+        view.members().stream()
+            .filter(member -> ids.contains(member.id()) || member.name() == null)
+            .toList();
+    return new ViewInfo(view.lineage(), view.number(), view.member(), members);
+  }
+
+  static String text(ViewInfo view) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("NAME", "ADDRESS", "STATE", "BOOT", "SINCE"));
-    for (JsonObject member : members) {
+    for (ViewMember member : view.members()) {
       rows.add(
           List.of(
-              member.textOrNull("name") == null ? member.text("id") : member.text("name"),
-              Output.orDash(member.textOrNull("address")),
-              Output.orDash(member.textOrNull("state")),
-              Long.toString(member.number("boot")),
-              Long.toString(member.number("since"))));
+              Objects.requireNonNullElse(member.name(), member.id()),
+              Output.orDash(member.address()),
+              Output.orDash(member.state()),
+              Long.toString(member.boot()),
+              Long.toString(member.since())));
     }
-    rows.subList(1, rows.size())
-        .sort((a, b) -> NaturalOrder.BY_NAME.compare(a.getFirst(), b.getFirst()));
-    return "view "
-        + view.number("number")
-        + " of lineage "
-        + view.text("lineage")
-        + ", "
-        + (rows.size() - 1)
-        + (rows.size() == 2 ? " member\n" : " members\n")
+    rows.sort(Comparator.comparing(List::getFirst, NaturalOrder.BY_NAME));
+    String size = Output.count(rows.size(), "member");
+    rows.addFirst(List.of("NAME", "ADDRESS", "STATE", "BOOT", "SINCE"));
+    return "view %s of lineage %s, %s\n".formatted(view.number(), view.lineage(), size)
         + Output.table(rows);
   }
 }

@@ -5,9 +5,12 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.ChangeTags;
+import dev.dcore.node.members.MembersApi.Tags;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,8 +28,6 @@ import picocli.CommandLine.Option;
           + "options than before."
     })
 public final class TagsCommand extends AskingCommand {
-  private static final int BAD_REQUEST = 400;
-
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
@@ -57,23 +58,23 @@ public final class TagsCommand extends AskingCommand {
         agent ->
             output.lines(
                 changes
-                    ? agent.post("/v1/tags", "set", pairs, "delete", delete)
-                    : agent.get("/v1/tags"),
+                    ? Caller.of(agent).call(MembersApi.CHANGE_TAGS, new ChangeTags(pairs, delete))
+                    : Caller.of(agent).call(MembersApi.TAGS),
                 TagsCommand::text),
         refused ->
-            refused.status() == BAD_REQUEST
+            refused.code() == ErrorCode.INVALID_ARGUMENT
                 ? CommandFailed.usage(String.valueOf(refused.getMessage()))
                 : new CommandFailed(asked.name() + " refuses: " + refused.getMessage(), refused));
   }
 
-  private static String text(JsonObject tags) throws IOException {
-    Map<String, ?> pairs = tags.object("tags");
+  private static String text(Tags tags) {
+    Map<String, String> pairs = tags.tags();
     if (pairs.isEmpty()) {
-      return tags.text("name") + " has no tags\n";
+      return tags.name() + " has no tags\n";
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("TAG", "VALUE"));
-    pairs.forEach((key, value) -> rows.add(List.of(key, String.valueOf(value))));
+    pairs.forEach((key, value) -> rows.add(List.of(key, value)));
     return Output.table(rows);
   }
 }

@@ -5,8 +5,12 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.NetworkApi;
+import dev.dcore.node.members.NetworkApi.Place;
+import dev.dcore.node.members.NetworkApi.Position;
+import dev.dcore.node.members.NetworkApi.TopologyInfo;
+import dev.dcore.node.members.NetworkApi.ZonePair;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,27 +42,30 @@ public final class TopologyCommand extends AskingCommand {
   public Integer call() throws CommandFailed, InterruptedException {
     return AgentOptions.ask(
         agents.any(),
-        agent -> output.lines(agent.within(TIMEOUT).get("/v1/topology"), TopologyCommand::text));
+        agent ->
+            output.lines(
+                Caller.of(agent.within(TIMEOUT)).call(NetworkApi.TOPOLOGY), TopologyCommand::text));
   }
 
-  static String text(JsonObject topology) throws IOException {
+  static String text(TopologyInfo topology) {
     Map<String, List<String>> zones = new TreeMap<>();
     List<TopologyMap.Point> points = new ArrayList<>();
-    for (JsonObject member : topology.list("members")) {
-      String zone = zone(member.textOrNull("zone"));
-      String name = member.text("name");
-      String state = member.text("state");
+    for (Place member : topology.members()) {
+      String zone = zone(member.zone());
+      String name = member.name();
+      String state = member.state();
       String marked = state.equals("alive") ? name : name + " (" + state + ")";
       zones.computeIfAbsent(zone, _ -> new ArrayList<>()).add(marked);
-      if (member.get("coordinate") != null) {
-        points.add(point(name, zone, member.object("coordinate")));
+      Position at = member.coordinate();
+      if (at != null) {
+        points.add(new TopologyMap.Point(name, zone, at.x(), at.y(), at.z()));
       }
     }
     Map<String, String> roundTrips = new LinkedHashMap<>();
-    for (JsonObject pair : topology.list("roundTrips")) {
-      String from = zone(pair.textOrNull("from"));
-      String to = zone(pair.textOrNull("to"));
-      String millis = millis(pair.decimalOrNull("millis"));
+    for (ZonePair pair : topology.roundTrips()) {
+      String from = zone(pair.from());
+      String to = zone(pair.to());
+      String millis = millis(pair.millis());
       roundTrips.put(from + "\n" + to, millis);
       roundTrips.put(to + "\n" + from, millis);
     }
@@ -98,17 +105,6 @@ public final class TopologyCommand extends AskingCommand {
       rows.add(row);
     }
     return Output.table(rows);
-  }
-
-  private static TopologyMap.Point point(String name, String zone, JsonObject coordinate)
-      throws IOException {
-    return new TopologyMap.Point(
-        name, zone, part(coordinate, "x"), part(coordinate, "y"), part(coordinate, "z"));
-  }
-
-  private static double part(JsonObject coordinate, String field) throws IOException {
-    Double value = coordinate.decimalOrNull(field);
-    return value == null ? 0 : value;
   }
 
   private static String zone(@Nullable String zone) {

@@ -6,6 +6,9 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.None;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
 import dev.dcore.node.monitoring.Sample;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -121,7 +124,7 @@ public final class MetricsCommand extends AskingCommand {
   /// What an agent measures now.
   public static List<Sample> samples(AdminClient agent) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
-    agent.copy("/metrics", text);
+    Caller.of(agent).copy(DiagnosticsApi.METRICS, None.NONE, text);
     return Sample.parse(text.toString(StandardCharsets.UTF_8));
   }
 

@@ -3,7 +3,7 @@ package dev.dcore.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.dcore.cli.members.MemberRow;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,8 @@ class ReadinessTest {
 
   @Test
   void aJoiningMemberIsNotReady() {
-    MemberRow joining = new MemberRow("n1", "n1", "alive", "joining", "a:1", 1, null, Map.of());
+    MemberInfo joining =
+        new MemberInfo("n1", "n1", "alive", "joining", "a:1", 1, null, null, Map.of(), null);
     assertEquals(
         "n1 is still joining",
         Readiness.disagreement(views(List.of(joining), List.of(row("n2", 1), row("n1", 1)))));
@@ -42,20 +43,22 @@ class ReadinessTest {
 
   @Test
   void aDrainingMemberIsReady() {
-    MemberRow drained = new MemberRow("n1", "n1", "alive", "draining", "a:1", 1, null, Map.of());
+    MemberInfo drained =
+        new MemberInfo("n1", "n1", "alive", "draining", "a:1", 1, null, null, Map.of(), null);
     assertNull(
         Readiness.disagreement(
             views(List.of(drained, row("n2", 1)), List.of(row("n2", 1), drained))));
   }
 
-  private static Map<String, List<MemberRow>> views(List<MemberRow> n1, List<MemberRow> n2) {
-    Map<String, List<MemberRow>> views = new LinkedHashMap<>();
+  private static Map<String, List<MemberInfo>> views(List<MemberInfo> n1, List<MemberInfo> n2) {
+    Map<String, List<MemberInfo>> views = new LinkedHashMap<>();
     views.put("n1", n1);
     views.put("n2", n2);
     return views;
   }
 
-  private static MemberRow row(String name, long incarnation) {
-    return new MemberRow(name, name, "alive", "up", "a:1", incarnation, null, Map.of());
+  private static MemberInfo row(String name, long incarnation) {
+    return new MemberInfo(
+        name, name, "alive", "up", "a:1", incarnation, null, null, Map.of(), null);
   }
 }

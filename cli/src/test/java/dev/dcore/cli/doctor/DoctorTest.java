@@ -8,11 +8,13 @@ import dev.dcore.cli.CommandLineTest;
 import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.cluster.ClusterPlan;
-import dev.dcore.cli.members.MemberRow;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.MembersApi.ViewInfo;
+import dev.dcore.node.members.MembersApi.ViewMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -31,10 +33,10 @@ class DoctorTest {
 
   @Test
   void aStableViewWithoutALivingMajorityIsWrong() throws Exception {
-    String alive = "{\"name\": \"n1\", \"id\": \"0a\", \"state\": \"alive\"}";
-    String dead = "{\"name\": \"n2\", \"id\": \"0b\", \"state\": \"dead\"}";
-    String replaced = "{\"name\": null, \"id\": \"0c\", \"state\": null}";
-    String left = "{\"name\": \"n4\", \"id\": \"0d\", \"state\": \"left\"}";
+    ViewMember alive = new ViewMember("n1", "0a", 1, 1, "h:1", "alive");
+    ViewMember dead = new ViewMember("n2", "0b", 1, 1, "h:2", "dead");
+    ViewMember replaced = new ViewMember(null, "0c", 1, 1, null, null);
+    ViewMember left = new ViewMember("n4", "0d", 1, 1, "h:4", "left");
 
     assertEquals("", stuck(alive, alive, dead));
     assertEquals("", stuck(alive, left, left), "the others begin a lineage");
@@ -42,8 +44,8 @@ class DoctorTest {
     assertTrue(stuck(alive, dead, left).contains("1 of its 3 members live, and not n2: run"));
   }
 
-  private static String stuck(String... members) throws Exception {
-    JsonObject view = JsonObject.parse("{\"members\": [" + String.join(",", members) + "]}");
+  private static String stuck(ViewMember... members) {
+    ViewInfo view = new ViewInfo("a", 1, true, List.of(members));
     return AgentChecks.stuck(view).map(Finding::sentence).orElse("");
   }
 
@@ -253,7 +255,7 @@ class DoctorTest {
 
   @Test
   void aDisagreementNamesTheAgentsAndTheMember() {
-    MemberRow alive = row("n2", "alive", 5);
+    MemberInfo alive = row("n2", "alive", 5);
     assertEquals(
         "n1 sees n2 alive in incarnation 5, and n3 sees it dead in incarnation 5",
         AgentChecks.difference("n1", List.of(alive), "n3", List.of(row("n2", "dead", 5))));
@@ -265,8 +267,9 @@ class DoctorTest {
         AgentChecks.difference("n1", List.of(), "n3", List.of(alive)));
   }
 
-  private static MemberRow row(String name, String state, long incarnation) {
-    return new MemberRow(name, "id-" + name, state, "up", "h:1", incarnation, null, Map.of());
+  private static MemberInfo row(String name, String state, long incarnation) {
+    return new MemberInfo(
+        name, "id-" + name, state, "up", "h:1", incarnation, null, null, Map.of(), null);
   }
 
   private static ClusterPlan.Request request() {

@@ -2,18 +2,30 @@ package dev.dcore.cli.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class MembersTest {
-  private static final MemberRow N1 =
-      new MemberRow(
-          "n1", "0a", "alive", "up", "127.0.0.1:7101", 16777216, null, Map.of("zone", "a"));
-  private static final MemberRow N10 =
-      new MemberRow("n10", "0c", "dead", "up", "127.0.0.1:7110", 16777217, null, Map.of());
-  private static final MemberRow N2 =
-      new MemberRow("n2", "0b", "suspect", "up", "127.0.0.1:7102", 33554432, 0.412, Map.of());
+  private static final MemberInfo N1 =
+      new MemberInfo(
+          "n1",
+          "0a",
+          "alive",
+          "up",
+          "127.0.0.1:7101",
+          16777216,
+          null,
+          "a",
+          Map.of("zone", "a"),
+          null);
+  private static final MemberInfo N10 =
+      new MemberInfo(
+          "n10", "0c", "dead", "up", "127.0.0.1:7110", 16777217, null, null, Map.of(), null);
+  private static final MemberInfo N2 =
+      new MemberInfo(
+          "n2", "0b", "suspect", "up", "127.0.0.1:7102", 33554432, 0.412, null, Map.of(), null);
 
   @Test
   void membersAreAnArrayOfExactlyThese() {
@@ -60,16 +72,36 @@ class MembersTest {
 
   @Test
   void aTagWithACommaIsOne() {
-    MemberRow tagged =
-        new MemberRow("n3", "0d", "alive", "up", "h:1", 1, null, Map.of("zone", "a,rack=7"));
-    assertEquals("zone=\"a,rack=7\"", tagged.cells().get(4));
+    MemberInfo tagged =
+        new MemberInfo(
+            "n3",
+            "0d",
+            "alive",
+            "up",
+            "h:1",
+            1,
+            null,
+            "a,rack=7",
+            Map.of("zone", "a,rack=7"),
+            null);
+    assertEquals("zone=\"a,rack=7\"", MembersCommand.cells(tagged).get(4));
   }
 
   @Test
   void membersAreFilteredByZoneAndTags() {
-    MemberRow tagged =
-        new MemberRow("n3", "0d", "alive", "up", "h:1", 1, null, Map.of("zone", "a", "rack", "r1"));
-    List<MemberRow> all = List.of(N1, N2, tagged);
+    MemberInfo tagged =
+        new MemberInfo(
+            "n3",
+            "0d",
+            "alive",
+            "up",
+            "h:1",
+            1,
+            null,
+            "a",
+            Map.of("zone", "a", "rack", "r1"),
+            null);
+    List<MemberInfo> all = List.of(N1, N2, tagged);
     assertEquals(List.of(N1, tagged), MembersCommand.wanted(all, "a", Map.of()));
     assertEquals(List.of(tagged), MembersCommand.wanted(all, null, Map.of("rack", "r1")));
     assertEquals(List.of(), MembersCommand.wanted(all, "b", Map.of("rack", "r1")));

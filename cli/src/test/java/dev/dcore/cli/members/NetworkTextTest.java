@@ -3,7 +3,8 @@ package dev.dcore.cli.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.NetworkApi;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class NetworkTextTest {
         a       40.13 ms  0.30 ms
         """,
         TopologyCommand.text(
-            JsonObject.parse(
+            NetworkApi.TOPOLOGY.parse(
                 """
                 {"observer": "n1",
                  "members": [
@@ -43,11 +44,11 @@ class NetworkTextTest {
         """
         {"name": "%s", "phase": "up", "version": "0.2.0", "coordinator": "raft", "load": 0.44,
          "processors": 2, "heapBytes": 40000000, "heapBytesMax": 500000000, "trouble": "",
-         "store": %s, "reports": {"sessions": %d}}\
+         "id": "0a", "alive": 2, "store": %s, "reports": {"sessions": %d}}\
         """;
     String store =
         "{\"position\": 57, \"keys\": 3, \"bytes\": 1025, \"queues\": 2, \"jobs\": 1, \"topics\":"
-            + " 0}";
+            + " 0, \"replicated\": true, \"leader\": \"n2\"}";
     assertEquals(
         """
         coordinator raft
@@ -59,8 +60,8 @@ class NetworkTextTest {
         sessions: 7 in all, 3.5 on average
         """,
         OverviewCommand.text(
-            JsonObject.parse(
-                "{\"members\": ["
+            MembersApi.OVERVIEW.parse(
+                "{\"observer\": \"n2\", \"members\": ["
                     + member.formatted("n10", store, 3)
                     + ","
                     + member.formatted("n2", null, 4)
@@ -125,14 +126,18 @@ class NetworkTextTest {
             .replace("n2  0.20", "n2   0.20")
             .replace("    n1    n2 ", "     n1    n2 "),
         ReachabilityCommand.text(
-            JsonObject.parse(
+            NetworkApi.REACHABILITY.parse(
                 """
                 {"observer": "n1", "members": ["n10", "n1", "n2"],
                  "paths": [
-                   {"from": "n1", "to": "n2", "last": "missed", "roundTripMillis": 0.3},
-                   {"from": "n1", "to": "n10", "last": "answered", "roundTripMillis": 0.412},
-                   {"from": "n2", "to": "n1", "last": "answered", "roundTripMillis": 0.2},
-                   {"from": "n2", "to": "n10", "last": "untried", "roundTripMillis": null}],
+                   {"from": "n1", "to": "n2", "state": "alive", "last": "missed",
+                    "roundTripMillis": 0.3},
+                   {"from": "n1", "to": "n10", "state": "alive", "last": "answered",
+                    "roundTripMillis": 0.412},
+                   {"from": "n2", "to": "n1", "state": "alive", "last": "answered",
+                    "roundTripMillis": 0.2},
+                   {"from": "n2", "to": "n10", "state": "alive", "last": "untried",
+                    "roundTripMillis": null}],
                  "broken": [{"from": "n1", "to": "n2", "bothWays": false, "certain": true}],
                  "silent": [{"name": "n10", "reason": "no answer in time"}]}
                 """)));
@@ -143,7 +148,7 @@ class NetworkTextTest {
     assertEquals(
         "n1 to n2: estimated 40.12 ms (give or take 5 %), not measured\n",
         RttCommand.text(
-            JsonObject.parse(
+            NetworkApi.ROUND_TRIP.parse(
                 """
                 {"from": "n1", "to": "n2", "estimatedMillis": 40.123, "error": 0.05,
                  "measuredMillis": null, "note": null}

@@ -4,15 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import org.junit.jupiter.api.Test;
 
 /// What people read.
 class TextTest {
+  private static String change(String line, String observer) throws Exception {
+    return ChangeText.of(Endpoint.parseEvent(MembersApi.CHANGES, line), observer);
+  }
+
   @Test
   void aDeathIsExplainedByItsAccuserAndTheObserver() throws Exception {
     String text =
         ExplainCommand.text(
-            JsonObject.parse(
+            MembersApi.EXPLAIN.parse(
                 """
                 {"member": "n3", "id": "0c", "state": "dead", "incarnation": 16777216,
                  "observer": "n2", "observedAt": "2026-01-01T12:00:09Z",
@@ -45,7 +53,7 @@ class TextTest {
   @Test
   void anEventIsOneLineWhateverItsPayload() throws Exception {
     String line =
-        ChangeText.of(
+        change(
             """
             {"at": "2026-01-01T12:00:01.123Z", "kind": "event",
              "event": {"name": "deploy", "payload": "v2\\u001b[2J", "payloadBase64": "", "time": 4,
@@ -58,7 +66,7 @@ class TextTest {
   @Test
   void aChangeIsOneLine() throws Exception {
     String line =
-        ChangeText.of(
+        change(
             """
             {"at": "2026-01-01T12:00:01.123Z", "kind": "suspected", "accuser": "n1",
              "member": {"name": "n3", "id": "0c", "state": "suspect", "phase": "up",
@@ -76,13 +84,15 @@ class TextTest {
         {"name": "n3", "id": "0c", "state": "alive", "phase": "draining", "incarnation": 7,
          "address": "127.0.0.1:7103", "rttMillis": null, "tags": {}}
         """;
-    assertEquals("alive (draining)", MemberRow.of(JsonObject.parse(draining)).cells().get(2));
+    assertEquals(
+        "alive (draining)",
+        MembersCommand.cells(Json.read(MemberInfo.class, JsonObject.parse(draining))).get(2));
     String at = "{\"at\": \"2026-01-01T12:00:01.123Z\", \"accuser\": null, ";
     assertTrue(
-        ChangeText.of(at + "\"kind\": \"updated\", \"member\": " + draining + "}", "n2")
+        change(at + "\"kind\": \"updated\", \"member\": " + draining + "}", "n2")
             .endsWith(" n3 draining (incarnation 7)"));
     assertTrue(
-        ChangeText.of(at + "\"kind\": \"resync\", \"members\": [" + draining + "]}", "n2")
+        change(at + "\"kind\": \"resync\", \"members\": [" + draining + "]}", "n2")
             .endsWith(" n2 sees n3 alive (draining)"));
   }
 }
