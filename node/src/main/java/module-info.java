@@ -29,6 +29,8 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.api to
       dev.dcore.cli;
+  exports dev.dcore.node.messaging to
+      dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

@@ -18,10 +18,6 @@ public final class MessageWatch<T> implements Watch<Published<T>> {
     return buffer.poll(timeout);
   }
 
-  public TopicBuffer<T> buffer() {
-    return buffer;
-  }
-
   @Override
   public boolean isClosed() {
     return buffer.isClosed();

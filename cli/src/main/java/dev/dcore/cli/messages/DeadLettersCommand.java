@@ -5,8 +5,13 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.messaging.MessagingApi.Dead;
+import dev.dcore.node.messaging.MessagingApi.DeadPage;
+import dev.dcore.node.messaging.MessagingApi.ListDead;
+import dev.dcore.node.messaging.MessagingApi.Numbered;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -53,30 +58,30 @@ public final class DeadLettersCommand extends CommandGroup {
           agents.any(),
           agent ->
               output.lines(
-                  agent.get("/v1/message/dead", "after", after, "limit", limit), ListLetters::text),
+                  Caller.of(agent).call(MessagingApi.DEAD_LETTERS, new ListDead(after, limit)),
+                  ListLetters::text),
           AgentOptions::refused);
     }
 
-    private static String text(JsonObject listed) throws IOException {
-      List<JsonObject> letters = listed.list("letters");
+    private static String text(DeadPage listed) {
+      List<Dead> letters = listed.letters();
       if (letters.isEmpty()) {
         return "no dead letters found\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NUMBER", "TO", "CHANNEL", "MESSAGE", "REASON"));
-      for (JsonObject letter : letters) {
-        String reason = letter.text("reason");
+      for (Dead letter : letters) {
+        String reason = letter.reason();
         rows.add(
             List.of(
-                Long.toString(letter.number("number")),
-                letter.text("to"),
-                letter.text("channel"),
-                MessageText.of(letter, "body"),
-                letter.flag("unsure") ? reason + "; it may have been handled" : reason));
+                Long.toString(letter.number()),
+                letter.to(),
+                letter.channel(),
+                MessageText.of(letter.body()),
+                letter.unsure() ? reason + "; it may have been handled" : reason));
       }
-      String more =
-          "there are more: continue with --after " + letters.getLast().number("number") + "\n";
-      return Output.table(rows) + (listed.flag("more") ? more : "");
+      String more = "there are more: continue with --after " + letters.getLast().number() + "\n";
+      return Output.table(rows) + (listed.more() ? more : "");
     }
   }
 
@@ -85,13 +90,14 @@ public final class DeadLettersCommand extends CommandGroup {
     @Parameters(index = "0", paramLabel = "NUMBER", description = "Its number, from `list`.")
     private long number;
 
-    int ask(String path, String done) throws CommandFailed, InterruptedException {
+    int ask(Endpoint<Numbered, Numbered> endpoint, String done)
+        throws CommandFailed, InterruptedException {
       return AgentOptions.ask(
           agents.any(),
           agent ->
               output.line(
-                  agent.post(path, "number", number),
-                  said -> done + " message " + said.number("number")),
+                  Caller.of(agent).call(endpoint, new Numbered(number)),
+                  said -> done + " message " + said.number()),
           AgentOptions::refused);
     }
   }
@@ -101,7 +107,7 @@ public final class DeadLettersCommand extends CommandGroup {
   static final class Retry extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("/v1/message/retry", "sent again as");
+      return ask(MessagingApi.RETRY, "sent again as");
     }
   }
 
@@ -110,7 +116,7 @@ public final class DeadLettersCommand extends CommandGroup {
   static final class Delete extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("/v1/message/discard", "deleted");
+      return ask(MessagingApi.DISCARD, "deleted");
     }
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -35,6 +36,26 @@ public final class MessageText {
     }
     String text = typed(answer.exact(field));
     return Terminal.OUTPUT.isOne() ? ShownText.lines(text) : text;
+  }
+
+  /// For people.
+  public static String of(byte[] message) {
+    String text = Json.textOrNull(message);
+    if (text == null) {
+      return Base64.getEncoder().encodeToString(message) + " (base64)";
+    }
+    return Terminal.OUTPUT.isOne() ? ShownText.lines(typed(text)) : typed(text);
+  }
+
+  /// As [#of(byte[])], for one of many: on a terminal it stays on its line.
+  static String among(byte[] message) {
+    return Terminal.OUTPUT.isOne() ? ShownText.of(of(message)) : of(message);
+  }
+
+  /// As it was typed or sent, for a program.
+  public static byte[] exact(byte[] message) {
+    String text = Json.textOrNull(message);
+    return text == null ? message : typed(text).getBytes(StandardCharsets.UTF_8);
   }
 
   /// As [#of], for one of many: on a terminal it stays on its line.

@@ -5,6 +5,9 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.node.Messages;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.messaging.MessagingApi;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,17 +56,11 @@ public final class PublishCommand extends AskingCommand {
         agents.any(),
         agent ->
             output.line(
-                agent.send(
-                    "POST",
-                    "/v1/message/publish",
-                    MessageText.bytes(message),
-                    "topic",
-                    topic,
-                    "to",
-                    to),
-                sent ->
-                    "sent to "
-                        + (to == null ? Output.count(sent.number("members"), "member") : to)),
+                Caller.of(agent)
+                    .call(
+                        MessagingApi.PUBLISH,
+                        new MessagingApi.Publish(topic, to, MessageText.bytes(message))),
+                sent -> "sent to " + (to == null ? Output.count(sent.members(), "member") : to)),
         AgentOptions::refused);
   }
 
@@ -98,22 +95,18 @@ public final class PublishCommand extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       if (within == null) {
-        return publish(agents, output, "inbox", member, message);
+        return publish(agents, output, Messages.INBOX, member, message);
       }
-      long millis = within.toMillis();
       return AgentOptions.ask(
           agents.any(),
           agent ->
               output.line(
-                  agent.send(
-                      "POST",
-                      "/v1/message/keep",
-                      MessageText.bytes(message),
-                      "to",
-                      member,
-                      "timeout",
-                      millis),
-                  kept -> "message " + kept.number("number") + " is kept for " + member),
+                  Caller.of(agent)
+                      .call(
+                          MessagingApi.SEND_RELIABLY,
+                          new MessagingApi.SendReliably(
+                              member, within, MessageText.bytes(message))),
+                  kept -> "message " + kept.number() + " is kept for " + member),
           AgentOptions::refused);
     }
   }

@@ -5,8 +5,13 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.messaging.MessagingApi.Answers;
+import dev.dcore.node.messaging.MessagingApi.AskMany;
+import dev.dcore.node.messaging.MessagingApi.Body;
+import dev.dcore.node.messaging.MessagingApi.Question;
+import dev.dcore.node.messaging.MessagingApi.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,34 +57,29 @@ public final class QueryCommand extends AskingCommand {
         agents.any().within(timeout.plus(RequestCommand.SLACK)),
         agent ->
             print(
-                agent.send(
-                    "POST",
-                    "/v1/message/query",
-                    MessageText.bytes(message),
-                    "tag",
-                    tags,
-                    "name",
-                    name,
-                    "timeout",
-                    timeout.toMillis())),
+                Caller.of(agent)
+                    .call(
+                        MessagingApi.QUERY,
+                        new AskMany(
+                            tags, new Question(name, timeout, MessageText.bytes(message))))),
         AgentOptions::refused);
   }
 
-  private int print(JsonObject said) throws IOException, CommandFailed {
-    List<JsonObject> answers = said.list("answers");
+  private int print(Answers said) throws CommandFailed {
+    List<Reply> answers = Output.shown(said).answers();
     if (answers.isEmpty()) {
       throw new CommandFailed("no living member has these tags");
     }
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("MEMBER", "ANSWER"));
     boolean all = true;
-    for (JsonObject answer : answers) {
-      String error = answer.textOrNull("error");
-      all &= error == null;
+    for (Reply answer : answers) {
+      Body body = answer.body();
+      all &= body != null;
       rows.add(
           List.of(
-              answer.text("from"),
-              error == null ? MessageText.of(answer, "answer") : "no answer: " + error));
+              answer.from(),
+              body != null ? MessageText.of(body.answer()) : "no answer: " + answer.error()));
     }
     int printed = output.lines(said, _ -> Output.table(rows));
     return all ? printed : 1;

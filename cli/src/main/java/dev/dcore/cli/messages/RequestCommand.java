@@ -4,6 +4,10 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.messaging.MessagingApi.Ask;
+import dev.dcore.node.messaging.MessagingApi.Question;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,17 +51,11 @@ public final class RequestCommand extends AskingCommand {
         agents.any().within(timeout.plus(SLACK)),
         agent ->
             output.line(
-                agent.send(
-                    "POST",
-                    "/v1/message/request",
-                    MessageText.bytes(message),
-                    "to",
-                    member,
-                    "name",
-                    name,
-                    "timeout",
-                    timeout.toMillis()),
-                answer -> MessageText.of(answer, "answer")),
+                Caller.of(agent)
+                    .call(
+                        MessagingApi.REQUEST,
+                        new Ask(member, new Question(name, timeout, MessageText.bytes(message)))),
+                answered -> MessageText.of(answered.answer())),
         refused -> new CommandFailed(member + " did not answer: " + refused.getMessage(), refused));
   }
 }

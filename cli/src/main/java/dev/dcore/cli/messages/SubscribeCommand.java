@@ -7,9 +7,11 @@ import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.topics.remote.AgentMessages;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessagingApi.Message;
+import dev.dcore.node.messaging.MessagingApi.Notice;
+import dev.dcore.node.messaging.RemoteSubscriber;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -58,32 +60,31 @@ public final class SubscribeCommand extends AskingCommand {
     if (idle != null) {
       throw CommandFailed.usage("--idle is for kept messages: add --as NAME or --from start");
     }
-    AgentMessages messages = new AgentMessages(topic);
+    RemoteSubscriber messages = new RemoteSubscriber(Scheduler.SYSTEM, topic);
     try (Interrupts _ = Interrupts.to(() -> stop(messages))) {
       return AgentOptions.ask(
           agents.any(),
           agent -> {
             messages.read(
-                agent,
-                (line, said) -> Output.next(output.json() ? ShownText.json(line) : text(said)));
+                Caller.of(agent),
+                notice ->
+                    Output.next(output.json() ? Output.json(notice) : text(Output.shown(notice))));
             return 0;
           });
     }
   }
 
-  private static int stop(AgentMessages messages) {
+  private static int stop(RemoteSubscriber messages) {
     messages.stop(KeptMessages.STOP_TIME);
     return 0;
   }
 
-  private String text(JsonObject said) throws IOException {
-    if (said.text("type").equals("begin")) {
-      return said.text("name") + " prints what comes to " + ShownText.of(topic);
+  private String text(Notice notice) {
+    Message message = notice.message();
+    if (message == null) {
+      return notice.name() + " prints what comes to " + ShownText.of(topic);
     }
-    long lost = said.number("lost");
-    return (lost == 0 ? "" : lost + " messages were lost\n")
-        + said.text("from")
-        + ": "
-        + MessageText.among(said, "body");
+    String lost = message.lost() == 0 ? "" : message.lost() + " messages were lost\n";
+    return lost + message.from() + ": " + MessageText.among(message.body());
   }
 }

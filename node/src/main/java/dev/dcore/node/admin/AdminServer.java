@@ -44,7 +44,6 @@ public final class AdminServer implements AutoCloseable {
           ChaosRoutes::new,
           OverviewRoutes::new,
           ReconciliationRoutes::new,
-          MessageRoutes::new,
           KvRoutes::new,
           TraceRoutes::new,
           QueueRoutes::new,

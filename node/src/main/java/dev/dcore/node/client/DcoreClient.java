@@ -13,10 +13,12 @@ import dev.dcore.node.admin.AdminClient.Refused;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
+import dev.dcore.node.api.Caller;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.messaging.RemoteSubscriber;
 import dev.dcore.node.remote.Failover;
 import dev.dcore.node.topics.TopicFollower;
-import dev.dcore.node.topics.remote.AgentMessages;
 import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -241,24 +243,14 @@ public final class DcoreClient implements AutoCloseable {
       String member, String name, Object message, Class<A> answer, Duration timeout)
       throws ClientFailed {
     byte[] body = encode(message);
-    long millis = timeout.toMillis();
-    JsonObject said =
+    var asked = new MessagingApi.Ask(member, new MessagingApi.Question(name, timeout, body));
+    MessagingApi.Answered said =
         ask(
             false,
             timeout.plus(SLACK),
-            agent ->
-                agent.send(
-                    "POST",
-                    "/v1/message/request",
-                    body,
-                    "to",
-                    member,
-                    "name",
-                    name,
-                    "timeout",
-                    millis));
+            agent -> Caller.of(agent).call(MessagingApi.REQUEST, asked));
     try {
-      return codec.decode(bytes(said, "answer"), answer);
+      return codec.decode(said.answer(), answer);
     } catch (IOException e) {
       String sentence = "the answer is no " + answer.getSimpleName() + ": " + e.getMessage();
       throw new ClientFailed(sentence, true, e);
@@ -268,20 +260,25 @@ public final class DcoreClient implements AutoCloseable {
   /// Sends a message to all subscribers of a topic.
   public void publish(String topic, Object message) throws ClientFailed {
     byte[] body = encode(message);
-    ask(false, SLACK, agent -> agent.send("POST", "/v1/message/publish", body, "topic", topic));
+    ask(
+        false,
+        SLACK,
+        agent ->
+            Caller.of(agent)
+                .call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, body)));
   }
 
   /// Calls the listener with each message of a topic, one at a time, on a virtual thread of its
   /// own. What it throws is logged, as are messages of another type. When an agent is gone the next
   /// one is asked; what is published meanwhile is lost. `close()` waits as for [#subscribeKept].
   public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
-    AgentMessages messages = new AgentMessages(topic);
-    AgentMessages.Handler<IOException> handler =
-        (_, said) -> {
-          if (said.exact("type").equals("message")) {
-            byte[] body = bytes(said, "body");
+    RemoteSubscriber messages = new RemoteSubscriber(Scheduler.SYSTEM, topic);
+    RemoteSubscriber.Handler<IOException> handler =
+        notice -> {
+          MessagingApi.Message message = notice.message();
+          if (message != null) {
             try {
-              listener.accept(codec.decode(body, type));
+              listener.accept(codec.decode(message.body(), type));
             } catch (Throwable e) {
               LOG.warn("A message of \"{}\" was not handled", topic, e);
             }
@@ -293,10 +290,10 @@ public final class DcoreClient implements AutoCloseable {
     return () -> messages.stop(STOP_TIME);
   }
 
-  private void read(AgentMessages messages, AgentMessages.Handler<IOException> handler) {
+  private void read(RemoteSubscriber messages, RemoteSubscriber.Handler<IOException> handler) {
     while (!messages.isStopped() && !Thread.currentThread().isInterrupted()) {
       try {
-        messages.read(failover.current(), handler);
+        messages.read(Caller.of(failover.current()), handler);
       } catch (IOException _) {
         failover.leave();
         pause();

@@ -31,7 +31,7 @@ public final class InboundDispatcher implements Messenger.Application {
   private static final byte[] NOTHING = {};
 
   /// Begins the names of what nodes ask each other, which they answer until they have left.
-  private static final String OWN_PREFIX = "dcore-";
+  static final String OWN_PREFIX = "dcore-";
 
   /// Makes the bytes that the sender gets of a handler's answer.
   @FunctionalInterface

@@ -5,13 +5,15 @@ import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Messages;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import java.util.List;
 
 /// Messages between members. It is made before the node's loop, which runs its [#services].
-public final class MessagingFeature implements Feature {
+public final class MessagingFeature implements Feature, Served {
   private final MessageBus bus;
   private final Messages messages;
 
@@ -30,6 +32,11 @@ public final class MessagingFeature implements Feature {
 
   public Payloads payloads() {
     return bus.payloads();
+  }
+
+  @Override
+  public void serve(Server server) {
+    new MessagingRoutes(bus, messages).serve(server);
   }
 
   /// The protocols behind it.

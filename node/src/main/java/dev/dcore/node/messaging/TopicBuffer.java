@@ -60,8 +60,8 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   ///
   /// @param confirmation null unless the message came by the reliable channel [Messages#INBOX].
   ///   Until it is run, the sender keeps the message, and it comes again to a later watcher
-  public record Unconfirmed<T>(Published<T> published, @Nullable Runnable confirmation) {
-    public void confirm() {
+  record Unconfirmed<T>(Published<T> published, @Nullable Runnable confirmation) {
+    void confirm() {
       if (confirmation != null) {
         confirmation.run();
       }
@@ -166,7 +166,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   }
 
   /// As [#poll], for a watcher that says itself when it has handled a message.
-  public @Nullable Unconfirmed<T> pollUnconfirmed(Duration timeout) throws InterruptedException {
+  @Nullable Unconfirmed<T> pollUnconfirmed(Duration timeout) throws InterruptedException {
     return backlog.key() == null ? read(timeout) : readLatest(timeout);
   }
 

@@ -1,49 +1,53 @@
-package dev.dcore.node.topics.remote;
+package dev.dcore.node.messaging;
 
 import dev.dcore.node.Messages;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessagingApi.Confirm;
+import dev.dcore.node.messaging.MessagingApi.Notice;
+import dev.dcore.node.messaging.MessagingApi.Subscribe;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The messages of a topic that keeps none, as they arrive at an agent. Those of the reliable inbox
 /// are confirmed when their handler has returned. One thread reads; any may stop it.
-public final class AgentMessages {
-  private static final String PATH = "/v1/message/subscribe";
+public final class RemoteSubscriber {
   private static final int BAD_REQUEST = 400;
 
   /// Handles a line of the stream: its beginning, or a message.
   @FunctionalInterface
   public interface Handler<E extends Exception> {
-    void handle(String line, JsonObject said) throws IOException, E;
+    void handle(Notice notice) throws IOException, E;
   }
 
+  private final Scheduler scheduler;
   private final String topic;
 
   // Guarded by this.
-  private AdminClient.@Nullable Events events;
+  private @Nullable Events<Notice> events;
   private @Nullable Thread handling;
   private boolean stopped;
 
-  public AgentMessages(String topic) {
+  public RemoteSubscriber(Scheduler scheduler, String topic) {
+    this.scheduler = scheduler;
     this.topic = topic;
   }
 
   /// Reads until this is stopped.
   ///
   /// @throws IOException when the agent is gone
-  public <E extends Exception> void read(AdminClient agent, Handler<E> handler)
-      throws IOException, E {
-    try (AdminClient.Events lines = open(agent)) {
+  public <E extends Exception> void read(Caller agent, Handler<E> handler) throws IOException, E {
+    try (Events<Notice> lines = open(agent)) {
       synchronized (this) {
         events = lines;
       }
       while (!isStopped()) {
-        String line = lines.next(Long.MAX_VALUE);
-        if (line != null && begin()) {
-          handle(agent, line, handler);
+        Notice notice = lines.next(Long.MAX_VALUE);
+        if (notice != null && begin()) {
+          handle(agent, notice, handler);
         }
       }
     } catch (IOException e) {
@@ -53,10 +57,10 @@ public final class AgentMessages {
     }
   }
 
-  private AdminClient.Events open(AdminClient agent) throws IOException {
+  private Events<Notice> open(Caller agent) throws IOException {
     if (topic.equals(Messages.INBOX)) {
       try {
-        return agent.stream(PATH, "topic", topic, "confirm", true);
+        return agent.stream(MessagingApi.SUBSCRIBE, new Subscribe(topic, true));
       } catch (AdminClient.Refused e) {
         // An agent of release 0.2 takes no confirmations.
         if (e.status() != BAD_REQUEST) {
@@ -64,17 +68,16 @@ public final class AgentMessages {
         }
       }
     }
-    return agent.stream(PATH, "topic", topic);
+    return agent.stream(MessagingApi.SUBSCRIBE, new Subscribe(topic, false));
   }
 
-  private <E extends Exception> void handle(AdminClient agent, String line, Handler<E> handler)
+  private <E extends Exception> void handle(Caller agent, Notice notice, Handler<E> handler)
       throws IOException, E {
     try {
-      JsonObject said = JsonObject.parse(line);
-      handler.handle(line, said);
-      Long receipt = said.numberOrNull("receipt");
+      handler.handle(notice);
+      Long receipt = notice.receipt();
       if (receipt != null) {
-        var _ = agent.post("/v1/message/confirm", "receipt", receipt);
+        var _ = agent.call(MessagingApi.CONFIRM, new Confirm(receipt));
       }
     } finally {
       synchronized (this) {
@@ -100,11 +103,8 @@ public final class AgentMessages {
     if (Thread.currentThread().equals(handling)) {
       return;
     }
-    long end = System.nanoTime() + time.toNanos();
     try {
-      while (handling != null && end - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-      }
+      boolean _ = scheduler.await(this, time.toNanos(), () -> handling == null);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

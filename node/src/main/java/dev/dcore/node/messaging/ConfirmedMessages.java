@@ -1,12 +1,13 @@
-package dev.dcore.node.admin;
+package dev.dcore.node.messaging;
 
 import dev.dcore.node.Published;
 import dev.dcore.node.Watch;
-import dev.dcore.node.messaging.TopicBuffer;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessagingApi.Message;
+import dev.dcore.node.messaging.MessagingApi.Notice;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Streams of a topic's messages, and the reliable ones among them that clients have yet to
@@ -20,8 +21,14 @@ final class ConfirmedMessages {
   /// By receipt. A sender has one at a time in each stream.
   private final Map<Long, Awaited> awaited = new ConcurrentHashMap<>();
 
+  private final Scheduler scheduler;
+
+  ConfirmedMessages(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
   /// @param confirms whether the client does; else a message is confirmed when it was written
-  Watch<JsonObject> stream(TopicBuffer<byte[]> watch, boolean confirms) {
+  Watch<Notice> stream(TopicBuffer<byte[]> watch, boolean confirms) {
     return new Stream(watch, confirms);
   }
 
@@ -34,7 +41,7 @@ final class ConfirmedMessages {
     return found != null;
   }
 
-  private final class Stream implements Watch<JsonObject> {
+  private final class Stream implements Watch<Notice> {
     private final TopicBuffer<byte[]> watch;
     private final boolean confirms;
     private TopicBuffer.@Nullable Unconfirmed<byte[]> written;
@@ -45,7 +52,7 @@ final class ConfirmedMessages {
     }
 
     @Override
-    public @Nullable JsonObject poll(Duration timeout) throws InterruptedException {
+    public @Nullable Notice poll(Duration timeout) throws InterruptedException {
       if (written != null) {
         written.confirm();
       }
@@ -54,14 +61,15 @@ final class ConfirmedMessages {
       if (next == null) {
         return null;
       }
-      JsonObject json = json(next.published());
       Runnable confirmation = next.confirmation();
+      Long receipt = null;
       if (confirms && confirmation != null) {
-        long receipt = ThreadLocalRandom.current().nextLong(1, RECEIPT_MAX);
+        receipt = scheduler.random().nextLong(1, RECEIPT_MAX);
         awaited.put(receipt, new Awaited(this, confirmation));
-        return json.with("receipt", receipt);
       }
-      return json;
+      Published<byte[]> published = next.published();
+      Message message = new Message(published.from().name(), published.message(), published.lost());
+      return new Notice("message", null, message, receipt);
     }
 
     @Override
@@ -74,13 +82,5 @@ final class ConfirmedMessages {
       awaited.values().removeIf(each -> each.stream().equals(this));
       watch.close();
     }
-  }
-
-  private static JsonObject json(Published<byte[]> published) {
-    return new JsonObject()
-        .with("type", "message")
-        .with("from", published.from().name())
-        .withBytes("body", "encoding", published.message())
-        .with("lost", published.lost());
   }
 }

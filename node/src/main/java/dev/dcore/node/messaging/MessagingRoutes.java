@@ -1,0 +1,184 @@
+package dev.dcore.node.messaging;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.delivery.DeadLetter;
+import dev.dcore.kernel.letters.Letter;
+import dev.dcore.node.Messages;
+import dev.dcore.node.ReliableChannel;
+import dev.dcore.node.Topic;
+import dev.dcore.node.Watch;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.messaging.MessagingApi.Answered;
+import dev.dcore.node.messaging.MessagingApi.Answers;
+import dev.dcore.node.messaging.MessagingApi.Ask;
+import dev.dcore.node.messaging.MessagingApi.AskMany;
+import dev.dcore.node.messaging.MessagingApi.Body;
+import dev.dcore.node.messaging.MessagingApi.Confirmed;
+import dev.dcore.node.messaging.MessagingApi.Dead;
+import dev.dcore.node.messaging.MessagingApi.DeadPage;
+import dev.dcore.node.messaging.MessagingApi.Explained;
+import dev.dcore.node.messaging.MessagingApi.ListDead;
+import dev.dcore.node.messaging.MessagingApi.Notice;
+import dev.dcore.node.messaging.MessagingApi.Numbered;
+import dev.dcore.node.messaging.MessagingApi.Publish;
+import dev.dcore.node.messaging.MessagingApi.Question;
+import dev.dcore.node.messaging.MessagingApi.Reply;
+import dev.dcore.node.messaging.MessagingApi.SendReliably;
+import dev.dcore.node.messaging.MessagingApi.Sent;
+import dev.dcore.node.messaging.MessagingApi.Subscribe;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/// Serves [MessagingApi].
+final class MessagingRoutes {
+  private final MessageBus bus;
+  private final Messages messages;
+  private final ConfirmedMessages streams;
+
+  MessagingRoutes(MessageBus bus, Messages messages) {
+    this.bus = bus;
+    this.messages = messages;
+    this.streams = new ConfirmedMessages(bus.scheduler());
+  }
+
+  void serve(Server server) {
+    server.serve(MessagingApi.REQUEST, this::request);
+    server.serve(MessagingApi.QUERY, this::query);
+    server.serve(MessagingApi.PUBLISH, this::publish);
+    server.stream(
+        MessagingApi.SUBSCRIBE,
+        this::subscribe,
+        _ -> List.of(new Notice("begin", bus.context().name(), null, null)),
+        (Notice notice) -> notice);
+    server.serve(MessagingApi.CONFIRM, asked -> new Confirmed(streams.confirm(asked.receipt())));
+    server.serve(MessagingApi.SEND_RELIABLY, this::sendReliably);
+    server.serve(MessagingApi.EXPLAIN, this::explain);
+    server.serve(MessagingApi.DEAD_LETTERS, this::deadLetters);
+    server.serve(MessagingApi.RETRY, this::retry);
+    server.serve(MessagingApi.DISCARD, this::discard);
+  }
+
+  /// What nodes ask each other needs more than the role of these routes.
+  private static String name(Question question) {
+    if (question.name().startsWith(InboundDispatcher.OWN_PREFIX)) {
+      throw new IllegalArgumentException(
+          "names that begin with dcore- are for what nodes ask each other: choose another");
+    }
+    return question.name();
+  }
+
+  private Answered request(Ask asked) throws RequestRefused {
+    Question question = asked.question();
+    byte[] answer =
+        await(
+            bus.request(
+                asked.to(), name(question), question.message(), byte[].class, question.timeout()));
+    return new Answered(asked.to(), answer);
+  }
+
+  private Answers query(AskMany asked) {
+    Question question = asked.question();
+    List<Reply> replies = new ArrayList<>();
+    messages
+        .query(
+            tags(asked.tag()), name(question), question.message(), byte[].class, question.timeout())
+        .forEach((member, answer) -> replies.add(reply(member, answer)));
+    return new Answers(replies);
+  }
+
+  private static Map<String, String> tags(List<String> pairs) {
+    Map<String, String> tags = new TreeMap<>();
+    for (String pair : pairs) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new IllegalArgumentException("tag must be KEY=VALUE, not \"" + pair + "\"");
+      }
+      tags.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    return tags;
+  }
+
+  private static Reply reply(String member, CompletableFuture<byte[]> answer) {
+    try {
+      return new Reply(member, new Body(answer.join()), null);
+    } catch (CompletionException e) {
+      return new Reply(member, null, String.valueOf(Failures.causeOf(e).getMessage()));
+    }
+  }
+
+  private Sent publish(Publish asked) throws RequestRefused {
+    Topic<byte[]> topic = messages.topic(asked.topic(), byte[].class);
+    String to = asked.to();
+    if (to == null) {
+      return new Sent(await(topic.publish(asked.message())));
+    }
+    await(topic.send(to, asked.message()));
+    return new Sent(1);
+  }
+
+  private Watch<Notice> subscribe(Subscribe asked) {
+    Letter.requireName(asked.topic());
+    return streams.stream(
+        bus.watch(asked.topic(), byte[].class, TopicBuffer.Overflow.usual()), asked.confirm());
+  }
+
+  private Numbered sendReliably(SendReliably asked) throws RequestRefused {
+    ReliableChannel inbox = messages.reliable(Messages.INBOX);
+    Duration timeout = asked.timeout();
+    ReliableChannel limited = timeout == null ? inbox : inbox.within(timeout);
+    return new Numbered(await(limited.send(asked.to(), Messages.INBOX, asked.text())));
+  }
+
+  private Explained explain(Numbered asked) throws RequestRefused {
+    String where = await(messages.reliable(Messages.INBOX).explain(asked.number()));
+    if (where.isEmpty()) {
+      throw new RequestRefused(404, "this node has sent no message " + asked.number());
+    }
+    return new Explained(asked.number(), where);
+  }
+
+  private DeadPage deadLetters(ListDead asked) throws RequestRefused {
+    List<DeadLetter> found = await(messages.deadLetters().list(asked.after(), asked.limit() + 1));
+    return new DeadPage(
+        found.stream().limit(asked.limit()).map(MessagingRoutes::dead).toList(),
+        found.size() > asked.limit());
+  }
+
+  private static Dead dead(DeadLetter letter) {
+    return new Dead(
+        letter.number(),
+        letter.to(),
+        letter.channel(),
+        letter.name(),
+        letter.body(),
+        letter.reason(),
+        letter.unsure());
+  }
+
+  private Numbered retry(Numbered asked) throws RequestRefused {
+    long renumbered = await(messages.deadLetters().retry(asked.number()));
+    if (renumbered == 0) {
+      throw noDeadLetter(asked);
+    }
+    return new Numbered(renumbered);
+  }
+
+  private Numbered discard(Numbered asked) throws RequestRefused {
+    if (!await(messages.deadLetters().delete(asked.number()))) {
+      throw noDeadLetter(asked);
+    }
+    return asked;
+  }
+
+  private static RequestRefused noDeadLetter(Numbered asked) {
+    return new RequestRefused(404, "this node has no dead letter " + asked.number());
+  }
+}
