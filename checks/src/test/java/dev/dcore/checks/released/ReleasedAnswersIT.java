@@ -20,12 +20,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs written for a release find its routes, and the fields of its `--json` outputs and HTTP
 /// answers. A scenario calls every command and route, also those that are not released yet.
+@Order(1)
 class ReleasedAnswersIT {
   private static final String FILE = "answers.txt";
 
@@ -47,7 +51,9 @@ class ReleasedAnswersIT {
 
   @TempDir private Path directory;
 
+  /// It makes hundreds of calls, each with a limit of its own.
   @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void everyReleasedRouteAndFieldIsKept() throws Exception {
     Dcore dcore = new Dcore(directory);
     Promises seen;
