@@ -45,4 +45,10 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.diagnostics to
       dev.dcore.cli;
+  exports dev.dcore.node.reconciliation to
+      dev.dcore.cli;
+  exports dev.dcore.node.store to
+      dev.dcore.cli;
+  exports dev.dcore.node.tracing to
+      dev.dcore.cli;
 }

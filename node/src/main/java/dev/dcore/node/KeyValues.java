@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.KvAnswer;
@@ -318,10 +319,10 @@ public final class KeyValues {
             failure ->
                 CompletableFuture.failedFuture(
                     new GroupFailed(
+                        ErrorCode.INDETERMINATE,
                         before
                             + " keys were deleted, and then: "
-                            + Failures.causeOf(failure).getMessage(),
-                        true)));
+                            + Failures.causeOf(failure).getMessage())));
   }
 
   private static <T extends KvAnswer> CompletableFuture<T> read(
@@ -329,7 +330,8 @@ public final class KeyValues {
     return answer.handle(
         (given, failure) -> {
           if (given instanceof KvAnswer.Failed failed) {
-            throw new CompletionException(new GroupFailed(failed.message(), false));
+            throw new CompletionException(
+                new GroupFailed(failed.failure().code(), failed.message()));
           }
           return type.cast(known(given, failure));
         });

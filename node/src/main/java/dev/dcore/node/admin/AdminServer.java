@@ -43,19 +43,13 @@ public final class AdminServer implements AutoCloseable {
           NetworkRoutes::new,
           ChaosRoutes::new,
           OverviewRoutes::new,
-          ReconciliationRoutes::new,
-          KvRoutes::new,
-          TraceRoutes::new,
           QueueRoutes::new,
           TopicRoutes::new,
-          GroupRoutes::new,
-          QuorumRoutes::new,
           CoordinationRoutes::new,
           ConfigurationRoutes::new,
           ResourceRoutes::new,
           CatalogueRoutes::new,
-          SecurityRoutes::new,
-          StoreRoutes::new);
+          SecurityRoutes::new);
 
   private final HttpPort port;
   private final Routes routes;

@@ -1,5 +1,7 @@
 package dev.dcore.node.reconciliation;
 
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.reconciliation.Copies;
@@ -10,10 +12,16 @@ import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Reconciled;
+import dev.dcore.node.admin.Routes;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.messaging.InboundDispatcher;
+import dev.dcore.node.reconciliation.ReconciliationApi.Comparison;
+import dev.dcore.node.reconciliation.ReconciliationApi.Reconcile;
+import dev.dcore.node.reconciliation.ReconciliationApi.Step;
 import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +37,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /// Merges the keys that each member keeps by itself. Thread-safe.
-public final class ReconciliationFeature implements Feature {
+public final class ReconciliationFeature implements Feature, Served {
   /// A store that opens replays its log first.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -44,6 +53,24 @@ public final class ReconciliationFeature implements Feature {
     this.store = store;
     this.messages = messages;
     OwnCopies _ = new OwnCopies(store, messages);
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.serve(ReconciliationApi.PREVIEW, (asked, request) -> answer(asked, request, false));
+    server.serve(ReconciliationApi.MERGE, (asked, request) -> answer(asked, request, true));
+  }
+
+  private Step answer(Reconcile asked, Request request, boolean write)
+      throws RequestRefused, InterruptedException {
+    if (store.sharesKeyValues()) {
+      return new Step(store.origin(), null);
+    }
+    request.expectAnswer(Reconciled.STEP_BYTES);
+    byte[] prefix = Objects.requireNonNullElse(asked.prefix(), new byte[0]);
+    byte[] after = Objects.requireNonNullElse(asked.after(), new byte[0]);
+    return new Step(
+        store.origin(), Comparison.of(Routes.await(step(prefix, after, asked.rule(), write))));
   }
 
   /// @param after the last key of the step before, or empty

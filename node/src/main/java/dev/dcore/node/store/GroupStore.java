@@ -3,6 +3,7 @@ package dev.dcore.node.store;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KeepAlive;
@@ -19,7 +20,6 @@ import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -64,9 +64,7 @@ public final class GroupStore implements KvStore {
         .thenApply(KvAddition::sum)
         .exceptionallyCompose(
             failure ->
-                Failures.causeOf(failure) instanceof KvStoreFailed refused
-                        && !refused.indeterminate()
-                        && KvAddition.isUnsupported(String.valueOf(refused.getMessage()))
+                ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
                     ? CompletableFuture.completedFuture(OptionalLong.empty())
                     : CompletableFuture.failedFuture(failure));
   }
@@ -172,7 +170,7 @@ public final class GroupStore implements KvStore {
     for (byte[] each : ((GroupAnswer.Noticed) answer).notices()) {
       notices.add(
           WatchMessages.NOTICES.decodeOrThrow(
-              each, "a notice", why -> new KvStoreFailed(why, false)));
+              each, "a notice", why -> new KvStoreFailed(ErrorCode.UNSUPPORTED, why)));
     }
     return notices;
   }
@@ -182,7 +180,8 @@ public final class GroupStore implements KvStore {
       return KvMessages.ANSWERS.decode(body);
     } catch (MalformedFrame e) {
       throw new KvStoreFailed(
-          "the group's state machine is not the key-value store: " + e.reason(), true);
+          ErrorCode.INDETERMINATE,
+          "the group's state machine is not the key-value store: " + e.reason());
     }
   }
 

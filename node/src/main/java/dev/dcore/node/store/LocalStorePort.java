@@ -1,11 +1,12 @@
 package dev.dcore.node.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
-import dev.dcore.node.context.Handles;
+import dev.dcore.node.GroupFailed;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class LocalStorePort implements StorePort {
     String refusal = guards.getOrDefault(machine, _ -> "").apply(command);
     return refusal.isEmpty()
         ? replica.submit(addressed(machine, command), Group.TIMEOUT)
-        : CompletableFuture.failedFuture(Handles.make().groupFailed(refusal, false));
+        : CompletableFuture.failedFuture(new GroupFailed(ErrorCode.FAILED_PRECONDITION, refusal));
   }
 
   @Override

@@ -156,11 +156,7 @@ public final class Replica {
         delivery ->
             switch (((Delivery.GroupAnswered) delivery).answer()) {
               case GroupAnswer.Replied(ClientReply refused) ->
-                  throw new GroupFailed(
-                      refused instanceof ClientReply.Indeterminate
-                          ? ErrorCode.INDETERMINATE
-                          : ErrorCode.FAILED_PRECONDITION,
-                      refused.reason());
+                  throw new GroupFailed(refused.refusal().code(), refused.reason());
               case GroupAnswer answer -> reader.read(answer);
             },
         failure);
@@ -186,8 +182,7 @@ public final class Replica {
   private static byte[] body(Outcome outcome) throws GroupFailed {
     return switch (outcome) {
       case Outcome.Ok(byte[] body) -> body;
-      case Outcome.Rejected rejected ->
-          throw new GroupFailed(ErrorCode.FAILED_PRECONDITION, rejected.reason());
+      case Outcome.Rejected rejected -> throw new GroupFailed(rejected.code(), rejected.reason());
       case Outcome.Indeterminate(String reason) ->
           throw new GroupFailed(ErrorCode.INDETERMINATE, reason);
     };

@@ -9,6 +9,8 @@ import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// | a group | the group | the group |
 /// | no group | its [own store][#own], a group of one | its own store |
 /// | a [coordinator][#useCoordinator] with keys | as above | the coordinator |
-public final class StoreFeature implements Feature {
+public final class StoreFeature implements Feature, Served {
   private final NodeContext context;
   private final String storageEngine;
   private final boolean grouped;
@@ -60,6 +62,24 @@ public final class StoreFeature implements Feature {
     this.own = Handles.make().nodeStore(context, alone);
     this.port = new LocalStorePort(replica);
     this.leases = new RenewedLeases(context.scheduler());
+  }
+
+  @Override
+  public void serve(Server server) {
+    GroupRoutes groups = groupRoutes();
+    new KvRoutes(this).serve(server);
+    groups.serve(server);
+    new QuorumRoutes(groups, this).serve(server);
+    new StoreRoutes(this).serve(server);
+  }
+
+  public GroupRoutes groupRoutes() {
+    return new GroupRoutes(context, this);
+  }
+
+  /// The first fields of an answer about the store.
+  public StoreApi.Origin origin() {
+    return new StoreApi.Origin(context.name(), sharesKeyValues());
   }
 
   private void onOwnWrite(long revision) {

@@ -5,6 +5,8 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.WriteTrace;
 import dev.dcore.node.WriteTrace.Part;
 import dev.dcore.node.WriteTraces.Caller;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /// Assembles the traces of [dev.dcore.node.WriteTraces] from the times of all replicas.
 /// Thread-safe.
-public final class TracingFeature implements Feature {
+public final class TracingFeature implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(TracingFeature.class);
 
   private static final int SLOWEST = 20;
@@ -82,6 +84,15 @@ public final class TracingFeature implements Feature {
     this.context = context;
     this.replicas = new ReplicaTimes(context, store.home(), messages, times);
     store.homeReplica().observeWrites(this::begin);
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.serve(
+        TracingApi.TRACES,
+        _ ->
+            new TracingApi.Traces(
+                context.name(), slowest().stream().map(TracingApi.Trace::of).toList()));
   }
 
   /// The slowest writes of the last ten minutes that this node was asked for, the slowest first.

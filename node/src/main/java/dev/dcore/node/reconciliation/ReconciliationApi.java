@@ -1,0 +1,107 @@
+package dev.dcore.node.reconciliation;
+
+import dev.dcore.kernel.reconciliation.Copy;
+import dev.dcore.kernel.reconciliation.Decision;
+import dev.dcore.kernel.reconciliation.StandardRule;
+import dev.dcore.node.Reconciled;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Param;
+import dev.dcore.node.store.StoreApi.Origin;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that merge the keys which each agent keeps by itself.
+public final class ReconciliationApi {
+  public static final Endpoint<Reconcile, Step> PREVIEW =
+      Endpoint.get(
+              "/v1/reconcile",
+              "Returns the keys on which agents with stores of their own differ, and how a rule"
+                  + " would merge them.")
+          .takes(Reconcile.class)
+          .returns(Step.class);
+
+  public static final Endpoint<Reconcile, Step> MERGE =
+      Endpoint.post(
+              "/v1/reconcile",
+              "Merges the keys on which agents with stores of their own differ, and writes the"
+                  + " result to all.")
+          .takes(Reconcile.class)
+          .returns(Step.class);
+
+  private ReconciliationApi() {}
+
+  public record Reconcile(
+      @Param("Only keys that begin with it.") byte @Nullable [] prefix,
+      @Param("The `next` of the previous answer.") byte @Nullable [] after,
+      StandardRule rule) {}
+
+  /// @param compared null where agents share a store, so that nothing can diverge
+  public record Step(
+      @Field(flat = true) Origin origin, @Field(flat = true) @Nullable Comparison compared) {}
+
+  public record Comparison(
+      @Field("The keys that differ.") List<Difference> keys,
+      @Field("The number of keys that are the same on all agents.") long agreed,
+      @Field("Why agents could not be asked, by name.") Map<String, String> silent,
+      @Field(value = "Empty at the end.", encoding = "nextEncoding") byte[] next) {
+    static Comparison of(Reconciled step) {
+      return new Comparison(
+          step.decisions().stream().map(each -> Difference.of(each, step.failures())).toList(),
+          step.agreed(),
+          step.silent(),
+          step.next());
+    }
+  }
+
+  public record Difference(
+      @Field(encoding = "keyEncoding") byte[] key,
+      List<KeyCopy> copies,
+      @Field(
+              value = "Why the key is not merged; the fields after it are then absent.",
+              optional = true)
+          String refusal,
+      @Field(flat = true) @Nullable Merged merged) {
+    static Difference of(Decision decision, List<Reconciled.Failure> failures) {
+      return new Difference(
+          decision.key(),
+          decision.copies().entrySet().stream()
+              .map(each -> KeyCopy.of(each.getKey(), each.getValue()))
+              .toList(),
+          decision.refusal(),
+          decision.refusal().isEmpty() ? Merged.of(decision, failures) : null);
+    }
+  }
+
+  public record KeyCopy(
+      String member,
+      byte[] value,
+      @Field("Null when the agent does not know the time.") @Nullable Instant written) {
+    static KeyCopy of(String member, Copy copy) {
+      long millis = copy.writtenMillis();
+      return new KeyCopy(member, copy.value(), millis == 0 ? null : Instant.ofEpochMilli(millis));
+    }
+  }
+
+  public record Merged(
+      byte[] value,
+      @Field(value = "Whether the key is deleted instead.", since = "0.3") boolean deleted,
+      @Field("The agents that get the result, or would get it.") List<String> members,
+      @Field("Why other agents did not get it, by name.") Map<String, String> failures) {
+    static Merged of(Decision decision, List<Reconciled.Failure> all) {
+      Map<String, String> failures = new LinkedHashMap<>();
+      for (Reconciled.Failure each : all) {
+        if (Arrays.equals(each.key(), decision.key())) {
+          failures.put(each.member(), each.reason());
+        }
+      }
+      List<String> members =
+          decision.edits().keySet().stream().filter(each -> !failures.containsKey(each)).toList();
+      return new Merged(decision.value(), decision.deletes(), members, failures);
+    }
+  }
+}

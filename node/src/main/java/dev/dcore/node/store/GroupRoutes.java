@@ -1,0 +1,167 @@
+package dev.dcore.node.store;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.runtime.AskTransfers;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.node.Group;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.store.GroupApi.Follower;
+import dev.dcore.node.store.GroupApi.GroupStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the operations of [GroupApi] on the node's replica and on the voters.
+public record GroupRoutes(NodeContext context, StoreFeature store) {
+  /// A loop that takes longer hangs, and the status says nothing about a second store.
+  private static final Duration CONFLICT_TIMEOUT = Duration.ofMillis(800);
+
+  void serve(Server server) {
+    server.serve(GroupApi.STATUS, _ -> status());
+    server.serve(GroupApi.TRANSFER, this::transfer);
+    server.serve(GroupApi.CHANGE_VOTERS, this::change);
+  }
+
+  /// @throws RequestRefused when the node has none
+  public Group group() throws RequestRefused {
+    return store
+        .group()
+        .orElseThrow(
+            () ->
+                new RequestRefused(
+                    409,
+                    store.sharesKeyValues()
+                        ? "the agents keep no store: " + store.coordinator() + " does"
+                        : context.name()
+                            + " has no replicated store: it was started without voters"));
+  }
+
+  /// Nodes are named where their names are known.
+  public GroupStatus status() throws RequestRefused, InterruptedException {
+    Group group = group();
+    GroupAnswer.Status status = await(group.status());
+    GroupAnswer.Usage usage = await(group.usage());
+    RaftStatus raft = status.raft();
+    Map<NodeId, String> names = names();
+    Map<NodeId, Long> sent = await(context.ask(new AskTransfers()));
+    NodeId leader = raft.leader();
+    List<NodeId> voters = raft.configuration().all();
+    return new GroupStatus(
+        store.origin(),
+        raft.role().label(),
+        raft.term(),
+        leader == null ? null : name(names, leader),
+        raft.lastIndex(),
+        raft.durable(),
+        raft.commit(),
+        status.state(),
+        raft.boundary(),
+        status.checkpoint(),
+        store.storageEngine(),
+        voters.stream().map(id -> name(names, id)).toList(),
+        voters.stream().map(NodeId::toString).toList(),
+        raft.followers().stream().map(each -> follower(each, raft, names, sent)).toList(),
+        count(group),
+        status.bytes(),
+        usage.heldBytes(),
+        usage.heldBytesMax(),
+        Json.orNull(status.notes()),
+        Json.orNull(
+            context
+                .ask(new Founding.AskConflict(), CONFLICT_TIMEOUT)
+                .exceptionally(_ -> "")
+                .join()),
+        Json.orNull(status.failing()),
+        Json.orNull(status.stopped()));
+  }
+
+  private static Follower follower(
+      RaftStatus.Follower follower,
+      RaftStatus raft,
+      Map<NodeId, String> names,
+      Map<NodeId, Long> sent) {
+    // The end of its log is not known before it has answered the first time, nor when it is gone.
+    boolean known = follower.match() > 0 && names.containsKey(follower.id());
+    return new Follower(
+        name(names, follower.id()),
+        follower.id().toString(),
+        follower.votes(),
+        follower.mode(),
+        follower.match(),
+        known ? raft.lastIndex() - follower.match() : null,
+        follower.heardAgoNanos() / 1_000_000,
+        sent.getOrDefault(follower.id(), 0L));
+  }
+
+  private static @Nullable Long count(Group group) throws InterruptedException {
+    try {
+      return group.keyValues().count();
+    } catch (IOException _) {
+      return null; // The replica opens, or is stopped.
+    }
+  }
+
+  private GroupApi.Transferred transfer(GroupApi.Transfer asked) throws RequestRefused {
+    await(group().transferLeadership(member(asked.to())));
+    return new GroupApi.Transferred(store.origin(), asked.to());
+  }
+
+  private GroupApi.Voters change(GroupApi.ChangeVoters asked) throws RequestRefused {
+    Group group = group();
+    Map<NodeId, String> names = names();
+    List<NodeId> leaving = new ArrayList<>();
+    for (String each : asked.remove()) {
+      leaving.add(
+          voters(group).stream()
+              .filter(id -> each.equals(id.toString()) || each.equals(names.get(id)))
+              .findFirst()
+              .orElseThrow(() -> new RequestRefused(404, "\"" + each + "\" is not a voter")));
+    }
+    List<NodeId> joining = new ArrayList<>();
+    for (String each : asked.add()) {
+      joining.add(member(each));
+    }
+    await(group.changeVoters(joining, leaving));
+    return new GroupApi.Voters(
+        store.origin(), voters(group).stream().map(NodeId::toString).toList());
+  }
+
+  private static List<NodeId> voters(Group group) throws RequestRefused {
+    return await(group.status()).raft().configuration().all();
+  }
+
+  private NodeId member(String nameOrId) throws RequestRefused {
+    return context.members().stream()
+        .filter(each -> nameOrId.equals(each.name()) || nameOrId.equals(each.id().toString()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new RequestRefused(
+                    404, context.name() + " does not know a member \"" + nameOrId + "\""))
+        .id();
+  }
+
+  private Map<NodeId, String> names() {
+    Map<NodeId, String> names = new TreeMap<>();
+    for (Member member : context.members()) {
+      names.put(member.id(), member.name());
+    }
+    return names;
+  }
+
+  private static String name(Map<NodeId, String> names, NodeId id) {
+    return names.getOrDefault(id, id.toString());
+  }
+}

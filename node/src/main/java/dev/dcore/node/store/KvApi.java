@@ -1,0 +1,303 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.Lease;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Param;
+import dev.dcore.node.store.StoreApi.Origin;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on keys, values and leases: of the shared store, or else of the agent's own.
+public final class KvApi {
+  /// As `StoreLimits.DEFAULT`; an annotation needs a constant.
+  public static final int VALUE_BYTES_MAX = 512 << 10;
+
+  /// A page of keys, in the form of an answer.
+  public static final int PAGE_BYTES = 2 << 20;
+
+  private static final String NO_LEASE = "The lease has ended, or never existed.";
+  static final String WRONG_LEASE = "lease must be the number of a lease";
+  static final String READ = "Which replica may answer, and whether it may be stale.";
+  static final String PREFIX = "Only keys that begin with it.";
+  static final String VERSION = "1 when the key is created, and one more with each write.";
+
+  public static final Endpoint<Get, Found> GET =
+      Endpoint.get("/v1/kv", "Returns a key with its value.")
+          .takes(Get.class)
+          .returns(Found.class)
+          .refuses(404, "There is no such key.");
+
+  public static final Endpoint<Put, Stored> PUT =
+      Endpoint.put("/v1/kv", "Stores a value durably.").takes(Put.class).returns(Stored.class);
+
+  public static final Endpoint<Delete, Deleted> DELETE =
+      Endpoint.delete("/v1/kv", "Deletes a key.").takes(Delete.class).returns(Deleted.class);
+
+  public static final Endpoint<CompareAndSet, Compared> COMPARE_AND_SET =
+      Endpoint.put(
+              "/v1/kv/cas",
+              "Stores a value if the key has the expected one, or if none is expected and the key"
+                  + " does not exist.")
+          .takes(CompareAndSet.class)
+          .returns(Compared.class);
+
+  public static final Endpoint<ListKeys, Page> LIST =
+      Endpoint.get(
+              "/v1/kv/list", "Returns a page of keys in order: at most 1,000, and about 1 MiB.")
+          .takes(ListKeys.class)
+          .returns(Page.class);
+
+  public static final Endpoint<DeleteAll, DeletedAll> DELETE_ALL =
+      Endpoint.delete("/v1/kv/list", "Deletes up to 10,000 keys with a prefix.")
+          .takes(DeleteAll.class)
+          .returns(DeletedAll.class);
+
+  public static final Endpoint<WatchKeys, Events<Notice>> WATCH =
+      Endpoint.get("/v1/kv/watch", "Streams the changes of keys in order, and reports any gap.")
+          .takes(WatchKeys.class)
+          .streams(Notice.class);
+
+  public static final Endpoint<Grant, Granted> GRANT_LEASE =
+      Endpoint.post("/v1/lease", "Grants a lease.").takes(Grant.class).returns(Granted.class);
+
+  public static final Endpoint<ListLeases, Leases> LEASES =
+      Endpoint.get("/v1/lease", "Returns a page of leases, in the order of their numbers.")
+          .takes(ListLeases.class)
+          .returns(Leases.class);
+
+  public static final Endpoint<OfLease, Granted> KEEP_ALIVE =
+      Endpoint.post("/v1/lease/keep-alive", "Renews a lease for its full time to live.")
+          .takes(OfLease.class)
+          .returns(Granted.class)
+          .idempotent()
+          .refuses(409, NO_LEASE);
+
+  public static final Endpoint<OfLease, Revoked> REVOKE_LEASE =
+      Endpoint.post("/v1/lease/revoke", "Ends a lease and deletes its keys.")
+          .takes(OfLease.class)
+          .returns(Revoked.class)
+          .refuses(409, NO_LEASE);
+
+  private KvApi() {}
+
+  public record Get(byte[] key, @Param(value = READ, orElse = "linearizable") ReadLevel read) {}
+
+  public record Found(@Field(flat = true) Origin origin, @Field(flat = true) Item item) {}
+
+  public record Item(
+      @Field(encoding = "keyEncoding") byte[] key,
+      byte[] value,
+      @Field(VERSION) int version,
+      @Field("The store's position at the key's last write. It grows with every change of any key.")
+          long position,
+      @Field(flat = true) Lifespan lifespan) {
+    static Item of(KvItem item) {
+      return new Item(item.key(), item.value(), item.version(), item.revision(), Lifespan.of(item));
+    }
+  }
+
+  public record Lifespan(
+      @Field("The position at which the key was created.") long created,
+      @Field(flat = true) LeaseId lease,
+      @Field("Whether the key ends with a lease.") boolean expires) {
+    static Lifespan of(KvItem item) {
+      return new Lifespan(item.createRevision(), LeaseId.of(item.lease()), item.lease() != 0);
+    }
+  }
+
+  public record LeaseId(
+      @Field(name = "lease", value = "The number of the lease, or 0 for none.") long number,
+      @Field(
+              name = "leaseText",
+              value =
+                  "The same as a string, unless it is 0: parsers that read numbers as doubles round"
+                      + " those above 2^53.",
+              optional = true,
+              since = "0.3")
+          String text) {
+    static LeaseId of(long number) {
+      return new LeaseId(number, number == 0 ? "" : Long.toString(number));
+    }
+  }
+
+  /// When a key is deleted. At most one of the two is given.
+  public record Expiry(
+      @Param(value = "Deletes the key after this time.", min = 1) @Nullable Duration ttl,
+      @Param(
+              value = "Deletes the key when this lease ends. Not together with `ttl`.",
+              min = 1,
+              refusal = WRONG_LEASE)
+          @Nullable Long lease) {
+    public static final Expiry NONE = new Expiry(null, null);
+  }
+
+  public record Put(
+      byte[] key,
+      Expiry expiry,
+      @Param(value = "The value.", body = VALUE_BYTES_MAX) byte[] value) {}
+
+  public record Stored(
+      @Field(flat = true) Origin origin,
+      @Field(encoding = "keyEncoding") byte[] key,
+      @Field(VERSION) int version,
+      long position) {}
+
+  public record Delete(byte[] key) {}
+
+  public record Deleted(
+      @Field(flat = true) Origin origin,
+      @Field(encoding = "keyEncoding") byte[] key,
+      boolean existed,
+      long position) {}
+
+  public record CompareAndSet(
+      byte[] key,
+      @Param("The expected value.") byte @Nullable [] expected,
+      @Param(
+              value =
+                  "For a large expected value, in place of `expected`: its length at the start of"
+                      + " the body.",
+              refusal = CompareAndSet.WRONG_SPLIT)
+          @Nullable Integer expectedBytes,
+      Expiry expiry,
+      @Param(
+              value = "The new value. Without `ttl` and `lease` the key keeps its lease.",
+              body = 2 * VALUE_BYTES_MAX)
+          byte[] values) {
+    static final String WRONG_SPLIT =
+        "expectedBytes must be the number of bytes at the start of the body that are the expected"
+            + " value";
+  }
+
+  public record Compared(
+      @Field(flat = true) Origin origin,
+      @Field(encoding = "keyEncoding") byte[] key,
+      @Field(
+              "Whether the value was stored. If not, the other fields describe the key, if it"
+                  + " exists.")
+          boolean swapped,
+      long position,
+      @Field(optional = true) byte @Nullable [] value,
+      @Field(value = VERSION, optional = true) @Nullable Integer version,
+      @Field(flat = true) @Nullable Lifespan lifespan) {}
+
+  public record ListKeys(
+      @Param(PREFIX) byte @Nullable [] prefix,
+      @Param("The last key of the previous page.") byte @Nullable [] after,
+      @Param(min = 1, orElse = "1000") int limit,
+      @Param(value = READ, orElse = "linearizable") ReadLevel read) {}
+
+  public record Page(
+      @Field(flat = true) Origin origin,
+      List<Item> keys,
+      @Field("Whether another page follows.") boolean more,
+      long position) {}
+
+  public record DeleteAll(@Param("An empty one deletes all keys.") byte[] prefix) {}
+
+  public record DeletedAll(
+      @Field(flat = true) Origin origin,
+      long deleted,
+      @Field("Repeat the request while it is true.") boolean more,
+      long position) {}
+
+  public record WatchKeys(
+      @Param(PREFIX) byte @Nullable [] prefix,
+      @Param(
+              value =
+                  "The position of the first change; 0 for new changes only. To resume at any"
+                      + " agent, give the last position seen plus one.",
+              orElse = "0",
+              refusal = "from must be a position, 0 or more")
+          long from) {}
+
+  public record Notice(
+      @Field(
+              "`begin` comes first. After `resync`, list the keys and continue after the position"
+                  + " of that list.")
+          Type type,
+      @Field(value = "Of `begin`: the agent.", optional = true) String name,
+      @Field(value = "Of `begin`: whether other agents have the same keys.", optional = true)
+          @Nullable Boolean replicated,
+      @Field("Of `begin`: how far the agent was. Of `resync`: changes up to here are lost.")
+          long position,
+      @Field(value = "Of `change`: all that happened at the position.", optional = true)
+          List<Event> events) {
+    /// What a notice reports.
+    public enum Type {
+      BEGIN,
+      CHANGE,
+      RESYNC
+    }
+
+    static Notice of(WatchNotice notice) {
+      return switch (notice) {
+        case WatchNotice.Events(long revision, List<KvEvent> events) ->
+            new Notice(Type.CHANGE, "", null, revision, events.stream().map(Event::of).toList());
+        case WatchNotice.Resync(long revision) ->
+            new Notice(Type.RESYNC, "", null, revision, List.of());
+      };
+    }
+  }
+
+  public record Event(
+      @Field("`put`, or `delete`, which has only the key and the position.") String type,
+      @Field(encoding = "keyEncoding") byte[] key,
+      @Field(optional = true) byte @Nullable [] value,
+      @Field(value = VERSION, optional = true) @Nullable Integer version,
+      long position,
+      @Field(flat = true) @Nullable Lifespan lifespan) {
+    static Event of(KvEvent event) {
+      KvItem item = event.item();
+      return event.deleted()
+          ? new Event("delete", item.key(), null, null, item.revision(), null)
+          : new Event(
+              "put", item.key(), item.value(), item.version(), item.revision(), Lifespan.of(item));
+    }
+  }
+
+  public record Grant(
+      @Param(value = "How long the lease lasts without renewal.", min = 1) Duration ttl) {}
+
+  public record Granted(
+      @Field(flat = true) Origin origin, @Field(flat = true) LeaseId lease, long ttlMillis) {}
+
+  public record OfLease(@Param(min = 1, refusal = WRONG_LEASE) long lease) {}
+
+  public record Revoked(
+      @Field(flat = true) Origin origin,
+      @Field(flat = true) LeaseId lease,
+      @Field("How many keys were deleted with it.") long keys) {}
+
+  public record ListLeases(
+      @Param(
+              value = "The last lease of the previous page.",
+              min = 1,
+              orElse = "0",
+              refusal = WRONG_LEASE)
+          long after,
+      @Param(min = 1, orElse = "1000") int limit) {}
+
+  public record Leases(
+      @Field(flat = true) Origin origin,
+      List<LeaseInfo> leases,
+      @Field("Whether another page may follow.") boolean more) {}
+
+  public record LeaseInfo(
+      @Field(flat = true) LeaseId lease,
+      long ttlMillis,
+      @Field("The position of its grant.") long granted,
+      long keys) {
+    static LeaseInfo of(Lease lease) {
+      return new LeaseInfo(
+          LeaseId.of(lease.id()), lease.ttlNanos() / 1_000_000, lease.granted(), lease.keys());
+    }
+  }
+}

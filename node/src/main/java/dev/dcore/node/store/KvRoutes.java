@@ -1,0 +1,213 @@
+package dev.dcore.node.store;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.Lease;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.KeyWatch;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.store.KvApi.CompareAndSet;
+import dev.dcore.node.store.KvApi.Compared;
+import dev.dcore.node.store.KvApi.Expiry;
+import dev.dcore.node.store.KvApi.Item;
+import dev.dcore.node.store.KvApi.LeaseId;
+import dev.dcore.node.store.KvApi.Notice;
+import dev.dcore.node.store.StoreApi.Origin;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Serves [KvApi].
+record KvRoutes(StoreFeature store) {
+  /// Keys that one request deletes: it is answered within seconds.
+  private static final int DELETED_MAX = 10_000;
+
+  private static final byte[] ALL = {};
+
+  void serve(Server server) {
+    server.serve(KvApi.GET, this::get);
+    server.serve(KvApi.PUT, this::put);
+    server.serve(KvApi.DELETE, this::delete);
+    server.serve(KvApi.COMPARE_AND_SET, this::compareAndSet);
+    server.serve(KvApi.LIST, this::list);
+    server.serve(KvApi.DELETE_ALL, this::deleteAll);
+    server.stream(KvApi.WATCH, this::watch, this::begin, Notice::of);
+    server.serve(KvApi.GRANT_LEASE, this::grantLease);
+    server.serve(KvApi.LEASES, this::leases);
+    server.serve(KvApi.KEEP_ALIVE, this::keepAlive);
+    server.serve(KvApi.REVOKE_LEASE, this::revokeLease);
+  }
+
+  private KeyValues keys() {
+    return store.sharedKeyValues();
+  }
+
+  private KvApi.Found get(KvApi.Get asked, Request request)
+      throws RequestRefused, InterruptedException {
+    byte[] key = legal(asked.key());
+    request.expectAnswer(KvApi.VALUE_BYTES_MAX);
+    KvItem found = await(keys().get(key, asked.read())).orElseThrow(() -> noKey(key));
+    return new KvApi.Found(store.origin(), Item.of(found));
+  }
+
+  private RequestRefused noKey(byte[] key) {
+    String text = Json.textOrNull(key);
+    String cited =
+        text == null
+            ? Server.cut(Base64.getEncoder().encodeToString(key)) + " (base64)"
+            : "\"" + Server.cut(text) + "\"";
+    Origin origin = store.origin();
+    return new RequestRefused(
+        404, (origin.replicated() ? "there is no key " : origin.name() + " has no key ") + cited);
+  }
+
+  private KvApi.Stored put(KvApi.Put asked) throws RequestRefused {
+    byte[] key = legal(asked.key());
+    Long lease = lease(asked.expiry());
+    Duration ttl = asked.expiry().ttl();
+    KvAnswer.Stored stored =
+        await(
+            lease != null
+                ? keys().put(key, asked.value(), lease)
+                : ttl != null
+                    ? keys().put(key, asked.value(), ttl)
+                    : keys().put(key, asked.value()));
+    return new KvApi.Stored(store.origin(), key, stored.version(), stored.revision());
+  }
+
+  private KvApi.Deleted delete(KvApi.Delete asked) throws RequestRefused {
+    KvAnswer.Deleted deleted = await(keys().delete(legal(asked.key())));
+    return new KvApi.Deleted(store.origin(), asked.key(), deleted.keys() > 0, deleted.revision());
+  }
+
+  private Compared compareAndSet(CompareAndSet asked) throws RequestRefused {
+    byte[] key = legal(asked.key());
+    byte[] values = asked.values();
+    byte[] expected = asked.expected();
+    int split = Objects.requireNonNullElse(asked.expectedBytes(), 0);
+    if (split > values.length) {
+      throw new RequestRefused(400, CompareAndSet.WRONG_SPLIT);
+    }
+    if (asked.expectedBytes() != null) {
+      if (expected != null) {
+        throw new RequestRefused(
+            400, "give the expected value in the parameter expected or in the body, not in both");
+      }
+      expected = Arrays.copyOf(values, split);
+    }
+    if (values.length - split > KvApi.VALUE_BYTES_MAX) {
+      throw new RequestRefused(413, "a value can have at most " + KvApi.VALUE_BYTES_MAX + " bytes");
+    }
+    byte[] value = Arrays.copyOfRange(values, split, values.length);
+    return compared(key, decide(key, expected, value, asked.expiry()));
+  }
+
+  private KvAnswer.Decided decide(
+      byte[] key, byte @Nullable [] expected, byte[] value, Expiry expiry) throws RequestRefused {
+    Long lease = lease(expiry);
+    if (lease != null) {
+      return await(keys().compareAndSet(key, expected, value, lease));
+    }
+    Duration ttl = expiry.ttl();
+    if (ttl == null) {
+      return await(keys().compareAndSet(key, expected, value));
+    }
+    long granted = await(keys().grantLease(ttl)).lease();
+    KvAnswer.Decided decided = await(keys().compareAndSet(key, expected, value, granted));
+    if (!decided.succeeded()) {
+      var _ = await(keys().revokeLease(granted));
+    }
+    return decided;
+  }
+
+  private Compared compared(byte[] key, KvAnswer.Decided decided) {
+    Origin origin = store.origin();
+    return switch (decided.answers().getFirst()) {
+      case KvAnswer.Stored stored ->
+          new Compared(origin, key, true, decided.revision(), null, stored.version(), null);
+      case KvAnswer.Found found when found.items().isEmpty() ->
+          new Compared(origin, key, false, decided.revision(), null, null, null);
+      case KvAnswer.Found found -> {
+        Item held = Item.of(found.items().getFirst());
+        yield new Compared(
+            origin, key, false, held.position(), held.value(), held.version(), held.lifespan());
+      }
+      case KvAnswer.Deleted _ -> throw new IllegalStateException("a comparison cannot delete");
+    };
+  }
+
+  private KvApi.Page list(KvApi.ListKeys asked, Request request)
+      throws RequestRefused, InterruptedException {
+    request.expectAnswer(KvApi.PAGE_BYTES);
+    byte[] prefix = Objects.requireNonNullElse(asked.prefix(), ALL);
+    KvAnswer.Found found = await(keys().list(prefix, asked.after(), asked.limit(), asked.read()));
+    return new KvApi.Page(
+        store.origin(),
+        found.items().stream().map(Item::of).toList(),
+        found.more(),
+        found.revision());
+  }
+
+  private KvApi.DeletedAll deleteAll(KvApi.DeleteAll asked) throws RequestRefused {
+    KvAnswer.Deleted deleted = await(keys().deleteAll(asked.prefix(), DELETED_MAX));
+    return new KvApi.DeletedAll(
+        store.origin(), deleted.keys(), deleted.keys() == DELETED_MAX, deleted.revision());
+  }
+
+  private KeyWatch watch(KvApi.WatchKeys asked) throws RequestRefused {
+    return await(keys().watch(Objects.requireNonNullElse(asked.prefix(), ALL), asked.from()));
+  }
+
+  private List<Notice> begin(KeyWatch watch) {
+    Origin origin = store.origin();
+    return List.of(
+        new Notice(
+            Notice.Type.BEGIN, origin.name(), origin.replicated(), watch.position(), List.of()));
+  }
+
+  private KvApi.Granted grantLease(KvApi.Grant asked) throws RequestRefused {
+    KvAnswer.Granted granted = await(keys().grantLease(asked.ttl()));
+    return new KvApi.Granted(
+        store.origin(), LeaseId.of(granted.lease()), granted.ttlNanos() / 1_000_000);
+  }
+
+  private KvApi.Granted keepAlive(KvApi.OfLease asked) throws RequestRefused {
+    Duration ttl = await(keys().keepAlive(asked.lease()));
+    return new KvApi.Granted(store.origin(), LeaseId.of(asked.lease()), ttl.toMillis());
+  }
+
+  private KvApi.Revoked revokeLease(KvApi.OfLease asked) throws RequestRefused {
+    int deleted = await(keys().revokeLease(asked.lease())).keys();
+    return new KvApi.Revoked(store.origin(), LeaseId.of(asked.lease()), deleted);
+  }
+
+  private KvApi.Leases leases(KvApi.ListLeases asked) throws RequestRefused {
+    int count = Math.min(asked.limit(), KvMachine.LEASES_MAX);
+    List<Lease> found = await(keys().leases(asked.after(), count)).leases();
+    return new KvApi.Leases(
+        store.origin(), found.stream().map(KvApi.LeaseInfo::of).toList(), found.size() == count);
+  }
+
+  private static byte[] legal(byte[] key) throws RequestRefused {
+    if (key.length == 0) {
+      throw new RequestRefused(400, "the key must not be empty");
+    }
+    return key;
+  }
+
+  private static @Nullable Long lease(Expiry expiry) throws RequestRefused {
+    if (expiry.lease() != null && expiry.ttl() != null) {
+      throw new RequestRefused(400, "use ttl or lease, not both");
+    }
+    return expiry.lease();
+  }
+}

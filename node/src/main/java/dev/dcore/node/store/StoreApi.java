@@ -1,0 +1,70 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Media;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on a store as a whole, replicated or not.
+public final class StoreApi {
+  public static final Endpoint<None, StoreStatus> STATUS =
+      Endpoint.get("/v1/store", "Returns the state of the files of the agent's store.")
+          .returns(StoreStatus.class);
+
+  public static final Endpoint<None, Checkpoint> CHECKPOINT =
+      Endpoint.post("/v1/store/checkpoint", "Writes a checkpoint of the agent's replica.")
+          .returns(Checkpoint.class)
+          .idempotent();
+
+  public static final Endpoint<None, Checkpoint> COMPACT =
+      Endpoint.post(
+              "/v1/store/compact",
+              "Writes enough checkpoints to truncate the log, and returns the last one.")
+          .returns(Checkpoint.class)
+          .idempotent();
+
+  public static final Endpoint<Backup, Media> BACKUP =
+      Endpoint.get("/v1/store/backup", "Returns a backup file, as `dcore backup` writes it.")
+          .takes(Backup.class)
+          .returnsMedia("application/octet-stream")
+          .refuses(503, "Two backups are already in progress, or the replica has stopped.");
+
+  private StoreApi() {}
+
+  /// The first fields of every answer about the store.
+  public record Origin(
+      @Field("The agent that answers.") String name,
+      @Field(value = "Absent when the agent has a store of its own.", optional = true)
+          boolean replicated) {}
+
+  public record StoreStatus(
+      @Field(flat = true) Origin origin,
+      long position,
+      long keys,
+      @Field("Of all keys and their values.") long bytes,
+      @Field("The number of the newest complete checkpoint, or 0.") long checkpoint,
+      long checkpointPosition,
+      long logFirst,
+      long logLast,
+      @Field("Why nothing can be written.") @Nullable String readOnly,
+      @Field("What was unusual when the store opened.") List<String> notes) {}
+
+  public record Checkpoint(
+      @Field(flat = true) Origin origin,
+      @Field("Its number.") long checkpoint,
+      long position,
+      @Field("The entry with which the log now begins.") long logFirst,
+      long chunksWritten,
+      @Field("Chunks that had not changed.") long chunksKept,
+      long bytesWritten) {}
+
+  public record Backup(
+      @Param(
+              value = "`local` takes what this agent's replica has, and needs no majority.",
+              orElse = "linearizable")
+          ReadLevel read) {}
+}

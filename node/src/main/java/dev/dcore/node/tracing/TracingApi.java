@@ -1,0 +1,67 @@
+package dev.dcore.node.tracing;
+
+import dev.dcore.node.WriteTrace;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.None;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/// The operation that explains slow writes.
+public final class TracingApi {
+  public static final Endpoint<None, Traces> TRACES =
+      Endpoint.get(
+              "/v1/traces",
+              "Returns the slowest writes of keys that this agent served in the last ten minutes.")
+          .returns(Traces.class);
+
+  private static final double NANOS_PER_MILLI = 1e6;
+
+  private TracingApi() {}
+
+  private static double millis(Duration time) {
+    return time.toNanos() / NANOS_PER_MILLI;
+  }
+
+  public record Traces(String name, List<Trace> traces) {}
+
+  public record Trace(
+      @Field("That of the write's `traceparent` header, if it had one.") String traceId,
+      @Field("The caller's span, or empty.") String parentId,
+      String node,
+      long position,
+      Instant at,
+      double tookMillis,
+      @Field("The work of all replicas, in the order in which it began.") List<TracePart> parts) {
+    static Trace of(WriteTrace trace) {
+      return new Trace(
+          trace.traceId(),
+          trace.parentId(),
+          trace.node(),
+          trace.position(),
+          trace.at().truncatedTo(ChronoUnit.MILLIS),
+          millis(trace.took()),
+          trace.parts().stream().map(TracePart::of).toList());
+    }
+  }
+
+  public record TracePart(
+      String node,
+      boolean leads,
+      @Field("`log`: until the disk had the entry. `apply`: until it took effect.") String work,
+      @Field("False when it was still in progress.") boolean ended,
+      double fromMillis,
+      double tookMillis) {
+    static TracePart of(WriteTrace.Part part) {
+      return new TracePart(
+          part.node(),
+          part.leads(),
+          part.work(),
+          part.ended(),
+          millis(part.from()),
+          millis(part.took()));
+    }
+  }
+}
