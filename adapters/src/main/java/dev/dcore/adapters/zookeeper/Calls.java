@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.zookeeper.ZooKeeper;
 
-/// Calls of a store that are under way: each ends on a virtual thread of its own, and only so many
+/// Calls of a store that are in flight: each ends on a virtual thread of its own, and only so many
 /// talk to the servers at a time. Thread-safe.
 final class Calls implements AutoCloseable {
   /// Calls that talk to the servers at the same time. More requests would wait in the client for so

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// It has no secret and knows no clients: all that reach the port read the names of the zone.
 public final class DnsPort implements AutoCloseable {
-  /// Queries under way. Clients ask again for those that are dropped.
+  /// Queries in flight. Clients ask again for those that are dropped.
   private static final int QUERIES_MAX = 1_000;
 
   /// Of more connections the oldest is closed: a client that says nothing keeps no other out.

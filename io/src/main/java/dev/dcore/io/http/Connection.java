@@ -64,7 +64,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private State state = State.WAITING;
   private long begunBytes;
   private boolean used;
-  // Of the request under way.
+  // Of the request in flight.
   private boolean bodyEnded = true;
   private @Nullable Wanted wanted;
   private @Nullable Thread streamer;
@@ -137,8 +137,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return state == State.SERVING || (state == State.WAITING && (!used || hasBegun()));
   }
 
-  /// Closes it for the room that it takes, which is free at once: the channel says only later that
-  /// it is closed, and others would go as well.
+  /// Evicts the connection and releases its memory now. Netty reports the close too late, and more
+  /// connections would be evicted meanwhile.
   void giveWay() {
     dropBegun();
     close();
@@ -149,7 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var _ = channel.close();
   }
 
-  /// Reads the body of the request under way.
+  /// Reads the body of the request in flight.
   void read(int bytesMax, CompletableFuture<byte[]> whole) {
     if (state != State.SERVING) {
       whole.completeExceptionally(new IOException("the client closed the connection"));
@@ -208,7 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The request under way has its answer.
+  /// The request in flight has its answer.
   ///
   /// @param keep whether the client may ask for more
   void answered(boolean keep) {

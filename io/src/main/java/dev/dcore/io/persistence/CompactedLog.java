@@ -126,7 +126,7 @@ public final class CompactedLog implements AutoCloseable {
     }
   }
 
-  /// What is under way ends, done or not.
+  /// What is in progress ends, done or not.
   @Override
   public void close() {
     disk.close(lock::release);

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The threads of a disk, and the order of its operations: those on one file one after another, but
-/// that moves of bytes go on while a sync is under way; those on several files in any order, so
+/// that moves of bytes go on while a sync is in flight; those on several files in any order, so
 /// that no log waits for the sync of a checkpoint, or of a directory.
 ///
 /// All threads do the same (leader and followers): the thread that has written what a sync waits
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class DiskWorkers {
   /// The order that an operation keeps with others on the same file.
   enum Kind {
-    /// May run while a sync is under way.
+    /// May run while a sync is in flight.
     MOVE,
     /// Waits for all that was asked for before it.
     SYNC,
@@ -76,7 +76,7 @@ final class DiskWorkers {
   /// Whether a thread was woken or started, and has not looked for an operation yet.
   private boolean called;
 
-  private final List<Operation> underWay = new ArrayList<>(WORKERS);
+  private final List<Operation> inFlight = new ArrayList<>(WORKERS);
   private boolean closed;
   private @Nullable Runnable last;
 
@@ -119,7 +119,7 @@ final class DiskWorkers {
 
   /// Takes nothing more and drops what waits.
   ///
-  /// @param action runs on a worker when the operations under way have ended
+  /// @param action runs on a worker when the operations in flight have ended
   void close(Runnable action) {
     lock.lock();
     try {
@@ -167,7 +167,7 @@ final class DiskWorkers {
   }
 
   private boolean canBegin(Operation operation) {
-    for (Operation before : underWay) {
+    for (Operation before : inFlight) {
       if (operation.waitsFor(before)) {
         return false;
       }
@@ -186,7 +186,7 @@ final class DiskWorkers {
   /// Takes it out of the queue.
   private void begin(Operation operation) {
     waiting.remove(operation);
-    underWay.add(operation);
+    inFlight.add(operation);
   }
 
   /// Gives what can begin to a thread that has nothing to do.
@@ -240,7 +240,7 @@ final class DiskWorkers {
           lock.unlock();
           carryOut(next.action);
           lock.lock();
-          underWay.remove(next);
+          inFlight.remove(next);
           next = awaitNext();
         }
         if (closed && workers == 1) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// The files of one data directory, on a few threads of its own ([DiskWorkers]) that end when they
 /// have had nothing to do for a while.
 public final class FileDisk implements Disk {
-  /// Operations that wait for the threads. Protocols have a handful under way each; this many means
+  /// Operations that wait for the threads. Protocols have a handful in flight each; this many means
   /// that the disk stalls, and further ones fail.
   public static final int OPERATIONS_MAX = 1_024;
 

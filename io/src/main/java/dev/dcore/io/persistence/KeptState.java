@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// one leaves the old one whole.
 ///
 /// Confined to one thread, as every backend, but for [#flush], which the node's disk does while
-/// others are written; none is under way at a [#clear].
+/// others are written; none is in flight at a [#clear].
 public final class KeptState implements OrderedBytes {
   /// A state that is given up: its files go, whatever happens.
   private static final String ENDED = ".ended";

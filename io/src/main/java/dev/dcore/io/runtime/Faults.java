@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The faults that are under way, as one node knows them. The node's transport and disk ask it what
-/// to do. Each fault ends by this node's own clock, whether others reach the node or not.
+/// The faults that are in progress, as one node knows them. The node's transport and disk ask it
+/// what to do. Each fault ends by this node's own clock, whether others reach the node or not.
 ///
 /// Thread-safe: faults begin and end from outside of the loop, since a paused loop does neither.
 public final class Faults {
@@ -39,7 +39,7 @@ public final class Faults {
 
   private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
 
-  /// A fault under way.
+  /// A fault in progress.
   ///
   /// @param id the same at all members
   /// @param lasts from its beginning to its end
@@ -65,7 +65,7 @@ public final class Faults {
     this.member = member;
   }
 
-  /// Those that are under way, the oldest first.
+  /// Those that are in progress, the oldest first.
   public List<Active> active() {
     return active.stream().filter(each -> !each.left().isZero()).toList();
   }

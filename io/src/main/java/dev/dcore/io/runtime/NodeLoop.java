@@ -528,7 +528,7 @@ public final class NodeLoop implements AutoCloseable {
       security.close();
     }
     transport.close();
-    // The lock is the last to go: while an operation is under way, the directory is not free.
+    // The lock is the last to go: while an operation is in flight, the directory is not free.
     disk.close(
         () -> {
           lock.release();

@@ -12,7 +12,7 @@ final class TimedDisk extends DiskLayer {
 
   private final Tracer tracer;
 
-  /// Those under way, by ticket; the disk takes only so many operations.
+  /// Those in flight, by ticket; the disk takes only so many operations.
   private final Map<Long, Sync> syncs = new HashMap<>();
 
   TimedDisk(Disk real, Tracer tracer) {

@@ -16,7 +16,7 @@ final class HostResolver {
   /// Hosts that are remembered; of more, those not used for longest are looked up again.
   private static final int HOSTS_MAX = 4_096;
 
-  /// Lookups under way; a name on top of them is not found.
+  /// Lookups in flight; a name on top of them is not found.
   private static final int LOOKUPS_MAX = 32;
 
   /// Time for which an answer is used before it is asked for again; meanwhile the old one serves.

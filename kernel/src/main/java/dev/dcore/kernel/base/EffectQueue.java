@@ -30,13 +30,13 @@ public final class EffectQueue<E> implements Effects<E> {
     waiting.add(effect);
   }
 
-  /// Handles an effect now, or after those that are under way.
+  /// Handles an effect now, or after those that are in progress.
   public void handle(E effect) {
     add(effect);
     handleAll();
   }
 
-  /// Handles all that wait, unless that is under way.
+  /// Handles all that wait, unless that is in progress.
   public void handleAll() {
     if (busy) {
       return;

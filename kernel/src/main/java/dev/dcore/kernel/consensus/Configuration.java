@@ -9,11 +9,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Voters of a group. While a change is under way there are two sets, and all that is decided needs
-/// a majority of each (joint consensus, section 4.3).
+/// Voters of a group. While a change is in progress there are two sets, and all that is decided
+/// needs a majority of each (joint consensus, section 4.3).
 ///
 /// @param voters in the order of their ids
-/// @param incoming those that will replace them; empty when no change is under way
+/// @param incoming those that will replace them; empty when no change is in progress
 /// @param policy the conditions beside the majority
 public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPolicy policy) {
   /// More make each decision slower and nothing safer.
@@ -64,8 +64,8 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
     return !incoming.isEmpty();
   }
 
-  /// Those that vote when no change is under way any more. The policy looks only at them: the disks
-  /// of the others may be gone soon, and a zone that is lost can be replaced.
+  /// Those that vote when no change is in progress any more. The policy looks only at them: the
+  /// disks of the others may be gone soon, and a zone that is lost can be replaced.
   List<NodeId> latest() {
     return joint() ? incoming : voters;
   }

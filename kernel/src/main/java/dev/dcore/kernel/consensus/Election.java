@@ -12,14 +12,14 @@ import java.util.Set;
 /// A node's own vote counts when it is durable, as those of others do.
 final class Election {
   private final Replica replica;
-  private final Tail tail;
+  private final LogLossRecovery lossRecovery;
   private final BuggifyPoint unasked;
   private final Set<NodeId> granted = new LinkedHashSet<>();
   private final Runnable onElected;
 
-  Election(Replica replica, Tail tail, Choices choices, Runnable onElected) {
+  Election(Replica replica, LogLossRecovery lossRecovery, Choices choices, Runnable onElected) {
     this.replica = replica;
-    this.tail = tail;
+    this.lossRecovery = lossRecovery;
     this.unasked = choices.buggify("no-question-before-election", 0.3);
     this.onElected = onElected;
   }
@@ -33,12 +33,12 @@ final class Election {
       replica.awaitLeader();
       return;
     }
-    tail.ask();
+    lossRecovery.ask();
     replica.awaitLeader();
     if (!replica.votes() || replica.ballot().lost()) {
       learn();
     }
-    if (tail.whole() && (replica.mayLead() || tail.takeWanted())) {
+    if (lossRecovery.whole() && (replica.mayLead() || lossRecovery.takeWanted())) {
       ask();
     } else {
       // It does not stand, and must not name a leader for ever that it does not hear.
@@ -49,7 +49,7 @@ final class Election {
   /// A leader wants this node to lead.
   void onTimeoutNow(NodeId from, RaftMessage.TimeoutNow message) {
     boolean itsLeader = message.term() == replica.term() && from.equals(replica.leader());
-    if (itsLeader && replica.votes() && tail.whole()) {
+    if (itsLeader && replica.votes() && lossRecovery.whole()) {
       stand(true);
     }
   }
@@ -145,7 +145,7 @@ final class Election {
   }
 
   private boolean allows(long lastIndex, long lastTerm) {
-    return replica.upToDate(lastIndex, lastTerm) && tail.allowsVoteFor(lastIndex, lastTerm);
+    return replica.upToDate(lastIndex, lastTerm) && lossRecovery.allowsVoteFor(lastIndex, lastTerm);
   }
 
   void onVoted(NodeId from, RaftMessage.Voted message) {

@@ -65,8 +65,8 @@ final class Progress {
     return match;
   }
 
-  /// The part of [#match] that counts for a majority: nothing of a node that may have lost entries,
-  /// until it holds all that there was when it said so.
+  /// The part of [#match] that counts for a majority. It is 0 while `match < countsFrom`: a
+  /// follower that may have lost entries must catch up first.
   long counted() {
     return match >= countsFrom ? match : 0;
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 ///   timer, votes ---------> Election --elected--> Replication, Reads, Reconfiguration, Transfer
-///   a leader's entries ---> Following             | Offering (a state, to a follower)
+///   a leader's entries ---> Follower              | SnapshotSender (a state, to a follower)
 ///   or its state                                  v
 ///                                          Replica (term, log, commit) -> SaveBallot, Append,
 ///                                                                         Committed
@@ -26,15 +26,15 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   private static final int PART_WITHOUT_LAG = 16;
 
   private final Replica replica;
-  private final Tail tail;
+  private final LogLossRecovery lossRecovery;
   private final Election election;
-  private final Following following;
-  private final Offering offering;
+  private final Follower follower;
+  private final SnapshotSender snapshotSender;
   private final Replication replication;
   private final Reads reads;
   private final Reconfiguration reconfiguration;
   private final Transfer transfer;
-  private final Screening screening;
+  private final MessageFilter filter;
   private boolean beats;
 
   /// @param self this node's id, by which it votes if it does
@@ -51,15 +51,15 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       Choices choices,
       Function<NodeId, Metadata> tagsOf) {
     replica = new Replica(self, abilities, config, choices);
-    tail = new Tail(replica, choices);
-    election = new Election(replica, tail, choices, this::onElected);
-    following = new Following(replica, tail);
-    offering = new Offering(replica);
-    replication = new Replication(replica, offering, choices, tagsOf, this::onCommit);
+    lossRecovery = new LogLossRecovery(replica, choices);
+    election = new Election(replica, lossRecovery, choices, this::onElected);
+    follower = new Follower(replica, lossRecovery);
+    snapshotSender = new SnapshotSender(replica);
+    replication = new Replication(replica, snapshotSender, choices, tagsOf, this::onCommit);
     reads = new Reads(replica, replication);
     reconfiguration = new Reconfiguration(replica, replication);
     transfer = new Transfer(replica, replication);
-    screening = new Screening(replica, replication);
+    filter = new MessageFilter(replica, replication);
     replica.onLeadershipLost(this::onLeadershipLost);
   }
 
@@ -91,7 +91,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     switch (input) {
       case RaftInput.Start start -> {
         replica.start(start);
-        tail.start(start.cut(), start.setAside());
+        lossRecovery.start(start.cut(), start.setAside());
         replica.regain(start.setAside());
         if (replica.votesAlone()) {
           election.onTimer();
@@ -104,7 +104,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftInput.BallotSaved(Ballot ballot) -> election.onSaved(ballot);
       case RaftInput.LogDurable(long index, long term) -> {
         replica.onDurable(index, term);
-        tail.check();
+        lossRecovery.check();
         if (replica.leads()) {
           replication.advance();
         }
@@ -126,23 +126,23 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftInput.Gone(NodeId peer) -> replica.onGone(peer);
       case RaftInput.Compact(long through) -> replica.log.compactThrough(through);
       case RaftInput.LogRead read -> replication.onRead(read);
-      case RaftInput.SnapshotTaken(long index) -> offering.onTaken(index);
+      case RaftInput.SnapshotTaken(long index) -> snapshotSender.onTaken(index);
       case RaftInput.ChunkRead(NodeId to, RaftMessage.Chunk chunk) ->
           replication.onChunkRead(to, chunk);
-      case RaftInput.NotStaged _ -> following.onNotStaged();
+      case RaftInput.NotStaged _ -> follower.onNotStaged();
       case RaftInput.Stop _ -> {
         transfer.resign();
         replica.follow(replica.term(), NodeId.NONE);
       }
       case RaftInput.Installed(Boundary boundary) -> {
-        following.onInstalled(boundary);
-        tail.check();
+        follower.onInstalled(boundary);
+        lossRecovery.check();
       }
     }
   }
 
   private void onMessage(NodeId from, RaftMessage message) {
-    if (!screening.admits(from, message)) {
+    if (!filter.admits(from, message)) {
       if (message instanceof RaftMessage.AskTail) {
         // It votes no more and has not heard of it, and learns it from the log.
         onLearn(from, from);
@@ -159,19 +159,19 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftMessage.PreVoted preVoted -> election.onPreVoted(from, preVoted);
       case RaftMessage.RequestVote request -> election.onRequestVote(from, request);
       case RaftMessage.Voted voted -> election.onVoted(from, voted);
-      case RaftMessage.Append append -> following.onAppend(from, append);
-      case RaftMessage.Heartbeat heartbeat -> following.onHeartbeat(from, heartbeat);
+      case RaftMessage.Append append -> follower.onAppend(from, append);
+      case RaftMessage.Heartbeat heartbeat -> follower.onHeartbeat(from, heartbeat);
       case RaftMessage.TimeoutNow timeout -> election.onTimeoutNow(from, timeout);
       case RaftMessage.AskIndex ask -> reads.onAskIndex(from, ask);
       case RaftMessage.IndexIs index -> reads.onIndexIs(from, index);
       case RaftMessage.Learn(long _, NodeId learner) -> onLearn(from, learner);
       case RaftMessage.AskTail ask -> onAskTail(from, ask);
-      case RaftMessage.TailIs is -> tail.onTailIs(from, is);
-      case RaftMessage.Offer offer -> following.onOffer(from, offer);
-      case RaftMessage.Chunk chunk -> following.onChunk(from, chunk);
+      case RaftMessage.TailIs is -> lossRecovery.onTailIs(from, is);
+      case RaftMessage.Offer offer -> follower.onOffer(from, offer);
+      case RaftMessage.Chunk chunk -> follower.onChunk(from, chunk);
       case RaftMessage.AskChunk ask -> {
         if (leadsOf(ask)) {
-          offering.onAskChunk(from, ask);
+          snapshotSender.onAskChunk(from, ask);
         }
       }
       case RaftMessage.Appended appended -> {
@@ -212,7 +212,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       replication.onAskTail(from, ask);
     } else {
       onLearn(from, from);
-      tail.onAsk(from, ask);
+      lossRecovery.onAsk(from, ask);
     }
   }
 
@@ -241,7 +241,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       }
       case NOTICE -> replication.notice();
       case READS -> reads.onTimer();
-      case TAIL -> tail.onTimer();
+      case TAIL -> lossRecovery.onTimer();
     }
   }
 
@@ -277,7 +277,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     String refusal = "";
     if (!replica.leads()) {
       refusal = "this node is not the leader";
-    } else if (transfer.underWay()) {
+    } else if (transfer.inProgress()) {
       refusal = "the leadership is being transferred";
     } else if (!replication.hasRoom(proposal.command().length)) {
       refusal = "too many entries are waiting to be applied";
@@ -295,7 +295,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   public long compactable(long through) {
     long here = Math.min(replica.log.carried(), replica.durable());
     long dropped = replication.keepsAfter(Math.min(through, here));
-    offering.dropped(dropped);
+    snapshotSender.dropped(dropped);
     return dropped;
   }
 
@@ -358,7 +358,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   ///
   /// @param voters empty when they were not kept
   public void recallVoters(List<NodeId> voters) {
-    tail.recall(voters);
+    lossRecovery.recall(voters);
   }
 
   /// Bytes of this leader's state that each node has been sent which is receiving it.
@@ -369,7 +369,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   /// Whether this node holds all that it has acknowledged, as far as any node does: one whose log
   /// was cut does not vote before that.
   public boolean whole() {
-    return tail.whole();
+    return lossRecovery.whole();
   }
 
   /// What all can execute and hold, as far as this replica knows.
@@ -410,7 +410,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
 
   /// Whether no other node votes.
   public boolean votesAlone() {
-    return replica.votesAlone() && !tail.knowsOtherVoters();
+    return replica.votesAlone() && !lossRecovery.knowsOtherVoters();
   }
 
   /// Entries up to here are no longer in the log.

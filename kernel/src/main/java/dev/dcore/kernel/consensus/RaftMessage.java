@@ -7,7 +7,7 @@ import java.util.List;
 /// Messages between the nodes of a group. The bytes are in [RaftMessages].
 ///
 /// Each checks itself: values that no correct node can send are refused at decoding, with an
-/// `IllegalArgumentException`. Checks that need a replica's log are left to [Screening].
+/// `IllegalArgumentException`. Checks that need a replica's log are left to [MessageFilter].
 public sealed interface RaftMessage {
   /// Terms, indexes and rounds are below this: more than there can ever have been, and the next one
   /// is still a number.

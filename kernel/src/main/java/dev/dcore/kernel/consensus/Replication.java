@@ -31,7 +31,7 @@ final class Replication {
   private static final int BUSY_NOTICES = 4;
 
   private final Replica replica;
-  private final Offering offering;
+  private final SnapshotSender snapshotSender;
   private final BuggifyPoint oneEntry;
   private final BuggifyPoint noHeartbeat;
   private final BuggifyPoint state;
@@ -60,13 +60,13 @@ final class Replication {
 
   Replication(
       Replica replica,
-      Offering offering,
+      SnapshotSender snapshotSender,
       Choices choices,
       Function<NodeId, Metadata> tagsOf,
       Runnable onCommit) {
     this.tagsOf = tagsOf;
     this.replica = replica;
-    this.offering = offering;
+    this.snapshotSender = snapshotSender;
     this.oneEntry = choices.buggify("one-entry-a-message", 0.5);
     this.noHeartbeat = choices.buggify("heartbeat-not-sent", 0.1);
     this.state = choices.buggify("state-in-place-of-entries", 0.2);
@@ -91,7 +91,7 @@ final class Replication {
 
   void end() {
     peers.clear();
-    offering.end();
+    snapshotSender.end();
   }
 
   /// Whether no other node gets the log.
@@ -331,7 +331,7 @@ final class Replication {
       peer.askAgain();
       replicate(peer);
     }
-    offering.tick(
+    snapshotSender.tick(
         peers.values().stream()
             .filter(peer -> peer.mode() == Progress.Mode.SNAPSHOT)
             .filter(peer -> heardWithin(peer.peer, AWAY * patience))
@@ -369,7 +369,7 @@ final class Replication {
     }
     peer.heard(replica.now());
     if (peer.mode() == Progress.Mode.SNAPSHOT) {
-      if (message.match() < Math.min(replica.log.boundary(), offering.taken())) {
+      if (message.match() < Math.min(replica.log.boundary(), snapshotSender.taken())) {
         return;
       }
       peer.probeFrom(message.match() + 1);
@@ -402,7 +402,7 @@ final class Replication {
 
   /// A node may have lost the end of its log, and asks how far this leader's goes. One without its
   /// ballot follows no leader: a leader that needs it for a majority steps down, since only then do
-  /// all others tell it their terms ([Tail]).
+  /// all others tell it their terms ([LogLossRecovery]).
   void onAskTail(NodeId from, RaftMessage.AskTail message) {
     learn(from);
     Progress peer = peers.get(from);
@@ -465,7 +465,7 @@ final class Replication {
     }
     if (read.entries().isEmpty() || state.fires()) {
       peer.needsSnapshot();
-      offering.offer(peer);
+      snapshotSender.offer(peer);
       return;
     }
     send(peer, read.previousTerm(), read.entries());
@@ -487,7 +487,7 @@ final class Replication {
     for (Progress peer : peers.values()) {
       boolean there = heardWithin(peer.peer, AWAY * replica.config.electionNanos());
       if (peer.isWaitedFor(KEPT_CHECKPOINTS) && there) {
-        least = Math.min(least, offering.takenFor(peer));
+        least = Math.min(least, snapshotSender.takenFor(peer));
       }
     }
     return least;

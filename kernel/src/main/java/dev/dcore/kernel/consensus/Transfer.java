@@ -16,7 +16,7 @@ final class Transfer {
     this.replication = replication;
   }
 
-  boolean underWay() {
+  boolean inProgress() {
     return !target.equals(NodeId.NONE);
   }
 
@@ -24,7 +24,7 @@ final class Transfer {
     if (!replica.log.configuration().votes(to)) {
       return "a node without a vote cannot lead: give it one first";
     }
-    return underWay() && !target.equals(to)
+    return inProgress() && !target.equals(to)
         ? "the leadership is moving to another node: try again in a second"
         : "";
   }
@@ -33,7 +33,7 @@ final class Transfer {
   void begin(NodeId wanted) {
     NodeId to = wanted.equals(NodeId.NONE) ? fittest() : wanted;
     boolean possible =
-        replica.leads() && !to.equals(replica.self) && refusal(to).isEmpty() && !underWay();
+        replica.leads() && !to.equals(replica.self) && refusal(to).isEmpty() && !inProgress();
     if (possible) {
       target = to;
       deadlineNanos = replica.now() + replica.config.electionNanos();
@@ -63,13 +63,13 @@ final class Transfer {
   }
 
   void check() {
-    if (underWay() && replication.matchOf(target) == replica.log.lastIndex()) {
+    if (inProgress() && replication.matchOf(target) == replica.log.lastIndex()) {
       replica.send(target, new RaftMessage.TimeoutNow(replica.term()));
     }
   }
 
   void tick() {
-    if (underWay() && replica.now() >= deadlineNanos) {
+    if (inProgress() && replica.now() >= deadlineNanos) {
       end();
     }
   }

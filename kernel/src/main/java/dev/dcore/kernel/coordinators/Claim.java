@@ -31,7 +31,7 @@ import java.util.List;
 /// An operator may delete the key of a holder, which lets the next one in at once. So a holder
 /// looks for its own key now and then. It does not watch it: a store has few watches to give.
 public final class Claim implements Protocol<HolderInput, HolderEffect> {
-  private static final long PAUSE_NANOS = 200_000_000L;
+  private static final long BACKOFF_NANOS = 200_000_000L;
 
   /// A leader that has died is replaced within a second or two.
   private static final long ANSWER_NANOS = 3_000_000_000L;
@@ -238,7 +238,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   private void onTrouble(long nowNanos, String reason, Effects<HolderEffect> effects) {
     effects.add(new HolderEffect.Troubled(reason));
-    wakeAt(nowNanos + (state == State.HOLDING ? checkNanos : PAUSE_NANOS), effects);
+    wakeAt(nowNanos + (state == State.HOLDING ? checkNanos : BACKOFF_NANOS), effects);
   }
 
   private void onAnswer(long nowNanos, KvAnswer answer, Effects<HolderEffect> effects) {

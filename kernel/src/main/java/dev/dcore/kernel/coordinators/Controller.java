@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Controller implements Protocol<HolderInput, HolderEffect> {
   private static final int PAGE = 1_000;
 
-  /// Writes under way: enough to keep a store busy, and few to decide anew.
+  /// Writes in flight: enough to keep a store busy, and few to decide anew.
   private static final int WRITES_MAX = 64;
 
-  private static final long PAUSE_NANOS = 200_000_000L;
+  private static final long BACKOFF_NANOS = 200_000_000L;
 
   /// Another program has written first. The watch says so within this time.
   private static final long OVERTAKEN_NANOS = 20_000_000L;
@@ -62,8 +62,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   /// Revisions of all keys that the duty knows.
   private SortedMap<byte[], Long> known = new TreeMap<>(Arrays::compareUnsigned);
 
-  /// Those of the reading that is under way. The duty hears of them when all are there: it would
-  /// decide by what is missing.
+  /// Keys of the running scan. They are held back until it ends, or unread keys would look deleted.
   private SortedMap<byte[], KvItem> found = new TreeMap<>(Arrays::compareUnsigned);
 
   /// The last key of each page but the last one, and the revision of the page: earlier changes of
@@ -118,7 +117,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
       case HolderInput.Failed(int number, String reason, boolean unknown) -> {
         effects.add(new HolderEffect.Troubled(reason));
         if (number == reading || number == watching) {
-          readNanos = nowNanos + PAUSE_NANOS;
+          readNanos = nowNanos + BACKOFF_NANOS;
         } else {
           onFailure(number, reason, unknown);
           onWritten(nowNanos, number, null);
@@ -169,7 +168,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
 
   private void onPage(long nowNanos, KvAnswer answer, Effects<HolderEffect> effects) {
     if (!(answer instanceof KvAnswer.Found page)) {
-      readNanos = nowNanos + PAUSE_NANOS;
+      readNanos = nowNanos + BACKOFF_NANOS;
       return;
     }
     if (pages.isEmpty()) {
@@ -250,7 +249,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
           work.revision = decided.revision();
         } else {
           boolean overtaken = answer instanceof KvAnswer.Decided;
-          work.overNanos = nowNanos + (overtaken ? OVERTAKEN_NANOS : PAUSE_NANOS);
+          work.overNanos = nowNanos + (overtaken ? OVERTAKEN_NANOS : BACKOFF_NANOS);
         }
       }
     }

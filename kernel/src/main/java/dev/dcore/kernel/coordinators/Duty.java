@@ -33,11 +33,11 @@ public interface Duty {
       return 0;
     }
 
-    /// Whether more can be written now, and nothing is under way for this subject. Otherwise there
-    /// is another review when it is.
+    /// Whether more can be written now, and nothing is in progress for this subject. Otherwise
+    /// there is another review when it is.
     boolean free(String subject);
 
-    /// Whether no write is under way for this subject.
+    /// Whether no write is in flight for this subject.
     boolean isOver(String subject);
 
     /// Writes, if the subject is [#free].

@@ -16,7 +16,7 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
   /// The store is asked so often in the time of the lease: three attempts may fail.
   private static final int PERIODS = 5;
 
-  private static final long PAUSE_NANOS = 300_000_000L;
+  private static final long BACKOFF_NANOS = 300_000_000L;
 
   private enum State {
     OPENING,
@@ -137,7 +137,7 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
   private void onTrouble(long nowNanos, String reason, Effects<HolderEffect> effects) {
     trouble = reason;
     effects.add(new HolderEffect.Troubled(reason));
-    wakeAt(Math.min(dueNanos, nowNanos + PAUSE_NANOS), effects);
+    wakeAt(Math.min(dueNanos, nowNanos + BACKOFF_NANOS), effects);
   }
 
   private void end(String reason, Effects<HolderEffect> effects) {

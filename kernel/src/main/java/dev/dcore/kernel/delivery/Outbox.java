@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// The sender's side: messages are saved, sent in order, and deleted when the receiver has handled
 /// them.
 ///
-/// One shipment of a route is under way at a time. When it has no answer, the next one is empty:
+/// One shipment of a route is in progress at a time. When it has no answer, the next one is empty:
 /// its answer says what was handled, so nothing is sent twice to a receiver that runs. After a
 /// start the first one is empty too, since messages that were saved together are deleted together,
 /// and since its answer shows when the receiver knows numbers that these files never sent.
@@ -42,8 +42,8 @@ final class Outbox {
   private static final byte[] NOTHING = {};
 
   private static final long ANSWER_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final long REST_NANOS_MIN = Duration.ofMillis(50).toNanos();
-  private static final long REST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+  private static final long BACKOFF_NANOS_MIN = Duration.ofMillis(50).toNanos();
+  private static final long BACKOFF_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   /// Time for a dead letter that is sent again.
   private static final long AGAIN_NANOS = Duration.ofDays(1).toNanos();
@@ -51,7 +51,7 @@ final class Outbox {
   /// Messages that one step gives up when many expire together. Others are sent in between.
   private static final int EXPIRED_MAX = 500;
 
-  private static final long EXPIRED_REST_NANOS = Duration.ofMillis(5).toNanos();
+  private static final long EXPIRED_BACKOFF_NANOS = Duration.ofMillis(5).toNanos();
   private static final long QUIET_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// All dead letters may have so many times the room of messages that wait. Up to then, they take
@@ -268,7 +268,7 @@ final class Outbox {
 
   private void advance(Route route) {
     boolean idle = route.waiting.isEmpty() && route.unsure.isEmpty();
-    boolean busy = route.underWay || route.rests || route.savings > 0;
+    boolean busy = route.inFlight || route.rests || route.savings > 0;
     Member to = idle || busy ? null : member(route.name.to());
     if (to == null) {
       return;
@@ -279,7 +279,7 @@ final class Outbox {
       write(route, List.of(OutboxKeys.liftLimit(route.name)), () -> {});
       return;
     }
-    route.underWay = true;
+    route.inFlight = true;
     byte[] messages = route.unsettled ? NOTHING : gather(route);
     Shipment shipment =
         new Shipment(
@@ -309,7 +309,7 @@ final class Outbox {
   }
 
   private void onOutcome(Route route, Outcome outcome) {
-    route.underWay = false;
+    route.inFlight = false;
     Receipt receipt = receipt(outcome);
     if (receipt == null) {
       route.trouble = reason(outcome);
@@ -361,7 +361,7 @@ final class Outbox {
   }
 
   private void rest(Route route, int times) {
-    long nanos = Math.min(REST_NANOS_MAX, REST_NANOS_MIN << Math.min(times, 20));
+    long nanos = Math.min(BACKOFF_NANOS_MAX, BACKOFF_NANOS_MIN << Math.min(times, 20));
     route.rests = true;
     rests.set(route.name, jitter.between(nanos / 2, nanos));
   }
@@ -415,12 +415,12 @@ final class Outbox {
       Kept kept = dues.first();
       expired += kept.last + 1 - kept.next;
       Route route = kept.route;
-      boolean unsure = kept.key <= route.sent && (route.underWay || route.unsettled);
+      boolean unsure = kept.key <= route.sent && (route.inFlight || route.unsettled);
       giveUp(kept, kept.last, route.name.to() + " did not handle it in time", unsure);
     }
     if (!dues.isEmpty()) {
       long rest = dues.first().dueNanos - host.nowNanos();
-      deadline.set(true, Math.max(EXPIRED_REST_NANOS, rest));
+      deadline.set(true, Math.max(EXPIRED_BACKOFF_NANOS, rest));
     }
   }
 

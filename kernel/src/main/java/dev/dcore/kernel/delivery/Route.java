@@ -63,7 +63,7 @@ final class Route {
   /// The receiver takes all numbers up to this one for handled, though this sender has not sent it.
   long reused;
 
-  boolean underWay;
+  boolean inFlight;
 
   /// Whether what was sent may have been handled, or may still be; also before the first receipt.
   boolean unsettled = true;

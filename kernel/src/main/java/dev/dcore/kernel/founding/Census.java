@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The answers to one [Proposal]. An answer is the node's [Standing], followed by fields with the
-/// digest of the members that it knows, and with its [StoreMemory].
+/// The answers to one [Proposal]. An answer is the node's [AcceptorState], followed by fields with
+/// the digest of the members that it knows, and with its [StoreMemory].
 final class Census {
   /// The digest of a node that has not heard from all its seeds; it equals no other.
   static final long INCOMPLETE = 1;
@@ -33,18 +33,19 @@ final class Census {
           .list(10, Holder.CODEC, View::holders)
           .build(in -> new View(in.number(9), in.list(10, Holder.CODEC)));
 
-  private final Map<NodeId, Standing> standings = new LinkedHashMap<>();
+  private final Map<NodeId, AcceptorState> standings = new LinkedHashMap<>();
   private final Map<NodeId, Long> digests = new LinkedHashMap<>();
   private final Set<NodeId> answered = new TreeSet<>();
   private final Set<Holder> holders = new LinkedHashSet<>();
 
   /// Of a node that has no replica and wants none.
   static byte[] answer(List<Holder> holders) {
-    return answer(Standing.waiting(0), ABSENT, holders);
+    return answer(AcceptorState.waiting(0), ABSENT, holders);
   }
 
-  static byte[] answer(Standing standing, long digest, List<Holder> holders) {
-    return Bytes.joined(Standing.CODEC.encode(standing), VIEW.encode(new View(digest, holders)));
+  static byte[] answer(AcceptorState acceptor, long digest, List<Holder> holders) {
+    return Bytes.joined(
+        AcceptorState.CODEC.encode(acceptor), VIEW.encode(new View(digest, holders)));
   }
 
   static long digest(Set<NodeId> members) {
@@ -64,11 +65,11 @@ final class Census {
     if (outcome instanceof Outcome.Ok(byte[] answer)) {
       try {
         View view = VIEW.decode(answer);
-        Standing standing = Standing.CODEC.decode(answer);
+        AcceptorState acceptor = AcceptorState.CODEC.decode(answer);
         digests.put(node, view.digest());
         holders.addAll(view.holders());
-        if (standing.expected() > 0 || standing.begun()) {
-          standings.put(node, standing);
+        if (acceptor.expected() > 0 || acceptor.begun()) {
+          standings.put(node, acceptor);
         }
         answered.add(node);
       } catch (MalformedFrame _) {
@@ -79,7 +80,7 @@ final class Census {
     }
   }
 
-  Map<NodeId, Standing> standings() {
+  Map<NodeId, AcceptorState> standings() {
     return standings;
   }
 

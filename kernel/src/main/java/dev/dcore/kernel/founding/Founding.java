@@ -83,10 +83,10 @@ public final class Founding implements Service {
   private final Choice leftOut;
   private final List<Consumer<List<NodeId>>> waiting = new ArrayList<>();
   private NodeId self = NodeId.NONE;
-  private Standing own;
+  private AcceptorState own;
 
   /// That part of `own` which is on the disk.
-  private Standing saved;
+  private AcceptorState saved;
 
   /// Nodes that wait for another number, each told once.
   private final Set<NodeId> differing = new TreeSet<>();
@@ -106,7 +106,7 @@ public final class Founding implements Service {
   /// When there last was no obstacle, or a warning about it.
   private long completeNanos;
 
-  private Founding(Host host, Standing own, boolean keeps, boolean answers) {
+  private Founding(Host host, AcceptorState own, boolean keeps, boolean answers) {
     this.host = host;
     this.own = own;
     this.saved = own;
@@ -127,14 +127,14 @@ public final class Founding implements Service {
 
   /// The service of a node that waits until so many have found each other.
   public static Service.Factory of(int expected) {
-    return host -> new Founding(host, Standing.waiting(expected), true, true);
+    return host -> new Founding(host, AcceptorState.waiting(expected), true, true);
   }
 
   /// The service of a node that belongs to a store, and tells others of it.
   ///
   /// @param found whether its voters are chosen without people, and not typed
   public static Service.Factory of(List<NodeId> voters, boolean found) {
-    return host -> new Founding(host, Standing.in(voters), false, found);
+    return host -> new Founding(host, AcceptorState.in(voters), false, found);
   }
 
   /// The service of a member without a replica: it tells nodes that wait who holds the store.
@@ -169,7 +169,7 @@ public final class Founding implements Service {
       memory.start(identity);
     }
     if (disk != null && disk.get().length > 0) {
-      own = Standing.CODEC.decodeOwn(disk.get(), "service-founding").expecting(own.expected());
+      own = AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(own.expected());
       saved = own;
     }
     completeNanos = host.nowNanos();
@@ -227,14 +227,14 @@ public final class Founding implements Service {
   }
 
   /// @param then runs when that is on the disk
-  private void become(Standing next, Runnable then) {
+  private void become(AcceptorState next, Runnable then) {
     if (next.equals(saved) || disk == null) {
       then.run();
       return;
     }
     own = next;
     disk.save(
-        Standing.CODEC.encode(next),
+        AcceptorState.CODEC.encode(next),
         () -> {
           saved = next;
           end();
@@ -284,7 +284,7 @@ public final class Founding implements Service {
   }
 
   private void onLooked(List<NodeId> asked, Census census) {
-    Map<NodeId, Standing> all = census.standings();
+    Map<NodeId, AcceptorState> all = census.standings();
     if (own.settled() || settles(all.values())) {
       return;
     }
@@ -293,8 +293,8 @@ public final class Founding implements Service {
       return;
     }
     report(obstacle(asked, census));
-    Standing begun = null;
-    for (Standing each : all.values()) {
+    AcceptorState begun = null;
+    for (AcceptorState each : all.values()) {
       begun = each.begun() ? each : begun;
     }
     if (own.begun()) {
@@ -317,14 +317,14 @@ public final class Founding implements Service {
   }
 
   /// The nodes that wait for as many as this one does.
-  private Set<NodeId> candidates(Map<NodeId, Standing> all) {
+  private Set<NodeId> candidates(Map<NodeId, AcceptorState> all) {
     Set<NodeId> candidates = new TreeSet<>();
     all.forEach(
-        (id, standing) -> {
-          if (standing.expected() == own.expected()) {
+        (id, acceptor) -> {
+          if (acceptor.expected() == own.expected()) {
             candidates.add(id);
-          } else if (standing.expected() > 0 && differing.add(id)) {
-            host.trace(new FoundingTrace.Differs(name(id), standing.expected(), own.expected()));
+          } else if (acceptor.expected() > 0 && differing.add(id)) {
+            host.trace(new FoundingTrace.Differs(name(id), acceptor.expected(), own.expected()));
           }
         });
     if (candidates.size() != found) {
@@ -429,8 +429,8 @@ public final class Founding implements Service {
   }
 
   /// Whether one of them knows the store that there is, and this node belongs to it from now on.
-  private boolean settles(Collection<Standing> all) {
-    for (Standing each : all) {
+  private boolean settles(Collection<AcceptorState> all) {
+    for (AcceptorState each : all) {
       if (each.settled()) {
         become(own.settle(each.voters()), () -> {});
         return true;
@@ -439,15 +439,15 @@ public final class Founding implements Service {
     return false;
   }
 
-  private boolean isWithThis(@Nullable Standing of) {
+  private boolean isWithThis(@Nullable AcceptorState of) {
     return of != null && of.begun() && of.voters().equals(own.voters());
   }
 
   /// One node proposes, so that few proposals meet: the first that does not belong to a store.
-  private void proposeIfFirst(List<NodeId> voters, Map<NodeId, Standing> all) {
+  private void proposeIfFirst(List<NodeId> voters, Map<NodeId, AcceptorState> all) {
     for (NodeId id : voters) {
-      Standing standing = all.get(id);
-      if (standing != null && !standing.begun()) {
+      AcceptorState acceptor = all.get(id);
+      if (acceptor != null && !acceptor.begun()) {
         if (id.equals(self) && !proposing && obstacle.isEmpty()) {
           propose(voters, all.values());
         }
@@ -456,7 +456,7 @@ public final class Founding implements Service {
     }
   }
 
-  private void propose(List<NodeId> voters, Collection<Standing> known) {
+  private void propose(List<NodeId> voters, Collection<AcceptorState> known) {
     proposing = true;
     long last = known.stream().mapToLong(each -> each.promised().number()).max().orElse(0);
     Round round = new Round(last + 1, self);
@@ -465,8 +465,8 @@ public final class Founding implements Service {
   }
 
   private void onPrepared(Round round, List<NodeId> voters, Census census) {
-    Map<NodeId, Standing> all = census.standings();
-    List<Standing> binding =
+    Map<NodeId, AcceptorState> all = census.standings();
+    List<AcceptorState> binding =
         all.values().stream().filter(each -> each.begun() || mayHaveBegun(each, all)).toList();
     List<NodeId> chosen = binding.isEmpty() ? voters : newest(binding).voters();
     // A store that has begun with these voters is completed without those that are dismissed. Any
@@ -495,20 +495,20 @@ public final class Founding implements Service {
         && census.differingFrom(now).isEmpty();
   }
 
-  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, Standing> all) {
+  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, AcceptorState> all) {
     proposing = false;
     if (acceptors.stream().allMatch(id -> hasAccepted(all.get(id), accept.round()))) {
       ask(acceptors, new Proposal(Step.BEGIN, accept.round(), accept.voters()), _ -> look());
     }
   }
 
-  private static boolean hasAccepted(@Nullable Standing of, Round round) {
+  private static boolean hasAccepted(@Nullable AcceptorState of, Round round) {
     return of != null && of.accepted().equals(round);
   }
 
-  private static Standing newest(Collection<Standing> all) {
-    Standing newest = Standing.waiting(0);
-    for (Standing each : all) {
+  private static AcceptorState newest(Collection<AcceptorState> all) {
+    AcceptorState newest = AcceptorState.waiting(0);
+    for (AcceptorState each : all) {
       newest = each.accepted().compareTo(newest.accepted()) > 0 ? each : newest;
     }
     return newest;
@@ -518,9 +518,9 @@ public final class Founding implements Service {
   /// may have agreed to the same voters again, later.
   ///
   /// @param all those that have promised to take part in no proposal as old as that one
-  private static boolean mayHaveBegun(Standing proposal, Map<NodeId, Standing> all) {
+  private static boolean mayHaveBegun(AcceptorState proposal, Map<NodeId, AcceptorState> all) {
     List<NodeId> voters = proposal.voters();
-    List<Standing> promised = voters.stream().filter(all::containsKey).map(all::get).toList();
+    List<AcceptorState> promised = voters.stream().filter(all::containsKey).map(all::get).toList();
     boolean oneRefuses = promised.stream().anyMatch(each -> !each.voters().equals(voters));
     return !voters.isEmpty() && !oneRefuses && promised.size() <= voters.size() / 2;
   }

@@ -6,7 +6,7 @@ import dev.dcore.kernel.transport.EnumCodes;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 
-/// Message to a node that may become a voter; its [Standing] is the answer.
+/// Message to a node that may become a voter; its [AcceptorState] is the answer.
 record Proposal(Step step, Round round, List<NodeId> voters) {
   /// In the order of a founding.
   enum Step {

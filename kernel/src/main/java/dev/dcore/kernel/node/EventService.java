@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 final class EventService implements Part {
   private final Loop loop;
   private final Swim swim;
-  private final Wire wire;
+  private final FrameRouter router;
   private final Events events;
   private long roundNanos = Long.MAX_VALUE;
 
-  EventService(Loop loop, Swim swim, Wire wire) {
+  EventService(Loop loop, Swim swim, FrameRouter router) {
     this.loop = loop;
     this.swim = swim;
-    this.wire = wire;
+    this.router = router;
     this.events =
         new Events(
             new Events.Peers() {
@@ -43,8 +43,8 @@ final class EventService implements Part {
                 return swim.pickPeers(count);
               }
             });
-    wire.add(
-        new Wire.Family<>(
+    router.add(
+        new FrameRouter.Family<>(
             EventMessages.TABLE,
             EventMessages::isDatagram,
             code -> !EventMessages.isDatagram(code),
@@ -105,9 +105,9 @@ final class EventService implements Part {
     }
     switch (effect) {
       case EventsEffect.SendDatagram(Address to, EventMessage message) ->
-          wire.datagram(to, EventMessages.TABLE, message);
+          router.datagram(to, EventMessages.TABLE, message);
       case EventsEffect.SendStream(Address to, EventMessage message) ->
-          wire.stream(to, 0, EventMessages.TABLE, message);
+          router.stream(to, 0, EventMessages.TABLE, message);
       case EventsEffect.SetRound(long deadline) -> roundNanos = deadline;
       case EventsEffect.Happened(UserEvent event) ->
           loop.deliver(new Delivery.EventHappened(event, nameOf(event.origin())));

@@ -38,7 +38,8 @@ import dev.dcore.kernel.transport.Transport;
 import java.util.function.Consumer;
 
 /// Membership of the cluster: its nodes ([Swim]), the views of them that all agree on ([Stable]),
-/// and the cluster that this node belongs to ([Belonging]). All other parts of a node build on it.
+/// and the cluster that this node belongs to ([ClusterIdGuard]). All other parts of a node build on
+/// it.
 ///
 /// An effect that goes to the other protocol is stepped there, with all that follows, before the
 /// next effect of the first: so the order is the same in both worlds.
@@ -48,9 +49,9 @@ final class Membership {
   private final Consumer<MemberEvent> changed;
   private final Swim swim;
   private final Stable stable;
-  private final Belonging belonging;
-  private final Wire wire;
-  private final Wire.Family<StableMessage> stableMessages;
+  private final ClusterIdGuard clusterIdGuard;
+  private final FrameRouter router;
+  private final FrameRouter.Family<StableMessage> stableMessages;
   private final Effects<SwimEffect> swimEffects = this::carryOut;
   private final Effects<StableEffect> stableEffects = this::carryOut;
   private final TimerQueue<SwimTimer> swimTimers = new TimerQueue<>();
@@ -74,54 +75,54 @@ final class Membership {
     this.changed = changed;
     this.swim = new Swim(config.swim(), config.settings(), choices.of("swim"), known);
     this.stable = new Stable(swim, choices.of("stable"), views);
-    this.belonging = new Belonging(swim, this::tellCluster, keep);
-    this.wire =
-        new Wire(
+    this.clusterIdGuard = new ClusterIdGuard(swim, this::tellCluster, keep);
+    this.router =
+        new FrameRouter(
             config.cluster(),
             config.settings().address(),
             transport,
             seals,
-            belonging,
+            clusterIdGuard,
             (from, reason) -> loop.trace(new RuntimeTrace.FrameDropped(from.toString(), reason)));
     this.stableMessages =
-        new Wire.Family<>(
+        new FrameRouter.Family<>(
             StableMessages.TABLE,
             StableMessages::onDatagrams,
             StableMessages::onStreams,
             (frame, _, message) -> toStable(new StableInput.Received(frame.sender(), message)));
-    wire.add(
-        new Wire.Family<>(
+    router.add(
+        new FrameRouter.Family<>(
             SwimMessages.TABLE,
             SwimMessages::isDatagram,
             code -> !SwimMessages.isDatagram(code),
             (frame, from, message) ->
                 toSwim(new SwimInput.Received(frame.sender(), frame.boot(), from, message))));
-    wire.add(stableMessages);
-    wire.add(
-        new Wire.Family<>(
+    router.add(stableMessages);
+    router.add(
+        new FrameRouter.Family<>(
             ClusterMessages.TABLE,
             _ -> true,
             _ -> false,
-            (frame, _, ids) -> belonging.onHeard(frame.sender(), ids)));
+            (frame, _, ids) -> clusterIdGuard.onHeard(frame.sender(), ids)));
   }
 
   Swim swim() {
     return swim;
   }
 
-  Wire wire() {
-    return wire;
+  FrameRouter wire() {
+    return router;
   }
 
   /// The node knows its identity, and may send.
   void prepare(NodeIdentity own) {
-    wire.sender(own);
+    router.sender(own);
     toStable(new StableInput.Start(own));
   }
 
   /// Begins to look for the others.
   void start(SavedIdentity found, MembersSnapshot snapshot) {
-    belonging.start(found, snapshot);
+    clusterIdGuard.start(found, snapshot);
     // One that let others in and was never let in itself finds its cluster as at its first start.
     boolean met = !snapshot.living().isEmpty() || !snapshot.tombstones().isEmpty();
     boolean settled = met && !found.cluster().equals(ClusterIds.NONE);
@@ -157,7 +158,7 @@ final class Membership {
   }
 
   private void tellCluster(Address to, ClusterIds ids) {
-    wire.datagram(to, ClusterMessages.TABLE, ids);
+    router.datagram(to, ClusterMessages.TABLE, ids);
   }
 
   private void carryOut(SwimEffect effect) {
@@ -167,11 +168,11 @@ final class Membership {
     switch (effect) {
       case SwimEffect.SendDatagram(Address to, SwimMessage message) -> {
         steps.effect(message, "Transport.sendDatagram");
-        wire.datagram(to, SwimMessages.TABLE, message);
+        router.datagram(to, SwimMessages.TABLE, message);
       }
       case SwimEffect.SendStream(Address to, SwimMessage message) -> {
         steps.effect(message, "Transport.sendStream");
-        wire.stream(to, 0, SwimMessages.TABLE, message);
+        router.stream(to, 0, SwimMessages.TABLE, message);
       }
       case SwimEffect.SetTimer(SwimTimer timer, long deadline) -> {
         steps.effect(timer, "TimerQueue.set");
@@ -193,7 +194,7 @@ final class Membership {
       case SwimEffect.Replaced(String reason) -> loop.halt(reason);
       case SwimEffect.PhaseChanged(Phase phase, String detail) -> {
         if (phase == Phase.UP) {
-          belonging.begin();
+          clusterIdGuard.begin();
         }
         toStable(new StableInput.PhaseChanged(phase));
         loop.deliver(new Delivery.PhaseChanged(phase, detail));
@@ -210,7 +211,7 @@ final class Membership {
     switch (effect) {
       case StableEffect.Send(Address to, StableMessage message) -> {
         steps.effect(message, "Transport.send");
-        wire.send(to, stableMessages, message);
+        router.send(to, stableMessages, message);
       }
       case StableEffect.SetTimer(StableTimer timer, long deadline) ->
           stableTimers.set(timer, deadline);

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// One node: its parts, composed. Confined to its loop, which steps it with one input at a time.
 ///
 /// ```text
-///   Start -> Boot (identity on disk) -> Membership (Swim, Stable) <-> Wire -> Transport
+///   Start -> Boot (identity on disk) -> Membership (Swim, Stable) <-> FrameRouter -> Transport
 ///                                           |  changes of members      ^
 ///                                           v                          |
-///      Outlet <-- EventService, GroupService, Services ----------------+
+///      Outlet <-- EventService, GroupPart, Services -------------------+
 ///                                                   (one Host for each Service)
 /// ```
 public final class NodeRuntime implements Loop {
@@ -50,10 +50,10 @@ public final class NodeRuntime implements Loop {
   private final Membership membership;
   private final Swim swim;
   private final Boot boot;
-  private final Remembering remembering;
+  private final MembersSnapshotter snapshotter;
   private final SeedCheck seeds;
   private final EventService events;
-  private final GroupService group;
+  private final GroupPart group;
   private final EffectQueue<Runnable> queue = new EffectQueue<>(this::run);
   private final Requests requests;
   private final Services services;
@@ -65,7 +65,7 @@ public final class NodeRuntime implements Loop {
   /// The parts that build on membership, in the order in which they are told of events.
   private final List<Part> parts;
 
-  private final Wire wire;
+  private final FrameRouter router;
   private final StreamTroubles streamTroubles = new StreamTroubles(this::trace);
   private final BuggifyPoint crashBetweenEffects;
   private long nowNanos = Long.MIN_VALUE;
@@ -116,21 +116,21 @@ public final class NodeRuntime implements Loop {
             boot::keep,
             this::onMemberChanged);
     this.swim = membership.swim();
-    this.wire = membership.wire();
-    this.remembering = new Remembering(this, disk, swim, this::onRemembered);
-    this.seeds = new SeedCheck(this, swim, wire, config.settings().address());
-    this.events = new EventService(this, swim, wire);
+    this.router = membership.wire();
+    this.snapshotter = new MembersSnapshotter(this, disk, swim, this::onRemembered);
+    this.seeds = new SeedCheck(this, swim, router, config.settings().address());
+    this.events = new EventService(this, swim, router);
     this.group =
-        new GroupService(this, config, disk, ports.state(), swim, wire, choices.of("raft"), steps);
+        new GroupPart(this, config, disk, ports.state(), swim, router, choices.of("raft"), steps);
     this.requests =
         new Requests(
             config.settings().address(),
             this::nowNanos,
-            wire::nextRequest,
-            (to, ticket, message) -> wire.data(to, ticket, RequestMessages.TABLE, message),
+            router::nextRequest,
+            (to, ticket, message) -> router.data(to, ticket, RequestMessages.TABLE, message),
             queue::handle);
-    wire.add(
-        new Wire.Family<>(
+    router.add(
+        new FrameRouter.Family<>(
             RequestMessages.TABLE,
             _ -> false,
             _ -> true,
@@ -139,7 +139,7 @@ public final class NodeRuntime implements Loop {
         new Services(
             this,
             swim,
-            wire,
+            router,
             requests,
             queue,
             choices.of("services"),
@@ -152,7 +152,7 @@ public final class NodeRuntime implements Loop {
     this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
     services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     services.add(factories);
-    this.parts = List.of(requests, remembering, events, group, services);
+    this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
   }
 
@@ -167,7 +167,7 @@ public final class NodeRuntime implements Loop {
     }
     switch (input) {
       case RuntimeInput.Start _ -> {
-        remembering.load();
+        snapshotter.load();
         services.load();
         boot.start();
       }
@@ -205,7 +205,7 @@ public final class NodeRuntime implements Loop {
 
   /// Runs after every turn, so it names the parts: a loop would call each through the interface.
   private void setAlarm() {
-    long first = Math.min(requests.deadlineNanos(), remembering.deadlineNanos());
+    long first = Math.min(requests.deadlineNanos(), snapshotter.deadlineNanos());
     first = Math.min(first, events.deadlineNanos());
     partsNanos = Math.min(first, Math.min(group.deadlineNanos(), services.deadlineNanos()));
     long next = Math.min(partsNanos, membership.deadlineNanos());
@@ -218,8 +218,8 @@ public final class NodeRuntime implements Loop {
   private void onNetwork(TransportEvent event) {
     switch (event) {
       case TransportEvent.DatagramReceived(Address from, byte[] bytes) ->
-          wire.receiveDatagram(from, bytes);
-      case TransportEvent.StreamReceived received -> wire.receiveStreamFrame(received);
+          router.receiveDatagram(from, bytes);
+      case TransportEvent.StreamReceived received -> router.receiveStreamFrame(received);
       case TransportEvent.StreamFull(Address to, long ticket) -> {
         streamTroubles.onRefused(nowNanos, to);
         parts.forEach(part -> part.onStreamFull(to, ticket));
@@ -256,7 +256,7 @@ public final class NodeRuntime implements Loop {
       case Command.Join(Address member) -> membership.toSwim(new SwimInput.Join(member));
       case Command.SetMetadata(var metadata) -> {
         membership.toSwim(new SwimInput.SetMetadata(metadata));
-        remembering.onChange(true);
+        snapshotter.onChange(true);
       }
       case Command.Drain(long ticket, boolean on) -> {
         membership.toSwim(new SwimInput.Drain(on));
@@ -327,7 +327,7 @@ public final class NodeRuntime implements Loop {
             group.useVoters(first);
             voters.start(own.id(), first);
           });
-      wire.open(() -> halted);
+      router.open(() -> halted);
     }
   }
 
@@ -337,7 +337,7 @@ public final class NodeRuntime implements Loop {
       case JOINED, DIED, LEFT, REVIVED, RESTARTED, REAPED -> {
         if (!swim.isSelf(member.id())) {
           // A larger cluster is not found by one member, and has thousands of changes in a storm.
-          remembering.onChange(swim.size() <= MembersSnapshot.LIVING_MAX);
+          snapshotter.onChange(swim.size() <= MembersSnapshot.LIVING_MAX);
         }
       }
       case SUSPECTED, REFUTED, UPDATED, REPLACED -> {}

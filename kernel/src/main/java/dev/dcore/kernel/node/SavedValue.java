@@ -11,7 +11,7 @@ import dev.dcore.kernel.service.DurableValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A value of a service in the files `service-NAME.0` and `service-NAME.1`. One save is under way
+/// A value of a service in the files `service-NAME.0` and `service-NAME.1`. One save is in flight
 /// at a time; of those that come meanwhile only the last is written.
 final class SavedValue implements DurableValue {
   private static final String PREFIX = "service-";
@@ -27,7 +27,7 @@ final class SavedValue implements DurableValue {
   private boolean saving;
   private boolean changed;
   private List<Runnable> waiting = new ArrayList<>();
-  private List<Runnable> underWay = List.of();
+  private List<Runnable> inFlight = List.of();
 
   /// @param onLoaded runs when the value of the last life is known
   SavedValue(
@@ -79,7 +79,7 @@ final class SavedValue implements DurableValue {
     if (changed && !saving) {
       saving = true;
       changed = false;
-      underWay = waiting;
+      inFlight = waiting;
       waiting = new ArrayList<>();
       files.step(loop.nowNanos(), new SlotPairInput.Store(value));
     }
@@ -98,7 +98,7 @@ final class SavedValue implements DurableValue {
       case SlotPairEffect.Stored _ when !loaded -> onLoaded();
       case SlotPairEffect.Stored _ -> {
         saving = false;
-        underWay.forEach(queue::handle);
+        inFlight.forEach(queue::handle);
         store();
       }
       case SlotPairEffect.StoreFailed(String reason) ->

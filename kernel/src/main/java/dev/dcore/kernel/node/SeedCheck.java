@@ -48,7 +48,7 @@ final class SeedCheck {
 
   private final Loop loop;
   private final Swim swim;
-  private final Wire wire;
+  private final FrameRouter router;
   private final Address own;
 
   /// The id of the request to each seed; a repetition has the same one.
@@ -58,10 +58,10 @@ final class SeedCheck {
   private final List<MembersSnapshot.Living> remembered = new ArrayList<>();
   private long repeatAtNanos = Long.MIN_VALUE;
 
-  SeedCheck(Loop loop, Swim swim, Wire wire, Address own) {
+  SeedCheck(Loop loop, Swim swim, FrameRouter router, Address own) {
     this.loop = loop;
     this.swim = swim;
-    this.wire = wire;
+    this.router = router;
     this.own = own;
   }
 
@@ -82,7 +82,7 @@ final class SeedCheck {
     reached.removeAll(seeds);
     reached.add(own);
     reached.removeIf(each -> Reach.of(each) == Reach.NAME);
-    seeds.removeIf(seed -> wire.hasCluster() && isAlias(seed, reached));
+    seeds.removeIf(seed -> router.hasCluster() && isAlias(seed, reached));
     remembered.removeIf(
         each ->
             swim.member(each.id()) != null
@@ -150,14 +150,14 @@ final class SeedCheck {
   }
 
   private void ask(List<Address> seeds) {
-    if (loop.nowNanos() < repeatAtNanos || !wire.hasCluster()) {
+    if (loop.nowNanos() < repeatAtNanos || !router.hasCluster()) {
       return;
     }
     repeatAtNanos = loop.nowNanos() + REPEAT_NANOS;
     for (Address seed : seeds) {
-      long id = requests.computeIfAbsent(seed, _ -> wire.nextRequest());
+      long id = requests.computeIfAbsent(seed, _ -> router.nextRequest());
       RequestMessage request = new RequestMessage.Request(id, SUBJECT, own, new byte[0]);
-      wire.data(seed, 0, RequestMessages.TABLE, request);
+      router.data(seed, 0, RequestMessages.TABLE, request);
     }
   }
 }

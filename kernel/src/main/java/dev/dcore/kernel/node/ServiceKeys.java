@@ -45,7 +45,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private final Disk disk;
   private final Runnable onLoaded;
   private final Deque<Write> waiting = new ArrayDeque<>();
-  private List<Write> underWay = List.of();
+  private List<Write> inFlight = List.of();
   private NodeId self = NodeId.NONE;
   private @Nullable GroupReplica replica;
   private boolean kept;
@@ -153,7 +153,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
     GroupReplica own = replica;
     if (!stopped.isEmpty()) {
       end(stopped);
-    } else if (own != null && leads && underWay.isEmpty() && !waiting.isEmpty()) {
+    } else if (own != null && leads && inFlight.isEmpty() && !waiting.isEmpty()) {
       List<Write> taken = new ArrayList<>();
       List<Edit> edits = new ArrayList<>();
       int bytes = 0;
@@ -164,7 +164,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
         edits.addAll(next.edits());
         bytes += next.bytes();
       }
-      underWay = taken;
+      inFlight = taken;
       Operation operation = Operation.Execute.once(KeyEdits.command(edits));
       own.request(
           loop.nowNanos(),
@@ -175,8 +175,8 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
 
   private void onSaved(GroupAnswer answer) {
     if (answer instanceof GroupAnswer.Replied(ClientReply.Written _)) {
-      List<Write> saved = underWay;
-      underWay = List.of();
+      List<Write> saved = inFlight;
+      inFlight = List.of();
       saved.forEach(each -> each.saved().accept(""));
       save();
     } else {
@@ -190,9 +190,9 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
       stopped = reason;
       loop.trace(new RuntimeTrace.KeysStopped(name, reason));
     }
-    List<Write> lost = new ArrayList<>(underWay);
+    List<Write> lost = new ArrayList<>(inFlight);
     lost.addAll(waiting);
-    underWay = List.of();
+    inFlight = List.of();
     waiting.clear();
     lost.forEach(each -> queue.handle(() -> each.saved().accept(reason)));
   }

@@ -45,7 +45,7 @@ final class Services implements Part {
 
   private final Loop loop;
   private final Swim swim;
-  private final Wire wire;
+  private final FrameRouter router;
   private final Requests requests;
   private final EffectQueue<Runnable> queue;
   private final Choices choices;
@@ -69,7 +69,7 @@ final class Services implements Part {
   Services(
       Loop loop,
       Swim swim,
-      Wire wire,
+      FrameRouter router,
       Requests requests,
       EffectQueue<Runnable> queue,
       Choices choices,
@@ -81,7 +81,7 @@ final class Services implements Part {
     this.onLoaded = onLoaded;
     this.loop = loop;
     this.swim = swim;
-    this.wire = wire;
+    this.router = router;
     this.requests = requests;
     this.queue = queue;
     this.choices = choices;
@@ -283,8 +283,8 @@ final class Services implements Part {
 
     @Override
     public <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver) {
-      Wire.Family<M> family =
-          new Wire.Family<>(
+      FrameRouter.Family<M> family =
+          new FrameRouter.Family<>(
               messages,
               _ -> carrier == Carrier.DATAGRAM,
               _ -> true,
@@ -294,14 +294,14 @@ final class Services implements Part {
                   queue.handle(() -> receiver.receive(sender, message));
                 }
               });
-      wire.addOfService(family);
+      router.addOfService(family);
       return (to, message) -> {
         requireStarted();
         Member member = member(to);
         if (to.equals(self)) {
           queue.handle(() -> receiver.receive(self, message));
         } else if (member != null) {
-          wire.send(member.address(), family, message);
+          router.send(member.address(), family, message);
         }
       };
     }

@@ -30,11 +30,11 @@ final class Surveys {
   /// thousand.
   static final int MEMBERS_MAX = 512;
 
-  /// Questions of one survey under way at once, so that the answers do not fill the asker's
+  /// Questions of one survey in flight at once, so that the answers do not fill the asker's
   /// sockets.
   static final int PARALLEL_MAX = 64;
 
-  /// Surveys under way at once; one more is refused. Only people ask for them.
+  /// Surveys in flight at once; one more is refused. Only people ask for them.
   static final int SURVEYS_MAX = 4;
 
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
@@ -55,7 +55,7 @@ final class Surveys {
   private final Host host;
   private final Swim swim;
   private final Loop loop;
-  private int underWay;
+  private int inFlight;
 
   Surveys(Host host, Swim swim, Loop loop) {
     this.host = host;
@@ -65,13 +65,13 @@ final class Surveys {
   }
 
   void onSurvey(Command.Survey command) {
-    if (underWay >= SURVEYS_MAX) {
+    if (inFlight >= SURVEYS_MAX) {
       loop.deliver(
           new Delivery.Surveyed(
               command.ticket(), List.of(), SURVEYS_MAX + " surveys are in progress; try again"));
       return;
     }
-    underWay++;
+    inFlight++;
     Survey survey = new Survey(command);
     for (Member member : swim.members()) {
       boolean wanted = command.asked().isEmpty() || command.asked().contains(member.id());
@@ -129,7 +129,7 @@ final class Surveys {
           outcome -> onAnswered(survey, next, outcome));
     }
     if (survey.pending == 0 && survey.waiting.isEmpty()) {
-      underWay--;
+      inFlight--;
       loop.deliver(new Delivery.Surveyed(survey.commandTicket, survey.replies, ""));
     }
   }

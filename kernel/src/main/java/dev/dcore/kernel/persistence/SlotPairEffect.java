@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence;
 
-/// Effects of a [SlotPair]. It has one operation under way at a time, so that nothing it says after
+/// Effects of a [SlotPair]. It has one operation in flight at a time, so that nothing it says after
 /// a sync can be reordered before it.
 public sealed interface SlotPairEffect {
   record ReadSlot(int slot) implements SlotPairEffect {}

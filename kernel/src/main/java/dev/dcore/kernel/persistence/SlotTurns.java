@@ -30,7 +30,7 @@ public final class SlotTurns implements Protocol<SlotPairInput, SlotPairEffect> 
     this.slots = new Slots(magic);
   }
 
-  /// Whether a store may begin: the load is over, and no other store is under way.
+  /// Whether a store may begin: the load is over, and no other store is in flight.
   public boolean idle() {
     return slots.idle();
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Data that a replica must not lose together with its log, in two slots apart from it: the term
 /// and the vote, whether the log may have lost what this node has acknowledged, and who votes in
-/// the group. One store is under way at a time; of those that wait the last counts, since it
+/// the group. One store is in flight at a time; of those that wait the last counts, since it
 /// includes all that the earlier ones said.
 ///
 /// ```text

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Callers that wait for checkpoints, each for some that begin after it asked: one that was already
-/// under way does not hold what the caller wrote.
+/// in progress does not hold what the caller wrote.
 final class CheckpointWaiters {
   /// @param missing how many checkpoints it still waits for
-  /// @param begun whether the one that is under way counts
+  /// @param begun whether the one that is in progress counts
   private record Waiter(Consumer<GroupAnswer> answer, int missing, boolean begun) {}
 
   private final List<Waiter> waiters = new ArrayList<>();

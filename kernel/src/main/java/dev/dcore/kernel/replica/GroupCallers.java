@@ -215,15 +215,15 @@ final class GroupCallers {
   /// Takes all that was gathered.
   ///
   /// @param leads whether this node does; Raft says so to callers of one that does not
-  /// @param bytesUnderWay of entries that were proposed before and are not applied
+  /// @param bytesInFlight of entries that were proposed before and are not applied
   /// @param all what all replicas can execute and hold
   /// @param obstacle why nothing is committed that is proposed now, or empty
   RaftInput.Propose take(
-      long nowNanos, boolean leads, long bytesUnderWay, Abilities all, String obstacle) {
+      long nowNanos, boolean leads, long bytesInFlight, Abilities all, String obstacle) {
     List<Proposal> taken = gathered;
     gathered = new ArrayList<>();
     List<RaftInput.Proposal> allowed = new ArrayList<>(taken.size());
-    long bytes = bytesUnderWay;
+    long bytes = bytesInFlight;
     for (Proposal each : taken) {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NOTHING));
@@ -236,7 +236,7 @@ final class GroupCallers {
     return new RaftInput.Propose(allowed);
   }
 
-  private boolean refused(Proposal proposal, long bytesUnderWay, Abilities all, String obstacle) {
+  private boolean refused(Proposal proposal, long bytesInFlight, Abilities all, String obstacle) {
     if (proposal.caller.equals(Caller.NONE)) {
       return false;
     }
@@ -249,7 +249,7 @@ final class GroupCallers {
               : stopped);
       return true;
     }
-    Refusal refusal = state.codedRefusal(proposal.operation, bytesUnderWay, all);
+    Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, all);
     if (refusal.isEmpty()
         && !obstacle.isEmpty()
         && proposal.operation instanceof Operation.Execute) {

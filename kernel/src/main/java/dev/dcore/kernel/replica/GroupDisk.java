@@ -401,7 +401,7 @@ final class GroupDisk {
     toCheckpoints(nowNanos, new CheckpointInput.Begin(state.snapshot(), state.position()));
   }
 
-  /// @param count how many checkpoints the caller waits for; one that is under way does not count
+  /// @param count how many checkpoints the caller waits for; one that is in progress does not count
   void checkpoint(long nowNanos, GroupState state, int count, Consumer<GroupAnswer> answer) {
     if (state.position() == 0) {
       answer.accept(GroupAnswer.rejected("the store is empty"));

@@ -13,7 +13,7 @@ import java.time.Duration;
 /// ([GroupStart#cutOff]).
 final class GroupInstall {
   /// A disk that failed a checkpoint fails the next one as well, for a while.
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
 
   private enum Stage {
     KEEPING,
@@ -49,7 +49,7 @@ final class GroupInstall {
   }
 
   /// The time at which to go on when nothing happens before. While a checkpoint for another caller
-  /// is under way, its end is the event to wait for.
+  /// is in progress, its end is the event to wait for.
   long deadlineNanos() {
     boolean pauses = stage == Stage.KEEPING && disk.checkpointsIdle();
     return pauses && againNanos != Long.MIN_VALUE ? againNanos : Long.MAX_VALUE;
@@ -58,7 +58,7 @@ final class GroupInstall {
   /// Begins the next checkpoint, some time after one that has failed.
   private void keep(long nowNanos) {
     if (begunAfter == disk.checkpointsCompleted() && againNanos == Long.MIN_VALUE) {
-      againNanos = nowNanos + PAUSE_NANOS;
+      againNanos = nowNanos + BACKOFF_NANOS;
     }
     if (nowNanos >= againNanos) {
       againNanos = Long.MIN_VALUE;

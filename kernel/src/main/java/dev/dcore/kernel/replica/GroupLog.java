@@ -82,8 +82,7 @@ final class GroupLog {
     write(nowNanos);
   }
 
-  /// Entries from this index on are not waited for any more, and never reported as durable. Those
-  /// that the log has not taken yet it never gets.
+  /// Drops the unwritten entries from this index on, and does not acknowledge the written ones.
   void truncateFrom(long nowNanos, long index) {
     waiting.removeIf(each -> each.entry() != null && each.entry().index() >= index);
     appended.removeIf(each -> each.index() >= index);
@@ -94,8 +93,7 @@ final class GroupLog {
     pass(log.get().acknowledged());
   }
 
-  /// Another state takes the place of all that was appended: entries that the log has not taken yet
-  /// it never gets, and those that it has are not reported.
+  /// A snapshot replaced the log: drops unwritten entries, and does not acknowledge written ones.
   void replaced() {
     waiting.clear();
     appended.clear();
@@ -253,7 +251,7 @@ final class GroupLog {
     private long logged;
     private long begunAt;
     private long heldTo;
-    private boolean underWay;
+    private boolean inFlight;
     private int failures;
     private long stateBytes;
 
@@ -286,12 +284,12 @@ final class GroupLog {
 
     void begun() {
       begunAt = logged;
-      underWay = true;
+      inFlight = true;
     }
 
-    /// @param whole whether the checkpoint that was under way holds the state now
+    /// @param whole whether the checkpoint that was in progress holds the state now
     void ended(boolean whole) {
-      underWay = false;
+      inFlight = false;
       failures = whole ? 0 : failures + 1;
       if (whole) {
         heldTo = begunAt;
@@ -313,9 +311,9 @@ final class GroupLog {
       return failures >= FAILURES_MAX;
     }
 
-    /// Whether the log takes no entry before the checkpoint that is under way has ended.
+    /// Whether the log takes no entry before the checkpoint that is in progress has ended.
     boolean waits() {
-      return underWay && (full() || awaited.fires());
+      return inFlight && (full() || awaited.fires());
     }
   }
 }

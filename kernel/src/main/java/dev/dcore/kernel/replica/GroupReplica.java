@@ -547,7 +547,7 @@ public final class GroupReplica {
     raft.step(nowNanos, input, fromRaft);
   }
 
-  /// Handles what follows from the steps before, unless that is under way.
+  /// Handles what follows from the steps before, unless that is in progress.
   private void heed(long nowNanos) {
     this.nowNanos = nowNanos;
     fromRaft.handleAll();

@@ -38,8 +38,8 @@ public final class SecretSharing implements Service {
 
   private static final long ANSWER_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Of all members about so many compare with one that comes, and it with so many of them. One is
-  /// enough; all would be a burden on a large cluster.
+  /// The expected number of members that compare secrets with a joining member. One is enough; all
+  /// would burden a large cluster.
   private static final int COMPARING = 8;
 
   /// Tombstones above which a change starts a compaction, which asks every member.

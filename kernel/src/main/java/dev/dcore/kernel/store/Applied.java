@@ -38,7 +38,7 @@ public sealed interface Applied {
     UNKNOWN_SESSION,
     /// The client said that it has the result.
     STALE_SEQUENCE,
-    /// The client has too many commands under way; it may send it again when their results came.
+    /// The client has too many commands in flight; it may send it again when their results came.
     WINDOW_FULL,
     /// The command was executed before, and its result is not kept any more.
     RESULT_FORGOTTEN

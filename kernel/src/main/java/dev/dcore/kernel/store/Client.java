@@ -57,7 +57,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private static final long CALL_NANOS = Duration.ofMillis(2_500).toNanos();
 
   /// Between two attempts while no node leads: an election takes several of these.
-  private static final long PAUSE_NANOS = Duration.ofMillis(40).toNanos();
+  private static final long BACKOFF_NANOS = Duration.ofMillis(40).toNanos();
 
   /// Hints to another leader that are followed without a pause: nodes may name each other.
   private static final int HOPS_MAX = 3;
@@ -333,7 +333,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
           }
         }
         boolean astray = hint.equals(NodeId.NONE) || ++hops % HOPS_MAX == 0;
-        again(operation, hint, reason, astray ? PAUSE_NANOS : 0);
+        again(operation, hint, reason, astray ? BACKOFF_NANOS : 0);
       }
       case ClientReply.Stopped(String _, boolean everywhere) -> {
         if (operation.route == toState) {
@@ -344,7 +344,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       }
       case ClientReply.Indeterminate _ -> {
         operation.unsettled = true;
-        again(operation, NodeId.NONE, "", PAUSE_NANOS);
+        again(operation, NodeId.NONE, "", BACKOFF_NANOS);
       }
     }
   }
@@ -391,14 +391,14 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// nothing of the others.
   ///
   /// @param hint the node that may lead
-  private void again(ClientOperation operation, NodeId hint, String reason, long pauseNanos) {
+  private void again(ClientOperation operation, NodeId hint, String reason, long backoffNanos) {
     ClientRoute route = operation.route;
     if (!route.isNews(operation)) {
       route.add(operation);
       return;
     }
     leader = route == toLeader ? hint : leader;
-    route.onUnanswered(operation, reason, nowNanos + pauseNanos);
+    route.onUnanswered(operation, reason, nowNanos + backoffNanos);
   }
 
   private void onStopped(
@@ -408,7 +408,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       toLeader.add(operation);
     } else {
       operation.unsettled |= everywhere;
-      again(operation, NodeId.NONE, "", PAUSE_NANOS);
+      again(operation, NodeId.NONE, "", BACKOFF_NANOS);
     }
     long silenced = nodes.stream().filter(stopped::containsKey).count();
     if (everywhere || 2 * silenced > nodes.size()) {

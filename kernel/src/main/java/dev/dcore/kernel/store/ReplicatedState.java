@@ -237,17 +237,17 @@ public final class ReplicatedState {
 
   /// The reason why a client's operation must not be proposed, in one sentence, or empty.
   ///
-  /// @param bytesUnderWay of entries that are proposed and not applied
+  /// @param bytesInFlight of entries that are proposed and not applied
   /// @param all what all replicas can execute and hold
-  public String refusal(Operation operation, long bytesUnderWay, Abilities all) {
-    return codedRefusal(operation, bytesUnderWay, all).sentence();
+  public String refusal(Operation operation, long bytesInFlight, Abilities all) {
+    return codedRefusal(operation, bytesInFlight, all).sentence();
   }
 
   /// As [#refusal(Operation, long, Abilities)], with its code.
-  public Refusal codedRefusal(Operation operation, long bytesUnderWay, Abilities all) {
+  public Refusal codedRefusal(Operation operation, long bytesInFlight, Abilities all) {
     return switch (operation) {
       case Operation.Execute execute -> {
-        Refusal refusal = refusal(execute, reader(bytesUnderWay, all));
+        Refusal refusal = refusal(execute, reader(bytesInFlight, all));
         yield refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
       }
       case Operation.OpenSession _, Operation.CloseSession _ -> Refusal.NONE;
@@ -314,9 +314,9 @@ public final class ReplicatedState {
     return reader(0, StateHistory.UNLIMITED);
   }
 
-  private StateHistory reader(long bytesUnderWay, Abilities all) {
+  private StateHistory reader(long bytesInFlight, Abilities all) {
     return new StateHistory(
-        store.latest(), KeySpace.MACHINE, bytesUnderWay - sessions.heldBytes(), all);
+        store.latest(), KeySpace.MACHINE, bytesInFlight - sessions.heldBytes(), all);
   }
 
   /// The whole state to read, until the next entry.

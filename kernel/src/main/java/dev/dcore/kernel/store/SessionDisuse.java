@@ -8,7 +8,7 @@ import java.util.Deque;
 /// leader does not know the time before its own term, and forgets sessions later.
 public final class SessionDisuse {
   /// A client that comes back later opens another session, and notices nothing unless a command was
-  /// under way.
+  /// in progress.
   static final long DISUSE_NANOS = Duration.ofHours(1).toNanos();
 
   private static final long STEP_NANOS = DISUSE_NANOS / 8;

@@ -10,7 +10,7 @@ import dev.dcore.kernel.base.Invariant;
 /// @param windowMax how many results a session keeps
 public record SessionLimits(int sessionsMax, int windowMax) {
   /// A program has one session, or one for each of its threads; and no client that waits for its
-  /// answers has more under way than the nodes' own windows let through.
+  /// answers has more in flight than the nodes' own windows let through.
   public static final SessionLimits DEFAULT = new SessionLimits(4_096, 4_096);
 
   public SessionLimits {

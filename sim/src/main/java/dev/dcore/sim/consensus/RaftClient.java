@@ -35,7 +35,7 @@ final class RaftClient {
   private static final int DELETES = 6;
   private static final int COMPARISONS = 26;
 
-  /// An operation under way.
+  /// An operation in flight.
   ///
   /// @param input null for the opening of a session
   private record Call(
@@ -104,7 +104,7 @@ final class RaftClient {
     return sequence;
   }
 
-  /// Nothing comes of what is under way any more.
+  /// Nothing comes of what is in progress any more.
   void abandon() {
     Call open = call;
     if (open != null) {

@@ -43,7 +43,7 @@ public final class RaftScenario {
   private static final String LOG_DIRECTORY = "wal";
 
   /// Time after the end of the faults within which each client must have a write acknowledged. A
-  /// machine that an ambush has struck last is back after six seconds, and an operation of a
+  /// machine that a nemesis has struck last is back after six seconds, and an operation of a
   /// stalled disk takes two. Then streams are open again after two seconds, a process that stopped
   /// starts again after two, and a client asks once in three.
   private static final long PROGRESS_LIMIT_NANOS = Duration.ofSeconds(15).toNanos();
@@ -79,9 +79,9 @@ public final class RaftScenario {
   private final RaftChecker checker;
   private final RaftWorkload workload;
   private final RaftOperator operator;
-  private final RaftAmbush ambush;
-  private final LeaderAmbush leaders;
-  private final TailAmbush tails;
+  private final RaftNemesis nemesis;
+  private final LeaderNemesis leaders;
+  private final TailNemesis tails;
   private final FaultSchedule faults;
   private final ReplicatedState.Config state =
       new ReplicatedState.Config(
@@ -109,16 +109,16 @@ public final class RaftScenario {
             simulation,
             settings.swarm ? plan.swarm(simulation.choices("chaos").of("swarm")) : plan);
     long faultsOver = settings.settleNanos + settings.faultNanos;
-    this.ambush = new RaftAmbush(simulation, settings.settleNanos, faultsOver);
-    this.leaders = new LeaderAmbush(simulation, checker, settings.settleNanos, faultsOver);
+    this.nemesis = new RaftNemesis(simulation, settings.settleNanos, faultsOver);
+    this.leaders = new LeaderNemesis(simulation, checker, settings.settleNanos, faultsOver);
     this.tails =
-        new TailAmbush(simulation, checker, LOG_DIRECTORY, settings.settleNanos, faultsOver);
-    Observer ambushes = Observer.both(ambush, Observer.both(leaders, tails));
+        new TailNemesis(simulation, checker, LOG_DIRECTORY, settings.settleNanos, faultsOver);
+    Observer nemeses = Observer.both(nemesis, Observer.both(leaders, tails));
     QuorumChecker quorums = new QuorumChecker(simulation, checker::violate);
     PromiseChecker promises = new PromiseChecker(quorums, checker::violate);
     Observer checkers = Observer.both(checker, Observer.both(promises, quorums));
     simulation.observe(
-        Observer.both(checkers, Observer.both(workload, Observer.both(operator, ambushes))));
+        Observer.both(checkers, Observer.both(workload, Observer.both(operator, nemeses))));
     simulation.network().tap(promises);
   }
 
@@ -234,7 +234,7 @@ public final class RaftScenario {
     for (Map.Entry<FaultKind, Integer> each : faults.fired().entrySet()) {
       fired.put(each.getKey().name().toLowerCase(Locale.ROOT), each.getValue());
     }
-    fired.put("ambush", ambush.happened());
+    fired.put("ambush", nemesis.happened());
     fired.put("leader_cut_off", leaders.happened());
     fired.put("forgotten_end", tails.forgottenEnds());
     fired.put("lost_log", tails.lostLogs());

@@ -292,7 +292,7 @@ final class RaftWorkload implements Observer {
     }
   }
 
-  /// Checks that are possible only when nothing is under way any more.
+  /// Checks that are possible only when nothing is in progress any more.
   void check() {
     clients.forEach(RaftClient::abandon);
     checkCounters();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// Whether all replicas hold the same bytes, when nothing is under way.
+/// Whether all replicas hold the same bytes, when nothing is in progress.
 final class StateComparison {
   private static final long WAIT_NANOS = Duration.ofMillis(50).toNanos();
 

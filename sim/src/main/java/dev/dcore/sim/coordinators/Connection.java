@@ -114,7 +114,7 @@ final class Connection {
     cutNanos = queue.nowNanos() + nanos;
   }
 
-  /// Fails all that is under way. The server may execute it all the same.
+  /// Fails all that is in progress. The server may execute it all the same.
   void breakOff() {
     for (Call call : List.copyOf(calls)) {
       endWatch(call);

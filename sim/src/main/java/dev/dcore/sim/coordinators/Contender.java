@@ -22,7 +22,7 @@ final class Contender {
   private final Choice work;
   private final List<Turn> turns = new ArrayList<>();
 
-  /// Of the attempt under way. What belongs to an earlier one changes nothing.
+  /// Of the attempt in progress. What belongs to an earlier one changes nothing.
   private int attempt;
 
   private boolean holds;

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The time at which an operation can begin: in the order of each file, but reads and writes pass a
-/// sync that is under way.
+/// sync that is in progress.
 final class FileOrdering {
   /// The order that an operation keeps with others on the same file.
   enum Kind {
-    /// May begin while a sync is under way.
+    /// May begin while a sync is in flight.
     MOVE,
     /// Begins after all that was asked for before it.
     SYNC,

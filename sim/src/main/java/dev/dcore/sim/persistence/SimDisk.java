@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// - What was not synced is readable until the power goes. Then each sector of it is kept, lost or
 ///   torn at any byte by itself, as are lengths of files, and names until their directory is synced
 ///   ([PowerLoss]).
-/// - An operation that a crash finds under way may have been executed, a write in part.
+/// - An operation that a crash finds in progress may have been executed, a write in part.
 /// - Reads, writes and syncs fail when told to ([DiskFaults]). After a failed sync some changes are
 ///   readable and will never be on the disk, however often it is synced again.
 /// - It fills up, it stalls and hangs, bits rot, sectors are written elsewhere ([DiskDamage]).

@@ -250,7 +250,7 @@ final class SimPort implements Disk {
     closed = true;
   }
 
-  /// The process has ended: some of the operations under way are executed, on each file in order.
+  /// The process has ended: some of the operations in flight are executed, on each file in order.
   ///
   /// @return how many operations
   int carryOutSome(PowerLoss fate) {

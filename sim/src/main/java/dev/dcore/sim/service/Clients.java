@@ -88,7 +88,7 @@ public final class Clients<I, O> {
     private final Choice node;
     private final Choice input;
 
-    /// Of the operation under way.
+    /// Of the operation in flight.
     private int operation;
 
     Client(int number, Choices choices) {

@@ -11,12 +11,12 @@ final class ConsensusMutants {
   private static final String CORE = RAFT + "Raft.java";
   private static final String REPLICA = RAFT + "Replica.java";
   private static final String REPLICATION = RAFT + "Replication.java";
-  private static final String FOLLOWING = RAFT + "Following.java";
+  private static final String FOLLOWER = RAFT + "Follower.java";
   private static final String READS = RAFT + "Reads.java";
   private static final String CONFIGURATION = RAFT + "Configuration.java";
   private static final String RECONFIGURATION = RAFT + "Reconfiguration.java";
-  private static final String OFFERING = RAFT + "Offering.java";
-  private static final String TAIL = RAFT + "Tail.java";
+  private static final String SNAPSHOT_SENDER = RAFT + "SnapshotSender.java";
+  private static final String LOSS_RECOVERY = RAFT + "LogLossRecovery.java";
   private static final String GROUP_LOG = KERNEL + "replica/GroupLog.java";
   private static final String GROUP_DISK = KERNEL + "replica/GroupDisk.java";
   private static final String BALLOTS = KERNEL + "replica/BallotSlots.java";
@@ -76,7 +76,7 @@ final class ConsensusMutants {
               114),
           new Mutant(
               "commit-goes-past-the-entries-that-were-sent",
-              FOLLOWING,
+              FOLLOWER,
               "replica.commitTo(Math.min(message.commit(), match));",
               "replica.commitTo(Math.min(message.commit(), replica.log.lastIndex()));",
               20),
@@ -88,19 +88,19 @@ final class ConsensusMutants {
               8),
           new Mutant(
               "conflict-is-truncated-too-near",
-              FOLLOWING,
+              FOLLOWER,
               "if (has(index, entry.term())) {",
               "if (replica.log.has(index)) {",
               5),
           new Mutant(
               "conflict-is-truncated-too-far",
-              FOLLOWING,
+              FOLLOWER,
               "if (has(index, entry.term())) {",
               "if (index <= replica.commit()) {",
               5),
           new Mutant(
               "term-of-the-entry-before-is-not-compared",
-              FOLLOWING,
+              FOLLOWER,
               "if (!has(previous, message.previousTerm())) {",
               "if (previous > replica.log.lastIndex()) {",
               5),
@@ -130,7 +130,7 @@ final class ConsensusMutants {
               10),
           new Mutant(
               "state-brings-voters-that-came-after-it",
-              OFFERING,
+              SNAPSHOT_SENDER,
               "taken = new Boundary(index, replica.log.term(index),"
                   + " replica.log.configuration(index));",
               "taken = new Boundary(index, replica.log.term(index), replica.log.configuration());",
@@ -150,7 +150,11 @@ final class ConsensusMutants {
               "if (inWindow && sequence < session.firstIncomplete) {",
               4),
           new Mutant(
-              "voter-with-a-lost-end-votes-as-before", TAIL, "whole = !cut;", "whole = true;", 1),
+              "voter-with-a-lost-end-votes-as-before",
+              LOSS_RECOVERY,
+              "whole = !cut;",
+              "whole = true;",
+              1),
           new Mutant(
               "log-that-is-lost-is-taken-for-a-new-one",
               GROUP_DISK,

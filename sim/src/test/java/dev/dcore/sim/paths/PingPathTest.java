@@ -31,8 +31,8 @@ final class PingPathTest {
               # On the way, to read along:
               #   the alarm             NodeRuntime.onWoken, TimerQueue.poll
               #   a period begins       Swim.onTimer, Prober.onPeriod, ProbeOrder.scheduled
-              #   a message goes out    Membership.carryOut, Wire.datagram, Frame.toDatagram
-              #   a message comes in    NodeRuntime.onNetwork, Wire.receiveDatagram, Frame.ofDatagram
+              #   a message goes out    Membership.carryOut, FrameRouter.datagram, Frame.toDatagram
+              #   a message comes in    NodeRuntime.onNetwork, FrameRouter.receiveDatagram, Frame.ofDatagram
               #   the peer answers      Swim.onReceived, View.hear, PingResponder.onPing
               #   the answer is taken   Swim.onReceived, View.hear, Prober.onAck
               #

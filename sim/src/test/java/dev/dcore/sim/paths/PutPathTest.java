@@ -50,15 +50,15 @@ final class PutPathTest {
               + """
               #
               # On the way, to read along:
-              #   the client numbers it        Client.onNew, Client.number, GroupService.carryOut
-              #   the leader's replica         GroupService.onCall, GroupCallers.take, Raft.onProposal
+              #   the client numbers it        Client.onNew, Client.number, GroupPart.carryOut
+              #   the leader's replica         GroupPart.onCall, GroupCallers.take, Raft.onProposal
               #   into the log                 Replication.append, GroupLog.append, Log.step
               #   to the followers meanwhile   Replication.replicate, GroupLog.send
-              #   a follower                   Following.onAppend, and its answer when that is durable:
+              #   a follower                   Follower.onAppend, and its answer when that is durable:
               #                                GroupLog.onAcknowledged, GroupLog.release
               #   a majority has it            Replication.onAppended, Replication.advance
               #   it is carried out            GroupReplica.apply, ReplicatedState.apply, KvMachine.apply
-              #   the answer                   GroupCallers.onApplied, GroupService.reply
+              #   the answer                   GroupCallers.onApplied, GroupPart.reply
               # After it: ResponseRouter completes the future that KvRoutes.put waits for. The
               # followers carry it out when the next message of their leader says how far that is.
               #

@@ -350,7 +350,7 @@ final class MemberTable {
   /// Forgets a member; its slot is free for another.
   void remove(int slot) {
     uncount(slot);
-    unbear(slot);
+    unindexName(slot);
     ranks.remove(id(slot));
     participants -= one(participates(slot));
     dead -= one(state(slot) == MemberState.DEAD);
@@ -426,7 +426,7 @@ final class MemberTable {
     claims[slot] = heard;
     states[slot] = (byte) MemberIndex.code(MemberState.ALIVE);
     participants++;
-    bear(slot);
+    indexName(slot);
     ranks.add(id(slot), slot, rank(slot));
     count(slot);
     if (state != MemberState.ALIVE) {
@@ -457,12 +457,12 @@ final class MemberTable {
     boolean lived = participates(slot);
     boolean renamed = !claim.profile().name().equals(name(slot));
     if (renamed) {
-      unbear(slot);
+      unindexName(slot);
     }
     claims[slot] = claim;
     states[slot] = (byte) MemberIndex.code(state);
     if (renamed) {
-      bear(slot);
+      indexName(slot);
     } else {
       names.changed(slot, lived);
     }
@@ -505,8 +505,9 @@ final class MemberTable {
     }
   }
 
-  /// Gives a member its name. Those that depend on it are not counted until it is.
-  private void bear(int slot) {
+  /// Adds the slot to the name index. If no living member has this name, its namesakes leave the
+  /// digest first.
+  private void indexName(int slot) {
     int first = names.slot(name(slot));
     if (first != NONE && names.living(first) == 0) {
       uncountOne(first);
@@ -515,8 +516,9 @@ final class MemberTable {
     names.add(slot);
   }
 
-  /// Takes its name from a member that is not counted. Those that depended on it are counted again.
-  private void unbear(int slot) {
+  /// Removes an uncounted slot from the name index. Namesakes that depended on it rejoin the
+  /// digest.
+  private void unindexName(int slot) {
     List<Integer> dependents = dependents(slot);
     names.remove(slot);
     dependents.forEach(this::countOne);

@@ -32,7 +32,7 @@ final class PingResponder {
   private final Pings pings;
   private final PeerPaths paths;
 
-  /// The pings under way for others, by this node's own sequence.
+  /// The pings in flight for others, by this node's own sequence.
   private final Map<Long, Relayed> relayed = new LinkedHashMap<>();
 
   private final BuggifyPoint dropAnswer;

@@ -20,7 +20,7 @@ final class Prober {
   /// period.
   private static final int PROBES_MAX = 64;
 
-  /// A probe under way: of one member, directly first, then on detours (SWIM section 3.1). Name,
+  /// A probe in flight: of one member, directly first, then on detours (SWIM section 3.1). Name,
   /// address and incarnation are those that the member had when the probe began: no other
   /// incarnation is accused when it fails.
   static final class Probe {
@@ -80,8 +80,8 @@ final class Prober {
     this.relayChoice = choices.choice("relay");
   }
 
-  /// @param diverged whether others hold other views for good, see [Reconciliation#diverged]: then
-  ///   no node may probe the members that the schedule leaves to them
+  /// @param diverged whether others hold other views for good, see [AntiEntropy#diverged]: then no
+  ///   node may probe the members that the schedule leaves to them
   void onPeriod(Step step, boolean diverged) {
     ProbeOrder order = view.order();
     order.schedule().advance();
@@ -114,7 +114,7 @@ final class Prober {
     step.datagram(table.address(slot), pings.ping(pings.nextSequence(), target, slot));
   }
 
-  /// Forgets the probes under way: this process was paused, so their silence proves nothing.
+  /// Forgets the probes in flight: this process was paused, so their silence proves nothing.
   void abandon(Step step) {
     for (Probe probe : probes) {
       cancel(step, probe);

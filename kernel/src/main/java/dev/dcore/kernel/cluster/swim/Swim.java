@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///                              |
 ///        +-----------+---------+----------+-----------+
 ///        v           v                    v           v
-///     Prober    Gossiping         Reconciliation  evidence
+///     Prober    Gossiping          AntiEntropy    evidence
 ///        |           |                    |
 ///        +-----------+----> View <--------+      every claim and accusation
 ///                            |
@@ -58,7 +58,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   private final Prober prober;
   private final PingResponder responder;
   private final Gossiping gossiping;
-  private final Reconciliation reconciliation;
+  private final AntiEntropy antiEntropy;
 
   /// The settings of one node.
   ///
@@ -110,7 +110,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
         new Prober(config, self, view, pings, paths, health, pauses, grayFailures, choices);
     this.responder = new PingResponder(config, self, view, pings, paths, choices);
     this.gossiping = new Gossiping(config, view, choices);
-    this.reconciliation = new Reconciliation(config, self, view, seeds, choices);
+    this.antiEntropy = new AntiEntropy(config, self, view, seeds, choices);
   }
 
   @Override
@@ -133,7 +133,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimInput.TimerFired(SwimTimer timer, long deadline) -> onTimer(step, timer, deadline);
       case SwimInput.StreamClosed(Address to, String reason) -> {
         prober.onStreamClosed(step, to, reason);
-        reconciliation.onStreamClosed(step, to, reason);
+        antiEntropy.onStreamClosed(step, to, reason);
       }
       case SwimInput.SetMetadata(Metadata metadata) -> onSetMetadata(step, metadata);
       case SwimInput.Join(Address member) -> onJoin(step, member);
@@ -187,12 +187,12 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// The seeds that this node of a new cluster has not met yet, and whose cluster it would merge
   /// with.
   public List<Address> unmetSeeds() {
-    return reconciliation.unmet();
+    return antiEntropy.unmet();
   }
 
   /// Before the start: the [#unmetSeeds] of this node's last life, which it goes on looking for.
   public void recallUnmetSeeds(List<Address> unmet) {
-    reconciliation.recall(unmet);
+    antiEntropy.recall(unmet);
   }
 
   /// Whether a file or a name server has yet to name further seeds.
@@ -220,7 +220,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
 
   /// The share of the peers heard last that hold just this node's view, from 0 to 1.
   public double viewAgreement() {
-    return reconciliation.agreement();
+    return antiEntropy.agreement();
   }
 
   /// Whether this is the node's own id.
@@ -231,7 +231,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// Whether it has asked to be let in, and goes over to the cluster that welcomes it, whichever it
   /// is.
   public boolean followsWelcome() {
-    return reconciliation.followsWelcome();
+    return antiEntropy.followsWelcome();
   }
 
   /// How many members take part, this node included.
@@ -260,7 +260,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     view.publish(step, MemberEvent.Kind.JOINED);
     step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
     step.timerIn(new SwimTimer.ProbePeriod(), firstProbe.between(1, config.probe().periodNanos()));
-    reconciliation.begin(step, settled);
+    antiEntropy.begin(step, settled);
     if (seeds.isEmpty()) {
       enter(step, Phase.UP);
       return;
@@ -269,7 +269,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     if (seeds.onlyRemembered()) {
       step.timerIn(new SwimTimer.JoinAlone(), ALONE_AFTER_NANOS);
     }
-    reconciliation.join(step);
+    antiEntropy.join(step);
   }
 
   private void onSeedsFound(Step step, SwimInput.SeedsFound found) {
@@ -278,7 +278,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     if (!self.started()) {
       return;
     }
-    reconciliation.onSeedsFound();
+    antiEntropy.onSeedsFound();
     if (self.phase() != Phase.JOINING) {
       return;
     }
@@ -293,7 +293,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     if (!found.trouble().isEmpty()) {
       step.effects().add(new SwimEffect.PhaseChanged(Phase.JOINING, found.trouble()));
     } else if (first) {
-      reconciliation.join(step);
+      antiEntropy.join(step);
     }
   }
 
@@ -302,19 +302,19 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     if (known > 0) {
       pauses.heard(step.nowNanos());
       if (received.boot() > known) {
-        reconciliation.onRestarted(step, received.sender());
+        antiEntropy.onRestarted(step, received.sender());
       }
     }
     switch (received.message()) {
       case SwimMessage.Ping ping -> {
         view.hear(step, ping.rumors());
-        reconciliation.onDigest(step, received.sender(), ping.digest());
+        antiEntropy.onDigest(step, received.sender(), ping.digest());
         onMark(step, received.sender(), ping.mark());
         responder.onPing(step, received.sender(), received.from(), ping);
       }
       case SwimMessage.Ack ack -> {
         view.hear(step, ack.rumors());
-        reconciliation.onDigest(step, received.sender(), ack.digest());
+        antiEntropy.onDigest(step, received.sender(), ack.digest());
         if (ack.target() == 0) {
           onMark(step, received.sender(), ack.mark());
         }
@@ -328,10 +328,10 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimMessage.Gossip(Rumors rumors) -> view.hear(step, rumors);
       case SwimMessage.StreamPing ping -> responder.onStreamPing(step, ping);
       case SwimMessage.StreamAck ack -> prober.onStreamAck(step, ack);
-      case SwimMessage.Join join -> reconciliation.onJoin(step, received.sender(), join);
+      case SwimMessage.Join join -> antiEntropy.onJoin(step, received.sender(), join);
       case SwimMessage.Welcome welcome -> onWelcome(step, received.sender(), welcome);
       case SwimMessage.Reconcile reconcile ->
-          reconciliation.onReconcile(step, received.sender(), reconcile);
+          antiEntropy.onReconcile(step, received.sender(), reconcile);
       case SwimMessage.Twin twin -> {
         // Another member at that address is no twin, whatever a claim said of the address.
         if (isSelf(received.sender())) {
@@ -339,7 +339,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
         }
       }
       case SwimMessage.JoinRefused refused ->
-          reconciliation.onJoinRefused(step, received.from(), refused);
+          antiEntropy.onJoinRefused(step, received.from(), refused);
     }
   }
 
@@ -358,11 +358,11 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onWelcome(Step step, NodeId sender, SwimMessage.Welcome welcome) {
-    boolean letIn = reconciliation.onWelcome(step, sender, welcome);
+    boolean letIn = antiEntropy.onWelcome(step, sender, welcome);
     if (!letIn) {
       return;
     }
-    boolean merging = reconciliation.takeMerging();
+    boolean merging = antiEntropy.takeMerging();
     if (self.phase() == Phase.JOINING) {
       enter(step, Phase.UP);
       step.cancel(new SwimTimer.JoinRetry());
@@ -371,7 +371,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       return;
     }
     view.rumors().add(self.claim());
-    reconciliation.catchUp(step);
+    antiEntropy.catchUp(step);
   }
 
   private void onTimer(Step step, SwimTimer timer, long deadlineNanos) {
@@ -385,7 +385,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     switch (timer) {
       case SwimTimer.ProbePeriod _ -> {
         if (!leaving()) {
-          prober.onPeriod(step, reconciliation.diverged(step));
+          prober.onPeriod(step, antiEntropy.diverged(step));
           String lost = view.conflicts().nameLost(step.nowNanos());
           if (lost != null) {
             onLeave(step);
@@ -406,17 +406,17 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       }
       case SwimTimer.CatchUpRound _ -> {
         if (!leaving()) {
-          reconciliation.onCatchUpRound(step);
+          antiEntropy.onCatchUpRound(step);
         }
       }
       case SwimTimer.ReconnectRound _ -> {
         if (!leaving()) {
-          reconciliation.onReconnectRound(step);
+          antiEntropy.onReconnectRound(step);
         }
       }
       case SwimTimer.JoinRetry _ -> {
         if (self.phase() == Phase.JOINING) {
-          reconciliation.join(step);
+          antiEntropy.join(step);
         }
       }
       case SwimTimer.ReapRound _ -> {
@@ -454,7 +454,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
 
   private void onJoin(Step step, Address member) {
     if (!leaving() && !member.equals(settings.address())) {
-      reconciliation.join(step, member);
+      antiEntropy.join(step, member);
     }
   }
 
@@ -476,7 +476,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     Claim last = self.leave();
     view.publish(step, MemberEvent.Kind.LEFT);
     enter(step, Phase.LEAVING);
-    boolean alone = view.size() == 1 && !reconciliation.farewell(step);
+    boolean alone = view.size() == 1 && !antiEntropy.farewell(step);
     if (alone) {
       enter(step, Phase.DOWN);
       return;

@@ -163,20 +163,20 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
       onFlushed(flush, event);
       return;
     }
-    CheckpointWriting underWay = Invariant.present(writing, "a checkpoint is being written");
-    underWay.on(event);
-    if (underWay.complete()) {
-      onComplete(underWay);
-    } else if (!underWay.failure().isEmpty()) {
+    CheckpointWriting inFlight = Invariant.present(writing, "a checkpoint is being written");
+    inFlight.on(event);
+    if (inFlight.complete()) {
+      onComplete(inFlight);
+    } else if (!inFlight.failure().isEmpty()) {
       // What did not read back must not be found by a restart, and what a full disk cut short would
       // keep it full.
-      for (CheckpointName name : underWay.names()) {
+      for (CheckpointName name : inFlight.names()) {
         asked.delete(name.path());
         files.remove(name);
       }
       writing = null;
       sinceBegin = null;
-      asked.say(new CheckpointEffect.Failed(lastOrdinal, underWay.failure()));
+      asked.say(new CheckpointEffect.Failed(lastOrdinal, inFlight.failure()));
     }
   }
 

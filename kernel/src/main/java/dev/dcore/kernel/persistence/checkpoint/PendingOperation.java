@@ -5,8 +5,8 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskOperation;
 import org.jspecify.annotations.Nullable;
 
-/// The one operation that a part has under way, and the step that it speaks in. Deletions beside it
-/// are not waited for: what is left is deleted another time.
+/// The one operation that a part has in progress, and the step that it speaks in. Deletions beside
+/// it are not waited for: what is left is deleted another time.
 final class PendingOperation {
   private static final long DELETION = 1;
 

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.keyed;
 
-/// One operation on a directory's files. Each lane has one under way at a time.
+/// One operation on a directory's files. Each lane has one in flight at a time.
 public sealed interface FileOperation {
   /// @param length fewer bytes come only when the file ends
   record Read(String file, long offset, int length) implements FileOperation {}

@@ -62,7 +62,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     this.compaction = new Work<>(Lane.COMPACTION, config.compactionBytesPerSecond());
   }
 
-  /// Whether a compaction is under way.
+  /// Whether a compaction is in progress.
   public boolean compacting() {
     return compaction.job() != null;
   }
@@ -312,7 +312,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   }
 
   private void driveAll(long nowNanos, boolean scanOn, Effects<KeyedLogEffect> effects) {
-    if (cancelled && !compaction.underWay() && !manifest.has(Lane.COMPACTION)) {
+    if (cancelled && !compaction.inFlight() && !manifest.has(Lane.COMPACTION)) {
       endCompaction();
       effects.add(new KeyedLogEffect.CompactionCancelled());
     }

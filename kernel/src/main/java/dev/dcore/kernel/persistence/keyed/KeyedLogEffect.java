@@ -67,6 +67,6 @@ public sealed interface KeyedLogEffect {
   record ScanFailed(String reason) implements KeyedLogEffect {}
 
   /// The manifest could not be stored, and what the disk holds of it is not known: this log takes
-  /// nothing more, and is opened again. What was under way is not done, or not known to be.
+  /// nothing more, and is opened again. What was in progress is not done, or not known to be.
   record Poisoned(String reason) implements KeyedLogEffect {}
 }

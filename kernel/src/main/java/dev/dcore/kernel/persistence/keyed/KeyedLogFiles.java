@@ -24,7 +24,7 @@ public final class KeyedLogFiles {
   private final String directory;
   private final KeyedLog log;
   private final Effects<KeyedLogEffect> rest;
-  private final Map<Long, Asked> underWay = new TreeMap<>();
+  private final Map<Long, Asked> inFlight = new TreeMap<>();
   private long asked;
 
   /// @param owner a number that no other user of this disk has
@@ -63,7 +63,7 @@ public final class KeyedLogFiles {
 
   public void onDisk(long nowNanos, DiskEvent event) {
     Asked of =
-        Invariant.present(underWay.remove(event.ticket()), "a completion of an unknown operation");
+        Invariant.present(inFlight.remove(event.ticket()), "a completion of an unknown operation");
     FileResult result =
         switch (event) {
           case DiskEvent.Read(long _, byte[] bytes) -> new FileResult.Bytes(bytes);
@@ -83,7 +83,7 @@ public final class KeyedLogFiles {
     long ticket = owner << OWNER_SHIFT | (asked & NUMBER_MASK);
     ByteBuffer into =
         operation instanceof FileOperation.Read read ? ByteBuffer.allocate(read.length()) : null;
-    underWay.put(ticket, new Asked(lane, into));
+    inFlight.put(ticket, new Asked(lane, into));
     switch (operation) {
       case FileOperation.Read(String file, long offset, int _) ->
           disk.read(ticket, path(file), offset, Invariant.present(into, "a read has a buffer"));

@@ -30,7 +30,7 @@ public sealed interface KeyedLogInput {
   /// Compacts as the planner says: once; one at a time.
   record Compact(CompactionPlanner planner, long logicalNanos) implements KeyedLogInput {}
 
-  /// Gives up the compaction that is under way, if it has not been switched to yet.
+  /// Gives up the compaction that is in progress, if it has not been switched to yet.
   record CancelCompaction() implements KeyedLogInput {}
 
   /// All readers and replicas have passed this sequence: none asks any more for the state before it
@@ -43,7 +43,7 @@ public sealed interface KeyedLogInput {
   record Replaced(long segment, long bytes) implements KeyedLogInput {}
 
   /// Reads the newest state of all keys as it is now, in order. It ends a scan that waits for
-  /// [ScanOn]; no other may be under way.
+  /// [ScanOn]; no other may be in progress.
   record Scan() implements KeyedLogInput {}
 
   /// The next batch of the scan.

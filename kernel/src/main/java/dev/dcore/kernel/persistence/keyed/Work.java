@@ -18,7 +18,7 @@ final class Work<J extends Job> {
   private long freeAtNanos = Long.MIN_VALUE;
   private @Nullable J job;
   private @Nullable FileOperation held;
-  private boolean underWay;
+  private boolean inFlight;
 
   Work(Lane lane, long bytesPerSecond) {
     this.lane = lane;
@@ -29,8 +29,8 @@ final class Work<J extends Job> {
     return job;
   }
 
-  boolean underWay() {
-    return underWay;
+  boolean inFlight() {
+    return inFlight;
   }
 
   void start(J started) {
@@ -38,17 +38,17 @@ final class Work<J extends Job> {
     job = started;
   }
 
-  /// Forgets the job; none of its operations is under way.
+  /// Forgets the job; none of its operations is in flight.
   void stop() {
-    Invariant.check(!underWay, "an operation is under way in lane " + lane);
+    Invariant.check(!inFlight, "an operation is under way in lane " + lane);
     job = null;
     held = null;
   }
 
-  /// @return whether the job neither has an operation under way nor wants one
+  /// @return whether the job neither has an operation in flight nor wants one
   boolean drive(long nowNanos, Effects<KeyedLogEffect> effects) {
     J current = job;
-    if (current == null || underWay) {
+    if (current == null || inFlight) {
       return false;
     }
     FileOperation operation = held == null ? current.next() : held;
@@ -64,15 +64,15 @@ final class Work<J extends Job> {
       }
       freeAtNanos = nowNanos + (long) (NANOS_PER_SECOND * operation.bytes() / bytesPerSecond);
     }
-    underWay = true;
+    inFlight = true;
     effects.add(new KeyedLogEffect.Operate(lane, operation));
     return false;
   }
 
   /// @return why the operation failed, or null
   @Nullable String onResult(FileResult result, Effects<KeyedLogEffect> effects) {
-    Invariant.check(underWay, "a result of an operation that was asked for");
-    underWay = false;
+    Invariant.check(inFlight, "a result of an operation that was asked for");
+    inFlight = false;
     J current = Invariant.present(job, "a job has the operation");
     return switch (result) {
       case FileResult.Done _ -> null;

@@ -19,12 +19,12 @@ final class CommitDelay {
   /// Slow disks have other queues.
   private static final long NANOS_MAX = 500_000;
 
-  /// Syncs without a wait after one that was in vain.
-  private static final int PAUSE = 16;
+  /// After a delay that gathered too few records, this many syncs are not delayed.
+  private static final int UNDELAYED_SYNCS = 16;
 
   private long untilNanos;
   private long records;
-  private int pause;
+  private int undelayed;
   private long syncAskedNanos;
 
   void onSync(long nowNanos) {
@@ -37,8 +37,8 @@ final class CommitDelay {
     long all = acknowledged + gathered;
     records = all <= ALL_MAX ? all : all / 2;
     untilNanos = 0;
-    if (pause > 0) {
-      pause--;
+    if (undelayed > 0) {
+      undelayed--;
     } else if (acknowledged > 0 && all > 1) {
       untilNanos = nowNanos + Math.min((nowNanos - syncAskedNanos) / PART, NANOS_MAX);
     }
@@ -51,8 +51,8 @@ final class CommitDelay {
     if (nowNanos < untilNanos) {
       return gathered < records;
     }
-    if (untilNanos > 0 && gathered < records && pause == 0) {
-      pause = PAUSE;
+    if (untilNanos > 0 && gathered < records && undelayed == 0) {
+      undelayed = UNDELAYED_SYNCS;
     }
     untilNanos = 0;
     return false;

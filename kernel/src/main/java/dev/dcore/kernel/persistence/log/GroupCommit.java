@@ -8,14 +8,14 @@ import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Group commit. What is appended while a sync is under way is gathered, and shares the next one.
+/// Group commit. What is appended while a sync is in flight is gathered, and shares the next one.
 /// When much of it has come, it is written at once, so that only the sync is left to do.
 final class GroupCommit {
   /// Batches in memory: one that gathers, one being written, and two that wait, so that a rotation
   /// does not hold up the callers at once.
   static final int BATCHES_MAX = 4;
 
-  /// From this many bytes on, a batch is written while a sync is under way. Below that, the header
+  /// From this many bytes on, a batch is written while a sync is in flight. Below that, the header
   /// and the call would cost more than the wait.
   private static final int WRITE_AHEAD_BYTES = 64 << 10;
 

@@ -38,6 +38,6 @@ public sealed interface LogEffect {
   /// knows, and nothing more is taken until the log is opened again.
   record Poisoned(long through, String reason) implements LogEffect {}
 
-  /// After [LogInput.Close]: no operation is under way.
+  /// After [LogInput.Close]: no operation is in flight.
   record Closed() implements LogEffect {}
 }

@@ -140,8 +140,7 @@ final class NewestSegment {
     }
   }
 
-  /// What is wrong when a segment has a [Seal]: the one is lost in which the log goes on, or so
-  /// much of it that it does not count.
+  /// The corruption to report when the successor of a segment with a [Seal] is missing or unusable.
   LogEffect.Corrupt lostBehind(Segment sealed) {
     long lost = scan.next();
     for (InterruptedRecovery attempt : attempts) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each operation its ticket, which says whose it is, and carries what the parts of a log say
-/// to the step that is under way.
+/// to the step that is in progress.
 final class Operations {
   /// The parts of a log that use the disk.
   enum Part {
@@ -25,7 +25,7 @@ final class Operations {
   private static final int PART_BITS = 3;
 
   private long asked;
-  private int underWay;
+  private int inFlight;
   private @Nullable Effects<LogEffect> effects;
 
   /// For the time of one step.
@@ -43,7 +43,7 @@ final class Operations {
 
   void ask(Part part, DiskOperation operation) {
     long ticket = (++asked << PART_BITS) | PARTS.indexOf(part);
-    underWay++;
+    inFlight++;
     say(new LogEffect.Operation(ticket, operation));
   }
 
@@ -51,12 +51,12 @@ final class Operations {
   ///
   /// @param ticket may have anything in the bits above those that were given
   Part ended(long ticket) {
-    underWay--;
-    Invariant.check(underWay >= 0, "an operation ends once");
+    inFlight--;
+    Invariant.check(inFlight >= 0, "an operation ends once");
     return PARTS.get((int) (ticket & ((1 << PART_BITS) - 1)));
   }
 
   boolean idle() {
-    return underWay == 0;
+    return inFlight == 0;
   }
 }

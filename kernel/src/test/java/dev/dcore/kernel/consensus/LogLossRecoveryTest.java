@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// A voter whose log was cut at its end may have acknowledged what it lacks.
-final class TailTest {
+final class LogLossRecoveryTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId OTHER = new NodeId(1, 2);
   private static final NodeId THIRD = new NodeId(1, 3);

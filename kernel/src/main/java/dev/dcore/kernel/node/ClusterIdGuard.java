@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 ///
 /// A node goes over only while it begins, or because an operator told it to join. Those that it was
 /// with hear of it from its next message, and come along.
-final class Belonging {
+final class ClusterIdGuard {
   /// Members that each node tells when it goes over to another cluster; these tell others.
   private static final int TOLD = 16;
 
@@ -42,7 +42,7 @@ final class Belonging {
 
   /// @param send by datagram
   /// @param keep on disk
-  Belonging(Swim swim, BiConsumer<Address, ClusterIds> send, Consumer<ClusterIds> keep) {
+  ClusterIdGuard(Swim swim, BiConsumer<Address, ClusterIds> send, Consumer<ClusterIds> keep) {
     this.swim = swim;
     this.send = send;
     this.keep = keep;

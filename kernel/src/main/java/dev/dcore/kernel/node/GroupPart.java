@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node that belongs to no group has a store of its own: a group of one, which opens with the
 /// first request, and which no other node hears of.
-final class GroupService implements Part, GroupReplica.Outputs {
+final class GroupPart implements Part, GroupReplica.Outputs {
   /// Time that a node that leaves waits for the end of its session. When no node leads, the session
   /// is forgotten later, as one that is not used.
   private static final long CLOSE_NANOS = Duration.ofMillis(500).toNanos();
@@ -73,7 +73,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
   private final SharedDisk disk;
   private final OrderedBytes state;
   private final Swim swim;
-  private final Wire wire;
+  private final FrameRouter router;
   private final Choices choices;
   private final Steps steps;
 
@@ -107,13 +107,13 @@ final class GroupService implements Part, GroupReplica.Outputs {
   /// Why the store does not begin, or empty.
   private String blocked = "";
 
-  GroupService(
+  GroupPart(
       Loop loop,
       NodeConfig config,
       SharedDisk disk,
       OrderedBytes state,
       Swim swim,
-      Wire wire,
+      FrameRouter router,
       Choices choices,
       Steps steps) {
     this.loop = loop;
@@ -121,17 +121,17 @@ final class GroupService implements Part, GroupReplica.Outputs {
     this.disk = disk;
     this.state = state;
     this.swim = swim;
-    this.wire = wire;
+    this.router = router;
     this.choices = choices;
     this.steps = steps;
-    wire.add(
-        new Wire.Family<>(
+    router.add(
+        new FrameRouter.Family<>(
             RaftMessages.TABLE,
             _ -> false,
             _ -> true,
             (frame, _, message) -> onMessage(frame, message)));
-    wire.add(
-        new Wire.Family<>(
+    router.add(
+        new FrameRouter.Family<>(
             ClientMessages.TABLE,
             _ -> false,
             _ -> true,
@@ -190,7 +190,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
 
   private void meet(GroupConfig group, List<NodeId> voters) {
     if (client == null) {
-      client = new Client(group.replica(), choices, wire::nextRequest);
+      client = new Client(group.replica(), choices, router::nextRequest);
     }
     toClient(new ClientInput.Nodes(voters));
   }
@@ -329,12 +329,12 @@ final class GroupService implements Part, GroupReplica.Outputs {
     if (swim.member(frame.sender()) == null) {
       own.drop(frame.sender(), DroppedMessages.Reason.NO_MEMBER);
     } else {
-      own.received(now(), frame.sender(), Wire.group(frame.body()), message);
+      own.received(now(), frame.sender(), FrameRouter.group(frame.body()), message);
     }
   }
 
   private void onMessage(Frame frame, ClientMessage message) {
-    long of = Wire.group(frame.body());
+    long of = FrameRouter.group(frame.body());
     boolean other = of != group() && of != GroupOrigin.UNKNOWN && group() != GroupOrigin.UNKNOWN;
     switch (message) {
       case ClientMessage.Call call -> onCall(frame.sender(), call, other);
@@ -395,7 +395,8 @@ final class GroupService implements Part, GroupReplica.Outputs {
 
   /// @return 0, or the length of the message when it is too long
   private int send(Address to, long ticket, ClientMessage message) {
-    return wire.stream(to, ticket, ClientMessages.TABLE, message, group(), ClientMessage.BYTES_MAX);
+    return router.stream(
+        to, ticket, ClientMessages.TABLE, message, group(), ClientMessage.BYTES_MAX);
   }
 
   private static String sizes(int bytes) {
@@ -589,7 +590,7 @@ final class GroupService implements Part, GroupReplica.Outputs {
   }
 
   private void stream(Address to, RaftMessage message) {
-    wire.stream(to, 0, RaftMessages.TABLE, message, group(), Frame.STREAM_BODY_BYTES_MAX);
+    router.stream(to, 0, RaftMessages.TABLE, message, group(), Frame.STREAM_BODY_BYTES_MAX);
   }
 
   @Override

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// Or the voter forgets its vote: while some are cut off, the leader restarts, and those that are
 /// left elect another. At once the new leader loses its power, and the other its power and its
 /// ballot, so that one of those that were cut off could be elected in the same term.
-final class TailAmbush implements Observer {
+final class TailNemesis implements Observer {
   private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long SOON_NANOS = Duration.ofMillis(300).toNanos();
   private static final long BACK_MIN_NANOS = Duration.ofMillis(1_500).toNanos();
   private static final long BACK_MAX_NANOS = Duration.ofSeconds(4).toNanos();
 
-  /// Probability that an entry that was agreed on begins an ambush; each run draws one.
+  /// Probability that an entry that was agreed on begins a nemesis; each run draws one.
   private static final double[] CHANCES = {0, 0.002, 0.02};
 
   /// Share of cases in which a voter forgets its vote.
@@ -87,7 +87,7 @@ final class TailAmbush implements Observer {
   private boolean victimCut;
   private boolean victimOpen;
 
-  TailAmbush(
+  TailNemesis(
       Simulation simulation,
       RaftChecker checker,
       String logDirectory,

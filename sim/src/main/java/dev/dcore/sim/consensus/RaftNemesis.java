@@ -16,7 +16,7 @@ import java.util.BitSet;
 /// Strikes when it hurts: just when a replica did what others will rely on, such as a vote or a
 /// truncation, its machine loses its power, or the process is killed, or cut off from all others.
 /// Faults that come at any time seldom meet the few milliseconds that count.
-final class RaftAmbush implements Observer {
+final class RaftNemesis implements Observer {
   private static final long SOON_NANOS = Duration.ofMillis(6).toNanos();
   private static final long BACK_MIN_NANOS = Duration.ofMillis(50).toNanos();
   private static final long BACK_MAX_NANOS = Duration.ofMillis(1_500).toNanos();
@@ -34,7 +34,7 @@ final class RaftAmbush implements Observer {
   private final Choice back;
   private int happened;
 
-  RaftAmbush(Simulation simulation, long beginNanos, long endNanos) {
+  RaftNemesis(Simulation simulation, long beginNanos, long endNanos) {
     this.simulation = simulation;
     this.beginNanos = beginNanos;
     this.endNanos = endNanos;

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Keeps a [MembersSnapshot] of the members in the data directory, and reads it at the start.
-/// Nothing waits for a save: changes are gathered, one save is under way at a time, and one that
+/// Nothing waits for a save: changes are gathered, one save is in flight at a time, and one that
 /// fails is traced and tried again later. A snapshot that cannot be read counts as none.
 ///
 /// The snapshot's fields are followed by field 5: the seeds of [Swim#unmetSeeds].
-final class Remembering implements Part {
+final class MembersSnapshotter implements Part {
   static final String FILES = "members";
 
   /// Period of saves while important changes go on. These are on disk soon, so that a cluster that
@@ -52,7 +52,7 @@ final class Remembering implements Part {
   private long earliestNanos = Long.MIN_VALUE;
   private long saveAtNanos = NEVER;
 
-  Remembering(Loop loop, SharedDisk disk, Swim swim, Consumer<MembersSnapshot> onLoaded) {
+  MembersSnapshotter(Loop loop, SharedDisk disk, Swim swim, Consumer<MembersSnapshot> onLoaded) {
     this.swim = swim;
     this.onLoaded = onLoaded;
     this.loop = loop;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class WireTest {
+class FrameRouterTest {
   private static final Address ADDRESS = new Address("node", 1);
 
   private static final Transport SILENT =
@@ -39,10 +39,10 @@ class WireTest {
     Set<Long> numbers = new HashSet<>();
     for (int id = 1; id <= 10; id++) {
       for (int boot = 1; boot <= 10; boot++) {
-        Wire wire = wire();
-        wire.sender(new NodeIdentity(new NodeId(1, id), boot));
+        FrameRouter router = wire();
+        router.sender(new NodeIdentity(new NodeId(1, id), boot));
         for (int i = 0; i < 100; i++) {
-          numbers.add(wire.nextRequest());
+          numbers.add(router.nextRequest());
         }
       }
     }
@@ -50,11 +50,11 @@ class WireTest {
     assertEquals(10 * 10 * 100, numbers.size());
   }
 
-  private static Wire wire() {
+  private static FrameRouter wire() {
     Swim.Settings settings = new Swim.Settings("node", ADDRESS, Metadata.EMPTY, List.of());
     Choices choices = Choices.seeded(1, "wire");
     Swim swim = new Swim(SwimConfig.DEFAULT, settings, choices, DecodedClaim.Decoder.UNSHARED);
-    Belonging belonging = new Belonging(swim, (_, _) -> {}, _ -> {});
-    return new Wire("cluster", ADDRESS, SILENT, Seals.none(), belonging, (_, _) -> {});
+    ClusterIdGuard clusterIdGuard = new ClusterIdGuard(swim, (_, _) -> {}, _ -> {});
+    return new FrameRouter("cluster", ADDRESS, SILENT, Seals.none(), clusterIdGuard, (_, _) -> {});
   }
 }

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 /// the first that is elected is left in peace. It finds logs of which each has entries that others
 /// lack, and sends them entries that later ones have overtaken (figures 7 and 8 of Ongaro and
 /// Ousterhout's paper).
-final class LeaderAmbush implements Observer {
+final class LeaderNemesis implements Observer {
   private static final long SOON_NANOS = Duration.ofMillis(300).toNanos();
 
   /// In the shorter of these times no other leader is elected, in the longer ones one is.
@@ -53,7 +53,7 @@ final class LeaderAmbush implements Observer {
   private long lastBackNanos;
   private boolean peace;
 
-  LeaderAmbush(Simulation simulation, RaftChecker checker, long beginNanos, long endNanos) {
+  LeaderNemesis(Simulation simulation, RaftChecker checker, long beginNanos, long endNanos) {
     this.simulation = simulation;
     this.checker = checker;
     this.beginNanos = beginNanos;

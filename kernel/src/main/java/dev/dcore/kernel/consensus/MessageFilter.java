@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A message that contradicts this replica's own log comes from no node that keeps to the protocol,
 /// and would stop the replica by one of its invariants.
-final class Screening {
+final class MessageFilter {
   /// Elections that may have been held while this replica was away: two a second for half a million
   /// days. A higher term is the work of no election, and would leave none for those to come.
   private static final long TERMS_MAX = 1L << 40;
@@ -24,7 +24,7 @@ final class Screening {
   private final Replication replication;
   private final DroppedMessages dropped = new DroppedMessages();
 
-  Screening(Replica replica, Replication replication) {
+  MessageFilter(Replica replica, Replication replication) {
     this.replica = replica;
     this.replication = replication;
   }

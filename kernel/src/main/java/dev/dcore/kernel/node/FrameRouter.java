@@ -40,7 +40,7 @@ import java.util.function.IntPredicate;
 /// ```text
 ///   message | 0x79 (field 15, 64 bits) | group, little endian
 /// ```
-final class Wire {
+final class FrameRouter {
   private static final int GROUP_BYTES = 9;
   private static final byte GROUP_TAG = 15 << 3 | 1;
 
@@ -91,7 +91,7 @@ final class Wire {
   private final Seals seals;
   private final Dropped dropped;
   private final List<Family<?>> families = new ArrayList<>();
-  private final Belonging belonging;
+  private final ClusterIdGuard clusterIdGuard;
   private final Deque<StreamReceived> early = new ArrayDeque<>();
   private long earlyBytes;
   private boolean full;
@@ -103,15 +103,15 @@ final class Wire {
 
   /// @param own where this node is reached
   /// @param seals of datagrams
-  Wire(
+  FrameRouter(
       String clusterLabel,
       Address own,
       Transport transport,
       Seals seals,
-      Belonging belonging,
+      ClusterIdGuard clusterIdGuard,
       Dropped dropped) {
     this.label = clusterLabel;
-    this.belonging = belonging;
+    this.clusterIdGuard = clusterIdGuard;
     this.labelCode = Frame.clusterCode(clusterLabel);
     this.own = own;
     this.transport = transport;
@@ -159,7 +159,7 @@ final class Wire {
 
   /// Whether this node belongs to a cluster; before that, members drop its requests.
   boolean hasCluster() {
-    return !belonging.isNone();
+    return !clusterIdGuard.isNone();
   }
 
   /// A number for a request to another node, unlike all before, also those of earlier boots.
@@ -233,7 +233,7 @@ final class Wire {
 
   void receiveStreamFrame(StreamReceived received) {
     int bytes = received.frame().length;
-    boolean comesEarly = !open || (belonging.isNone() && isOfMember(received.frame()));
+    boolean comesEarly = !open || (clusterIdGuard.isNone() && isOfMember(received.frame()));
     full |= comesEarly && earlyBytes + bytes > EARLY_BYTES_MAX;
     if (comesEarly && !full) {
       earlyBytes += bytes;
@@ -244,7 +244,7 @@ final class Wire {
       receive(received.from(), received.frame(), false);
     }
     transport.consumed(received.inboundStream(), bytes);
-    if (!early.isEmpty() && open && !belonging.isNone()) {
+    if (!early.isEmpty() && open && !clusterIdGuard.isNone()) {
       takeEarly(() -> false);
     }
   }
@@ -285,7 +285,7 @@ final class Wire {
         turnAway(frame, datagram, "its cluster has the label " + label + ": use the same label");
       } else if (frame.sender().equals(sender) && !mayReturn(frame.type())) {
         dropped.dropped(from, "it carries this node's own identity");
-      } else if (frame.sender().equals(sender) || belonging.takes(frame)) {
+      } else if (frame.sender().equals(sender) || clusterIdGuard.takes(frame)) {
         sort(frame, from, datagram);
       } else {
         dropped.dropped(from, "it is of another cluster");
@@ -343,7 +343,8 @@ final class Wire {
 
   private void sendDatagram(Address to, int type, Slice body) {
     Frame frame =
-        new Frame(type, labelCode, belonging.current(), sender, boot, seals.nextCounter(), body);
+        new Frame(
+            type, labelCode, clusterIdGuard.current(), sender, boot, seals.nextCounter(), body);
     byte[] datagram = seals.toDatagram(frame);
     if (datagram != null) {
       transport.sendDatagram(to, datagram);
@@ -351,7 +352,7 @@ final class Wire {
   }
 
   private Frame frame(int type, Slice body) {
-    return frame(type, labelCode, belonging.current(), body);
+    return frame(type, labelCode, clusterIdGuard.current(), body);
   }
 
   private Frame frame(int type, int toLabel, long toCluster, Slice body) {

@@ -22,7 +22,7 @@ import java.util.Set;
 /// The exchange itself is the [Reconciler]'s.
 ///
 /// Invariant: while all views are the same, it sends nothing but the tries of the dead.
-final class Reconciliation {
+final class AntiEntropy {
   /// The number of members that a newcomer is told of: enough to ask others than the seed, which
   /// thousands may ask in one second.
   private static final int WELCOME_MEMBERS = 24;
@@ -104,7 +104,7 @@ final class Reconciliation {
 
   private boolean whole;
 
-  Reconciliation(SwimConfig config, Self self, View view, SeedList seeds, Choices choices) {
+  AntiEntropy(SwimConfig config, Self self, View view, SeedList seeds, Choices choices) {
     this.config = config;
     this.self = self;
     this.view = view;
@@ -260,7 +260,7 @@ final class Reconciliation {
             slot -> table.state(slot) == MemberState.ALIVE && !table.id(slot).equals(sender))) {
       entries.add(table.stateEntry(slot));
     }
-    // What it heard of this node in its last life it has to refute before others believe in it.
+    // If the joiner is listed as not alive, send that entry so that it can refute it.
     int known = table.slot(sender);
     if (known != MemberTable.NONE && table.state(known) != MemberState.ALIVE) {
       entries.add(table.stateEntry(known));

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 ///   majority without this node has the entry, and votes for no candidate of an earlier time; or
 /// - all others have told their terms, since a candidate saves its term before it asks for votes.
 ///   One that is no voter any more is not asked, but has given up by then.
-final class Tail {
+final class LogLossRecovery {
   /// Questions to all after which a candidate of an earlier time has given up: between two of them
   /// is an election timeout at least.
   private static final int ROUNDS_OF_A_CANDIDATE = 3;
@@ -77,7 +77,7 @@ final class Tail {
   private long oldEntriesTerm;
 
   /// @param choices draws what tells this life's questions from those of an earlier one
-  Tail(Replica replica, Choices choices) {
+  LogLossRecovery(Replica replica, Choices choices) {
     this.replica = replica;
     this.nonce = choices.choice("tail").bits();
   }

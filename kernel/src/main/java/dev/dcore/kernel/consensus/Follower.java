@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A state comes part by part, each asked for by the last key that this node has, so that a broken
 /// stream or a restarted leader of the same state costs one part.
-final class Following {
+final class Follower {
   /// Election timeouts for which it takes no other state after one that it had no room for. They
   /// double each time: room may come at once, and the voters may need this node to agree on
   /// anything; but a state costs its sender much.
@@ -19,7 +19,7 @@ final class Following {
   private static final int REFUSAL_MAX = 40;
 
   private final Replica replica;
-  private final Tail tail;
+  private final LogLossRecovery lossRecovery;
 
   /// The state that is being gathered.
   private @Nullable Boundary offered;
@@ -34,9 +34,9 @@ final class Following {
   private long refusedUntilNanos = Long.MIN_VALUE;
   private int refusal = REFUSAL_MIN;
 
-  Following(Replica replica, Tail tail) {
+  Follower(Replica replica, LogLossRecovery lossRecovery) {
     this.replica = replica;
-    this.tail = tail;
+    this.lossRecovery = lossRecovery;
   }
 
   /// Whether the sender leads in this node's term, or a later one.
@@ -48,7 +48,7 @@ final class Following {
         !replica.leads() || term > replica.term(), "a term has one leader, and this node is it");
     replica.follow(term, from);
     replica.heardLeader();
-    tail.onLeader(from);
+    lossRecovery.onLeader(from);
     return true;
   }
 
@@ -59,7 +59,7 @@ final class Following {
         new RaftMessage.HeartbeatAnswered(
             replica.term(), follows ? message.round() : 0, replica.abilities));
     // The leader may have heard how far this log went before it was cut.
-    if (follows && !installing && tail.whole()) {
+    if (follows && !installing && lossRecovery.whole()) {
       replica.commitTo(Math.min(message.commit(), replica.log.lastIndex()));
     }
   }

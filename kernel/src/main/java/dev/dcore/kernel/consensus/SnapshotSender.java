@@ -7,7 +7,7 @@ import java.util.List;
 /// Transfer of a leader's state to followers that need entries which are no longer in the log
 /// (section 5): it offers one state to all of them, and they ask for its parts in the order of its
 /// keys, each at its own pace.
-final class Offering {
+final class SnapshotSender {
   private static final Boundary NONE = new Boundary(0, 0, Configuration.NONE);
 
   private final Replica replica;
@@ -18,7 +18,7 @@ final class Offering {
   /// Entries up to here may no longer be on the disk.
   private long dropped;
 
-  Offering(Replica replica) {
+  SnapshotSender(Replica replica) {
     this.replica = replica;
   }
 
