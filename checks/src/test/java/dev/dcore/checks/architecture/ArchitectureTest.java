@@ -13,11 +13,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Holds the class files of all modules to the tables of ARCHITECTURE.md and to the rules of
+/// Holds the class files of all modules to the tables of allowed imports and to the rules of
 /// determinism. Each rule is shown to fail on a fixture that breaks it.
 class ArchitectureTest {
   private static final List<ClassFacts> CLASSES = Project.mainClasses();
@@ -41,12 +42,12 @@ class ArchitectureTest {
 
   @Test
   void packagesUseOnlyWhatTheTableSays() {
-    assertNone(PackageTable.parse(Project.section("packages")).brokenBy(CLASSES));
+    assertNone(PackageTable.parse(Project.table("packages.txt")).brokenBy(CLASSES));
   }
 
   @Test
   void modulesUseOnlyWhatTheTableSays() {
-    assertNone(brokenModuleEdges(moduleTable(Project.section("modules")), CLASSES));
+    assertNone(brokenModuleEdges(moduleTable(Project.table("modules.txt")), CLASSES));
   }
 
   @ParameterizedTest
@@ -91,47 +92,41 @@ class ArchitectureTest {
     String used = "checks.architecture.fixture";
     assertFound(
         "checks.architecture may not use checks.architecture.fixture",
-        List.of(row(user, 1, "-"), row(used, 0, "-")),
+        List.of(row(user, 1), row(used, 0)),
         test);
-    assertFound("checks.architecture has no row", List.of(row(used, 0, "-")), test);
-    assertFound("gone.by has a row and no classes", List.of(row("gone.by", 1, "-")), test);
-    assertFound(
-        "which is not in a lower layer", List.of(row(user, 0, used), row(used, 1, "-")), test);
+    assertFound("checks.architecture has no row", List.of(row(used, 0)), test);
+    assertFound("gone.by has a row and no classes", List.of(row("gone.by", 1)), test);
+    assertFound("which is not in a lower layer", List.of(row(user, 0, used), row(used, 1)), test);
     assertFound(
         "which is not in a lower layer",
-        List.of(row("kernel.a", 3, "kernel.b"), row("kernel.b", 3, "-")),
+        List.of(row("kernel.a", 3, "kernel.b"), row("kernel.b", 3)),
         test);
     assertFound("which has no row", List.of(row(user, 1, "checks.unknown")), test);
-    assertFound("name the packages", List.of(row(user, 1, "checks.*")), test);
+    assertFound("name the packages", List.of(row("kernel.a", 1, "kernel.*")), test);
+    assertFound("may not use " + used, List.of(row("checks.*", 0, "checks.*"), row(used, 1)), test);
   }
 
   @Test
   void aModuleEdgeThatIsNotInTheTableIsFound() throws IOException {
     ClassFacts test = facts("kernel", ArchitectureTest.class);
     assertFalse(
-        brokenModuleEdges(moduleTable(List.of("| `checks` | - |")), List.of(test)).isEmpty());
+        brokenModuleEdges(moduleTable(List.of(List.of("checks"))), List.of(test)).isEmpty());
   }
 
-  private static String row(String name, int layer, String uses) {
-    return "| `" + name + "` | what is there | `Start` | " + layer + " | " + uses + " |";
+  private static List<String> row(String name, int layer, String... uses) {
+    return Stream.concat(Stream.of(name, Integer.toString(layer)), Stream.of(uses)).toList();
   }
 
-  private static void assertFound(String problem, List<String> table, ClassFacts facts) {
+  private static void assertFound(String problem, List<List<String>> table, ClassFacts facts) {
     List<String> broken = PackageTable.parse(table).brokenBy(List.of(facts));
     assertFalse(
         broken.stream().filter(each -> each.contains(problem)).toList().isEmpty(),
         () -> problem + " is not in " + broken);
   }
 
-  /// From `| module | may use |`.
-  private static SortedMap<String, List<String>> moduleTable(List<String> lines) {
+  private static SortedMap<String, List<String>> moduleTable(List<List<String>> rows) {
     SortedMap<String, List<String>> table = new TreeMap<>();
-    for (String line : lines) {
-      String[] cells = line.replace("`", "").split("\\|", -1);
-      if (cells.length >= 3 && Project.MODULES.contains(cells[1].strip())) {
-        table.put(cells[1].strip(), List.of(cells[2].strip().split("[ ,]+", -1)));
-      }
-    }
+    rows.forEach(words -> table.put(words.getFirst(), words.subList(1, words.size())));
     return table;
   }
 
@@ -148,21 +143,21 @@ class ArchitectureTest {
         String used = PackageTable.moduleOf(edge.to());
         if (!used.equals(each.module())
             && !table.getOrDefault(each.module(), List.of()).contains(used)) {
-          broken.add(each.name() + " may not use module " + used + ": see ARCHITECTURE.md");
+          broken.add(each.name() + " may not use module " + used + ": see modules.txt");
         }
       }
     }
     return List.copyOf(broken);
   }
 
-  private static ClassFacts facts(String module, Class<?> type) throws IOException {
+  static ClassFacts facts(String module, Class<?> type) throws IOException {
     String file = type.getName().substring(type.getPackageName().length() + 1) + ".class";
     try (InputStream bytes = type.getResourceAsStream(file)) {
       return ClassFacts.of(module, ClassFile.of().parse(bytes.readAllBytes()));
     }
   }
 
-  private static void assertNone(List<String> broken) {
+  static void assertNone(List<String> broken) {
     assertEquals("", String.join("\n", broken));
   }
 }

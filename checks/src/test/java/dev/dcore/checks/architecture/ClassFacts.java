@@ -12,6 +12,7 @@ import java.lang.classfile.attribute.LineNumberTableAttribute;
 import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.reflect.AccessFlag;
@@ -30,6 +31,8 @@ import java.util.regex.Pattern;
 /// @param name binary, with dots
 /// @param types binary names of all classes that it names: used, extended, in a signature
 /// @param members methods and fields that it uses, also by reference, as `owner.name`
+/// @param signatures the same, each followed by its descriptor
+/// @param texts its string constants
 /// @param locks whether it is synchronized anywhere
 /// @param methodLines its methods' bodies, from the first line with code to the last
 record ClassFacts(
@@ -37,6 +40,8 @@ record ClassFacts(
     String name,
     SortedSet<String> types,
     SortedSet<String> members,
+    SortedSet<String> signatures,
+    SortedSet<String> texts,
     boolean locks,
     Map<String, Integer> methodLines) {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L([a-z]\\w*/[\\w/$]+)[;<]");
@@ -52,11 +57,17 @@ record ClassFacts(
   static ClassFacts of(String module, ClassModel model) {
     SortedSet<String> types = new TreeSet<>();
     SortedSet<String> members = new TreeSet<>();
+    SortedSet<String> signatures = new TreeSet<>();
+    SortedSet<String> texts = new TreeSet<>();
     for (PoolEntry entry : model.constantPool()) {
       switch (entry) {
         case ClassEntry type -> addType(type.asInternalName(), types);
-        case MemberRefEntry member ->
-            members.add(dots(member.owner().asInternalName()) + "." + member.name().stringValue());
+        case MemberRefEntry member -> {
+          String name = dots(member.owner().asInternalName()) + "." + member.name().stringValue();
+          members.add(name);
+          signatures.add(name + member.type().stringValue());
+        }
+        case StringEntry text -> texts.add(text.stringValue());
         case Utf8Entry text -> addTypesIn(text.stringValue(), types);
         default -> {}
       }
@@ -66,6 +77,8 @@ record ClassFacts(
         dots(model.thisClass().asInternalName()),
         types,
         members,
+        signatures,
+        texts,
         model.methods().stream().anyMatch(ClassFacts::locks),
         methodLines(model));
   }
@@ -76,6 +89,12 @@ record ClassFacts(
 
   static String packageOf(String className) {
     return className.substring(0, className.lastIndexOf('.'));
+  }
+
+  /// The top-level class that a class is nested in, or itself.
+  static String outermost(String className) {
+    int nested = className.indexOf('$');
+    return nested < 0 ? className : className.substring(0, nested);
   }
 
   private static void addType(String internalName, SortedSet<String> types) {

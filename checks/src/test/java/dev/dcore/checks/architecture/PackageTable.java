@@ -8,19 +8,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// The table of packages in ARCHITECTURE.md. A row is `| package | what is there | start with |
-/// layer | may use |`: the package without `dev.dcore.`; what it may use separated by spaces,
-/// `kernel.*` for all of a module, `-` for nothing. A package of the same module is one in a lower
-/// layer, or outside of the kernel in the same one.
+/// The packages that each package may use. `packages.txt` has the rows, and explains them.
 final class PackageTable {
   private static final String BASE = "dev.dcore.";
-
-  /// Columns; column 0 is the empty text before the first bar.
-  private static final int PACKAGE = 1;
-
-  private static final int LAYER = 4;
-  private static final int USES = 5;
 
   /// @param uses packages or whole modules, without the base
   record Row(double layer, String name, List<String> uses) {
@@ -38,23 +30,14 @@ final class PackageTable {
 
   private PackageTable() {}
 
-  static PackageTable parse(List<String> lines) {
+  static PackageTable parse(List<List<String>> lines) {
     PackageTable table = new PackageTable();
-    for (String line : lines) {
-      List<String> cells =
-          List.of(line.split("\\|", -1)).stream()
-              .map(cell -> cell.replace("`", "").strip())
-              .toList();
-      if (cells.size() > USES && cells.get(LAYER).matches("[\\d.]+")) {
-        String uses = cells.get(USES);
-        Row row =
-            new Row(
-                Double.parseDouble(cells.get(LAYER)),
-                cells.get(PACKAGE),
-                uses.equals("-") ? List.of() : List.of(uses.split("[ ,]+", -1)));
-        if (table.rows.put(row.name, row) != null) {
-          table.problems.add("two rows for " + row.name);
-        }
+    for (List<String> words : lines) {
+      Row row =
+          new Row(
+              Double.parseDouble(words.get(1)), words.getFirst(), words.subList(2, words.size()));
+      if (table.rows.put(row.name, row) != null) {
+        table.problems.add("two rows for " + row.name);
       }
     }
     table.rows.values().forEach(table::checkLayers);
@@ -67,20 +50,20 @@ final class PackageTable {
     SortedSet<String> packages = new TreeSet<>();
     classes.forEach(each -> packages.add(local(each.packageName())));
     for (String each : packages) {
-      if (!rows.containsKey(each)) {
-        broken.add(each + " has no row: add it to the table of packages in ARCHITECTURE.md");
+      if (rowOf(each) == null) {
+        broken.add(each + " has no row: add it to packages.txt");
       }
     }
     for (String each : rows.keySet()) {
-      if (!packages.contains(each)) {
-        broken.add(each + " has a row and no classes: remove it from ARCHITECTURE.md");
+      if (!packages.contains(each) && !each.endsWith(".*")) {
+        broken.add(each + " has a row and no classes: remove it from packages.txt");
       }
     }
     edges(classes)
         .forEach(
             (edge, example) -> {
-              Row row = rows.get(edge.from);
-              if (row != null && !row.allows(edge.to)) {
+              Row row = rowOf(edge.from);
+              if (row != null && !allows(row, edge.to)) {
                 broken.add(
                     edge.from
                         + " may not use "
@@ -88,10 +71,20 @@ final class PackageTable {
                         + ", but "
                         + example
                         + ": turn the edge round by an input, an effect or a port, or add it to"
-                        + " the table if the design wants it");
+                        + " packages.txt if the design wants it");
               }
             });
     return broken;
+  }
+
+  private @Nullable Row rowOf(String name) {
+    return rows.getOrDefault(name, rows.get(moduleOf(name) + ".*"));
+  }
+
+  private boolean allows(Row row, String used) {
+    Row other = rowOf(used);
+    boolean above = other != null && other.module().equals(row.module()) && !isBelow(other, row);
+    return row.allows(used) && !above;
   }
 
   /// From one package to another.
@@ -124,13 +117,13 @@ final class PackageTable {
 
   private void checkLayers(Row row) {
     for (String used : row.uses) {
-      Row below = rows.get(used);
+      Row below = rowOf(used);
       boolean whole = used.endsWith(".*");
       if (below == null && !whole) {
         problems.add(row.name + " may use " + used + ", which has no row");
-      } else if (whole && used.equals(row.module() + ".*")) {
-        problems.add(row.name + " may use all of its own module: name the packages");
-      } else if (below != null && below.module().equals(row.module()) && !isBelow(below, row)) {
+      } else if (used.equals("kernel.*") && row.module().equals("kernel")) {
+        problems.add(row.name + " may use all of the kernel: name the packages");
+      } else if (!whole && below.module().equals(row.module()) && !isBelow(below, row)) {
         problems.add(row.name + " may use " + used + ", which is not in a lower layer");
       }
     }

@@ -15,19 +15,14 @@ final class Project {
   static final Path ROOT = root();
   static final List<String> MODULES = modules();
 
-  private static final String ARCHITECTURE = "ARCHITECTURE.md";
-
   private Project() {}
 
-  /// The lines between `<!-- NAME:begin -->` and `<!-- NAME:end -->` of ARCHITECTURE.md.
-  static List<String> section(String name) {
-    List<String> lines = lines(ROOT.resolve(ARCHITECTURE));
-    int begin = lines.indexOf("<!-- " + name + ":begin -->");
-    int end = lines.indexOf("<!-- " + name + ":end -->");
-    if (begin < 0 || end < begin) {
-      throw new AssertionError(ARCHITECTURE + " lacks the marked section " + name);
-    }
-    return lines.subList(begin + 1, end);
+  /// The rows of a table in `checks/src/test/resources/architecture`, each as its words.
+  static List<List<String>> table(String name) {
+    return lines(ROOT.resolve("checks/src/test/resources/architecture").resolve(name)).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> List.of(line.strip().split(" +", -1)))
+        .toList();
   }
 
   /// All classes of the modules' main code, as last compiled.
@@ -35,7 +30,7 @@ final class Project {
     return MODULES.stream().flatMap(module -> classesOf(module).stream()).toList();
   }
 
-  private static List<ClassFacts> classesOf(String module) {
+  static List<ClassFacts> classesOf(String module) {
     Path classes = ROOT.resolve(module).resolve("target").resolve("classes");
     boolean hasSources = Files.isDirectory(ROOT.resolve(module).resolve("src/main/java"));
     if (hasSources && !Files.isDirectory(classes)) {

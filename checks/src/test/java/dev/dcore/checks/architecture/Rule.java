@@ -31,7 +31,8 @@ record Rule(
               Pattern.compile(
                   "java\\.lang\\.(Thread|Runtime|Process)((\\$|Local|Group|Builder).*)?"
                       + "|java\\.util\\.Timer(Task)?"
-                      + "|java\\.util\\.concurrent\\.(?!locks\\.)(?!ThreadLocalRandom).*"),
+                      + "|java\\.util\\.concurrent\\.(?!locks\\.)(?!ThreadLocalRandom)"
+                      + "(?!(Completion|Execution)Exception).*"),
               Pattern.compile("java\\.util\\.\\w+\\.parallel(Stream)?|.*\\.Stream\\.parallel"),
               false,
               "return an effect; the loop that steps the protocol is the only thread"),

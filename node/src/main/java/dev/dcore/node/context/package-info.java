@@ -3,4 +3,7 @@
 /// [dev.dcore.node.context.Feature] is how the node starts and stops a feature. Start with these.
 ///
 /// Invariant: this package never runs a user's code on the node's loop, and knows no feature.
+@NullMarked
 package dev.dcore.node.context;
+
+import org.jspecify.annotations.NullMarked;

@@ -4,4 +4,7 @@
 ///
 /// Invariant: this package never runs a handler or a codec on the node's loop, and never reorders
 /// the messages of one sender unless their name is handled as unordered.
+@NullMarked
 package dev.dcore.node.messaging;
+
+import org.jspecify.annotations.NullMarked;
