@@ -3,33 +3,28 @@ package dev.dcore.node;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.reconciliation.Rule;
-import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.node.context.Feed;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// The cluster as one node sees it. Thread-safe.
 public final class Cluster {
-  private final Node node;
+  private final NodeContext context;
   private final String label;
-  private final Surveyor surveyor;
-  private final Feed<StableView> stableViews;
-  private final Reports reports;
+  private final MembersFeature feature;
   private final ReconciliationFeature reconciler;
 
-  Cluster(Node node, String label, Feed<StableView> stableViews, ReconciliationFeature reconciler) {
-    this.node = node;
+  Cluster(
+      NodeContext context, String label, MembersFeature feature, ReconciliationFeature reconciler) {
+    this.context = context;
     this.label = label;
-    this.surveyor = new Surveyor(node);
-    this.stableViews = stableViews;
-    this.reports = new Reports(node);
+    this.feature = feature;
     this.reconciler = reconciler;
   }
 
@@ -40,7 +35,7 @@ public final class Cluster {
 
   /// A snapshot, the own node first.
   public List<Member> members() {
-    return node.members();
+    return context.members();
   }
 
   /// Those that the node believes alive, itself included.
@@ -56,25 +51,25 @@ public final class Cluster {
   ///
   /// @return fails with `IllegalStateException` when the node is stopped or asks too much already
   public CompletableFuture<Topology> topology() {
-    return surveyor.topology();
+    return feature.surveyor().topology();
   }
 
   /// The members that can reach each other directly; asks and fails as [#topology] does.
   public CompletableFuture<Reachability> reachability() {
-    return surveyor.reachability();
+    return feature.surveyor().reachability();
   }
 
   /// The round trip between two members, by name or id; asks only these two.
   ///
   /// @return fails as [#topology] does, and with `NoSuchElementException` for an unknown member
   public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
-    return surveyor.roundTrip(from, to);
+    return feature.surveyor().roundTrip(from, to);
   }
 
   /// Load, resources and state of all members, those that did not answer, and conflicts between
   /// what they say. It takes two seconds when one is silent.
   public CompletableFuture<Overview> overview() {
-    return surveyor.overview();
+    return feature.surveyor().overview();
   }
 
   /// Adds a statement of this program to what its node says in an [#overview].
@@ -90,11 +85,11 @@ public final class Cluster {
   /// @return to be closed to take it back
   /// @throws IllegalArgumentException when there is one of that name already
   public Subscription report(String name, Supplier<?> statement) {
-    return reports.add(name, statement);
+    return feature.reports().add(name, statement);
   }
 
   /// Merges keys of which each node has its own, in a cluster without a shared store, and gives the
-  /// result to all members. To do so again does no harm. It goes through a thousand keys or fewer:
+  /// result to all members. It is idempotent. It goes through a thousand keys or fewer:
   ///
   /// ```java
   /// Rule longest =
@@ -125,12 +120,12 @@ public final class Cluster {
   ///
   /// @return empty while the node holds none yet
   public Optional<StableView> stableView() {
-    return stableViews.latest();
+    return context.stableViews().latest();
   }
 
   /// Watches the stable view at the watcher's own pace; close it when done.
   public Watch<StableView> stableViewEvents() {
-    return stableViews.watchLatest();
+    return context.stableViews().watchLatest();
   }
 
   /// Waits until the stable view that the node holds is as wanted.
@@ -139,7 +134,7 @@ public final class Cluster {
   /// @return whether it is
   public boolean awaitStableView(Predicate<StableView> wanted, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = context.scheduler().nanoTime() + timeout.toNanos();
     try (Watch<StableView> views = stableViewEvents()) {
       long remaining = timeout.toNanos();
       while (remaining > 0 && !views.isClosed()) {
@@ -147,7 +142,7 @@ public final class Cluster {
         if (view != null && wanted.test(view)) {
           return true;
         }
-        remaining = deadline - System.nanoTime();
+        remaining = deadline - context.scheduler().nanoTime();
       }
       return false;
     }
@@ -160,32 +155,35 @@ public final class Cluster {
   /// @param name 1 to 64 characters of `a-z A-Z 0-9 . _ -`
   /// @param payload at most 512 bytes
   /// @return done when it is on its way; fails with [EventRefused] when it cannot be sent, say when
-  ///   too many are under way
+  ///   too many are in flight
   public CompletableFuture<Void> sendEvent(String name, byte[] payload) {
-    return send(name, payload.clone(), false);
+    return feature.sendEvent(name, payload.clone(), false);
   }
 
-  /// As [#sendEvent], but it replaces older ones of its name that are still under way: a member may
+  /// As [#sendEvent], but it replaces older ones of its name that are still in flight: a member may
   /// not hear those, and never hears one after a newer one.
-  public CompletableFuture<Void> sendLatest(String name, byte[] payload) {
-    return send(name, payload.clone(), true);
+  public CompletableFuture<Void> sendCoalesced(String name, byte[] payload) {
+    return feature.sendEvent(name, payload.clone(), true);
   }
 
-  private CompletableFuture<Void> send(String name, byte[] payload, boolean coalesced) {
-    return node.command(ticket -> new Command.SendEvent(ticket, name, payload, coalesced))
-        .thenAccept(
-            answer -> {
-              String refused = ((Delivery.EventSent) answer).refused();
-              if (!refused.isEmpty()) {
-                throw new CompletionException(new EventRefused(refused));
-              }
-            });
+  /// @deprecated Use [#sendCoalesced].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
+  public CompletableFuture<Void> sendLatest(String name, byte[] payload) {
+    return sendCoalesced(name, payload);
   }
 
   /// Watches the events that all members send, from now on, at the watcher's own pace; close it
   /// when done.
+  public ClusterEvents userEvents() {
+    return new ClusterEvents(context.memberChangesFromNow(), context.scheduler());
+  }
+
+  /// @deprecated Use [#userEvents].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public ClusterEvents events() {
-    return new ClusterEvents(node.eventsFromNow());
+    return userEvents();
   }
 
   /// Waits until the node sees this many members alive, itself included, or more.
@@ -201,13 +199,13 @@ public final class Cluster {
   /// @return whether it is
   public boolean await(Predicate<List<Member>> wanted, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    try (Watch<MemberChange> changes = node.events()) {
+    long deadline = context.scheduler().nanoTime() + timeout.toNanos();
+    try (Watch<MemberChange> changes = context.memberChanges()) {
       while (true) {
         if (wanted.test(members())) {
           return true;
         }
-        long remaining = deadline - System.nanoTime();
+        long remaining = deadline - context.scheduler().nanoTime();
         if (remaining <= 0 || changes.isClosed()) {
           return false;
         }

@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -8,21 +9,24 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe; one thread at a time should poll.
 ///
 /// A watcher that falls behind by a thousand events loses those that it misses: [#lost] says so.
-public final class ClusterEvents implements AutoCloseable {
+public final class ClusterEvents implements Watch<ClusterEvent>, AutoCloseable {
   private final Watch<MemberChange> changes;
+  private final Scheduler scheduler;
   private volatile boolean lost;
 
-  ClusterEvents(Watch<MemberChange> changes) {
+  ClusterEvents(Watch<MemberChange> changes, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.changes = changes;
   }
 
   /// The next event; waits for it.
   ///
   /// @return null when the time is over, or when this or the node is closed
+  @Override
   public @Nullable ClusterEvent poll(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = scheduler.nanoTime() + timeout.toNanos();
     while (true) {
-      switch (changes.poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())))) {
+      switch (changes.poll(Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime())))) {
         case null -> {
           return null;
         }
@@ -36,6 +40,7 @@ public final class ClusterEvents implements AutoCloseable {
   }
 
   /// As [#poll]: empty when the time is over, or when this or the node is closed.
+  @Override
   public Optional<ClusterEvent> next(Duration timeout) throws InterruptedException {
     return Optional.ofNullable(poll(timeout));
   }
@@ -45,6 +50,7 @@ public final class ClusterEvents implements AutoCloseable {
     return lost;
   }
 
+  @Override
   public boolean isClosed() {
     return changes.isClosed();
   }

@@ -47,17 +47,4 @@ public record Explanation(
   /// @param kind as [Evidence.Kind#label] says it
   /// @param via the other node that had a part in it, or empty
   public record Step(Instant at, String kind, String via, String detail) {}
-
-  /// Turns ages into instants: two nodes' monotonic clocks cannot be compared.
-  static List<Step> steps(Instant now, Evidence evidence) {
-    return evidence.steps().stream()
-        .map(
-            step ->
-                new Step(
-                    now.minusNanos(step.agoNanos()),
-                    step.kind().label(),
-                    step.via(),
-                    step.detail()))
-        .toList();
-  }
 }

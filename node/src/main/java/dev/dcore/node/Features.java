@@ -1,8 +1,13 @@
 package dev.dcore.node;
 
+import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.node.chaos.ChaosFeature;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.diagnostics.DiagnosticsFeature;
+import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
 import dev.dcore.node.store.StoreFeature;
@@ -10,6 +15,7 @@ import dev.dcore.node.tracing.EntryTimes;
 import dev.dcore.node.tracing.TracingFeature;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The features of one node, from the bottom up: each is made of the context and of those before
 /// it. They start in this order, and stop in reverse.
@@ -19,6 +25,8 @@ final class Features implements Feature {
   final NodeContext context;
   final MessagingFeature messaging;
   final StoreFeature store;
+  final MembersFeature members;
+  final ChaosFeature chaos;
   final TracingFeature tracing;
   final ReconciliationFeature reconciliation;
 
@@ -27,10 +35,15 @@ final class Features implements Feature {
       NodeLoop loop,
       NodeContext context,
       MessagingFeature messaging,
-      EntryTimes times) {
+      EntryTimes times,
+      @Nullable Faults faults) {
     this.context = context;
     store = add(new StoreFeature(context, options.group(), loop.state().name()));
     this.messaging = add(messaging);
+    members = add(new MembersFeature(context, store, messaging.messages()));
+    all.addFirst(new StoppingMembers(context, store, messaging.messages())); // It stops last.
+    chaos = add(new ChaosFeature(context, store, messaging.messages(), faults));
+    add(new DiagnosticsFeature(context));
     tracing = add(new TracingFeature(context, store, messaging.messages(), times));
     reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
   }

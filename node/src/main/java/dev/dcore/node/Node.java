@@ -7,14 +7,10 @@ import dev.dcore.io.coordinators.Registry;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.IdentityDirectory;
 import dev.dcore.io.runtime.NodeLoop;
-import dev.dcore.io.runtime.SeedSources;
 import dev.dcore.io.runtime.Traffic;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.cluster.swim.Evidence;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
@@ -22,7 +18,6 @@ import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
@@ -35,6 +30,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
+import dev.dcore.node.members.Reports;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.tracing.EntryTimes;
@@ -42,7 +38,6 @@ import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +51,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,15 +90,12 @@ public final class Node implements AutoCloseable {
   private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile @Nullable Security security;
   private volatile Applications applications = new Applications(this);
-  private final Object tagsLock = new Object();
   private final AtomicBoolean leaving = new AtomicBoolean();
 
   /// Done when the node holds no locks and leases any more.
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   private final CompletableFuture<Void> left = released.thenCompose(_ -> leaveNow());
-
-  private final StoppingMembers stoppingMembers;
 
   Node(
       NodeLoop.Options options,
@@ -117,18 +108,39 @@ public final class Node implements AutoCloseable {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
-    this.features = new Features(options, loop, context, messaging, times);
+    this.features = new Features(options, loop, context, messaging, times, faults);
     this.context = context;
     this.messages = messaging.messages();
-    this.stoppingMembers = new StoppingMembers(messages, context.orderlyStop());
     this.store = features.store;
     this.queues = JobQueue.calls(home()).refusing(QueueCommand.Put.class, store::whyNotShared);
     this.waiters = new JobWaiters(queues);
     this.topics = KeptTopic.calls(home()).refusing(TopicCommand.Publish.class, store::whyNotShared);
-    this.chaos = new Chaos(this, messages, faults);
+    this.chaos = new Chaos(features.chaos);
+    if (faults != null) {
+      faults.killBy(this::halt);
+    }
     this.writeTraces = new WriteTraces(features.tracing);
     this.cluster =
-        new Cluster(this, options.cluster(), context.stableViews(), features.reconciliation);
+        new Cluster(context, options.cluster(), features.members, features.reconciliation);
+    features.members.onSelfChange(this::describe);
+    Reports reports = features.members.reports();
+    reports.contribute(draft -> draft.applications(applications().list()));
+    reports.contributeToStore(
+        draft ->
+            ownQueues()
+                .thenAccept(
+                    all ->
+                        draft.queues(
+                            all.queues().size(),
+                            all.queues().stream()
+                                .mapToLong(
+                                    each -> (long) each.waiting() + each.delayed() + each.taken())
+                                .sum())));
+    reports.contributeToStore(
+        draft ->
+            topics
+                .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
+                .thenAccept(all -> draft.topics(all.topics().size())));
     features.add(new Unmoved());
     Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
   }
@@ -479,22 +491,19 @@ public final class Node implements AutoCloseable {
   ///
   /// @return fails with `IllegalStateException` when the node is stopped
   public CompletableFuture<NodeHealth> health() {
-    return command(Command.AskHealth::new)
-        .thenApply(
-            answer -> {
-              Delivery.Health health = (Delivery.Health) answer;
-              return new NodeHealth(health.viewAgreement(), health.localHealth());
-            });
+    return features.members.health();
   }
 
   /// Watches the members at the watcher's own pace; close it when done.
-  public Watch<MemberChange> events() {
+  public Watch<MemberChange> memberChanges() {
     return context.memberChanges();
   }
 
-  /// As [#events], but it begins with this call, and without a snapshot.
-  Watch<MemberChange> eventsFromNow() {
-    return context.memberChangesFromNow();
+  /// @deprecated Use [#memberChanges].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
+  public Watch<MemberChange> events() {
+    return memberChanges();
   }
 
   /// Calls the listener with every change, one at a time and in order, on a virtual thread of its
@@ -502,7 +511,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node is closed
   public Subscription subscribe(Consumer<MemberChange> listener) {
-    return context.subscribe(events(), listener);
+    return context.subscribe(memberChanges(), listener);
   }
 
   /// Calls the listener with every stable view that this node comes to hold, the one that it holds
@@ -520,12 +529,7 @@ public final class Node implements AutoCloseable {
   /// @return empty when this node knows no such member; fails with `IllegalStateException` when the
   ///   node is stopped
   public CompletableFuture<Optional<Explanation>> explain(String member) {
-    return CompletableFuture.supplyAsync(() -> explainNow(member), context.scheduler());
-  }
-
-  /// Sends a command to the node's loop, and brings its answer.
-  CompletableFuture<Delivery> command(LongFunction<Command> command) {
-    return context.command(command);
+    return features.members.explain(member);
   }
 
   /// Asks a service of this node, see [NodeBuilder#service].
@@ -556,15 +560,7 @@ public final class Node implements AutoCloseable {
   /// @throws IllegalArgumentException in one sentence when the tags are too large or not legal
   /// @throws IllegalStateException when the node is stopped, or takes no more ([TooManyRequests])
   public void tags(Map<String, String> tags) {
-    Command command = new Command.SetMetadata(Metadata.of(tags));
-    synchronized (tagsLock) {
-      if (!loop.submit(command)) {
-        throw loop.isStopped()
-            ? new IllegalStateException("the node is stopped")
-            : new TooManyRequests();
-      }
-    }
-    describe(Metadata.of(tags), phase() == Phase.DRAINING);
+    features.members.tags(tags);
   }
 
   private void describe(Metadata tags, boolean draining) {
@@ -582,20 +578,14 @@ public final class Node implements AutoCloseable {
   /// @throws IllegalArgumentException as [#tags(Map)]
   /// @throws IllegalStateException as [#tags(Map)]
   public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {
-    synchronized (tagsLock) {
-      Map<String, String> changed = tags();
-      delete.forEach(changed::remove);
-      changed.putAll(set);
-      tags(changed);
-      return changed;
-    }
+    return features.members.changeTags(set, delete);
   }
 
   /// The tags of this node, by key.
   ///
   /// @throws IllegalStateException as [#members], and when the node was stopped before it was asked
   public Map<String, String> tags() {
-    return self().metadata().asMap();
+    return features.members.tags();
   }
 
   /// Asks that member to let this node in, once: the two clusters, of which this node's may be
@@ -608,9 +598,7 @@ public final class Node implements AutoCloseable {
   /// @throws IllegalArgumentException in one sentence for people
   /// @throws UnknownHostException when the host's name is not known
   public List<Address> join(String member) throws UnknownHostException {
-    return SeedSources.resolve(Address.parse(member)).stream()
-        .filter(each -> loop.submit(new Command.Join(each)))
-        .toList();
+    return features.members.join(member);
   }
 
   /// Says that this node wants no new work, or that it takes it again. It stays a member like any
@@ -619,14 +607,7 @@ public final class Node implements AutoCloseable {
   /// @return the phase that the node is in now: another than `DRAINING` or `UP` when it is not up
   ///   yet or is leaving; fails with `IllegalStateException` when the node is stopped
   public CompletableFuture<Phase> drain(boolean on) {
-    return command(ticket -> new Command.Drain(ticket, on))
-        .thenApply(answer -> ((Delivery.Drained) answer).phase())
-        .thenApplyAsync(
-            phase -> {
-              describe(Metadata.of(tags()), phase == Phase.DRAINING);
-              return phase;
-            },
-            context.scheduler());
+    return features.members.drain(on);
   }
 
   /// Says on behalf of a member that is gone for good that it has left, so that no member waits for
@@ -636,18 +617,13 @@ public final class Node implements AutoCloseable {
   /// @return the member as it was before, or empty when this node knows no such member; fails with
   ///   `IllegalStateException` when the node is stopped
   public CompletableFuture<Optional<Member>> forceLeave(String member) {
-    return command(ticket -> new Command.ForceLeave(ticket, member))
-        .thenApply(answer -> Optional.ofNullable(((Delivery.ForcedToLeave) answer).before()));
+    return features.members.forceLeave(member);
   }
 
   /// The version of the protocol that this node and all living members speak, or 0 when they share
   /// none.
   public int protocol() {
-    return ProtocolRange.spokenBy(
-        members().stream()
-            .filter(member -> member.state().participates())
-            .map(Member::protocol)
-            .toList());
+    return features.members.protocol();
   }
 
   /// Waits until a seed has let this node in, or until it has begun a cluster of its own.
@@ -702,7 +678,6 @@ public final class Node implements AutoCloseable {
         LOG.warn("{} stops while work still runs: its locks are left to expire", name);
       }
       features.release(ended);
-      stoppingMembers.finishAndAwait(store.group().orElse(null));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
@@ -712,13 +687,6 @@ public final class Node implements AutoCloseable {
 
   /// The stop of the parts that are no features yet.
   private final class Unmoved implements Feature {
-    @Override
-    public void closing() {
-      if (chaos.enabled()) {
-        chaos.healAlone(); // A paused node cannot leave.
-      }
-    }
-
     @Override
     public boolean awaitsCaller() {
       Resources own = resources;
@@ -822,54 +790,5 @@ public final class Node implements AutoCloseable {
               + timeout.toSeconds()
               + " s: check its disk");
     }
-  }
-
-  private Member self() {
-    List<Member> members = members();
-    if (members.isEmpty()) {
-      throw new IllegalStateException("the node is stopped");
-    }
-    return members.getFirst();
-  }
-
-  private Optional<Explanation> explainNow(String member) {
-    Delivery answer = command(ticket -> new Command.Explain(ticket, member)).join();
-    Delivery.Explained explained = (Delivery.Explained) answer;
-    Instant now = Instant.now();
-    Evidence own = explained.own();
-    if (own == null) {
-      Member self = self();
-      return self.name().equals(member) || self.id().toString().equals(member)
-          ? Optional.of(ofSelf(self, now))
-          : Optional.empty();
-    }
-    Evidence accuser = explained.accuser();
-    return Optional.of(
-        new Explanation(
-            own.name(),
-            own.target().toString(),
-            own.state(),
-            own.incarnation(),
-            name,
-            now,
-            Explanation.steps(now, own),
-            own.accuserName(),
-            accuser == null ? null : Explanation.steps(now, accuser),
-            explained.note()));
-  }
-
-  private Explanation ofSelf(Member self, Instant now) {
-    MemberState state = self.state();
-    return new Explanation(
-        name,
-        self.id().toString(),
-        state,
-        self.incarnation(),
-        name,
-        now,
-        List.of(),
-        "",
-        null,
-        "a node has no evidence about itself; ask another one");
   }
 }

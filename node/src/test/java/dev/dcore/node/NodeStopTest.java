@@ -15,6 +15,7 @@ import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.OrderlyStop.Stage;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.members.StoppingMembers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

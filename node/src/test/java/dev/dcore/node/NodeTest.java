@@ -91,7 +91,7 @@ class NodeTest {
     BlockingQueue<Thread> calls = new LinkedBlockingQueue<>();
     Semaphore goOn = new Semaphore(0);
     try (Node node = builder("n1").start();
-        Watch<MemberChange> witness = node.events()) {
+        Watch<MemberChange> witness = node.memberChanges()) {
       Subscription subscription =
           node.subscribe(
               _ -> {
@@ -194,8 +194,8 @@ class NodeTest {
   void anEventReachesEveryMemberOnce() throws Exception {
     try (Node first = builder("n1").start();
         Node second = builder("n2").seeds(first.address().toString()).start();
-        ClusterEvents here = first.cluster().events();
-        ClusterEvents there = second.cluster().events()) {
+        ClusterEvents here = first.cluster().userEvents();
+        ClusterEvents there = second.cluster().userEvents()) {
       assertTrue(first.cluster().awaitMembers(2, SOON));
       assertTrue(second.cluster().awaitMembers(2, SOON));
 
@@ -206,7 +206,7 @@ class NodeTest {
       assertEquals(sent, here.poll(SOON));
       assertEquals(sent, there.poll(SOON));
 
-      second.cluster().sendLatest("deploy", "v3".getBytes(UTF_8)).get(20, TimeUnit.SECONDS);
+      second.cluster().sendCoalesced("deploy", "v3".getBytes(UTF_8)).get(20, TimeUnit.SECONDS);
 
       assertEquals(
           new ClusterEvent("deploy", "v3".getBytes(UTF_8), 2, "n2", true), here.poll(SOON));

@@ -113,7 +113,7 @@ class UserCodeTest {
     try (Node node = start(1).getFirst()) {
       Group group = node.group().orElseThrow();
       await(group.submit(bytes("first")));
-      Watch<MemberChange> events = node.events();
+      Watch<MemberChange> events = node.memberChanges();
 
       CompletableFuture<byte[]> failing = group.submit(bytes("apply"));
       List<CompletableFuture<byte[]>> others = new ArrayList<>();

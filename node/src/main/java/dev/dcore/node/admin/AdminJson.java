@@ -4,6 +4,9 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.node.Explanation;
 import dev.dcore.node.MemberChange;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.members.MembersApi.Verdict;
+import dev.dcore.node.members.MembersApi.ViewInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ public final class AdminJson {
 
   /// @param members the weak view, which begins with the node itself
   public static Map<String, @Nullable Object> stableView(StableView view, List<Member> members) {
-    return MemberRoutes.stableView(view, members);
+    return Json.object(ViewInfo.of(view, members));
   }
 
   public static Map<String, @Nullable Object> change(MemberChange change) {
@@ -34,7 +37,7 @@ public final class AdminJson {
   }
 
   public static Map<String, @Nullable Object> explanation(Explanation explanation) {
-    return MemberRoutes.explanation(explanation);
+    return Json.object(Verdict.of(explanation));
   }
 
   /// On one line.

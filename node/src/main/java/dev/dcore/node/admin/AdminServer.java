@@ -36,13 +36,7 @@ public final class AdminServer implements AutoCloseable {
   /// Each class registers its own routes.
   private static final List<Routes.Subject> SUBJECTS =
       List.of(
-          LogRoutes::new,
-          ProcessRoutes::new,
-          MemberRoutes::new,
-          MonitoringRoutes::new,
-          NetworkRoutes::new,
-          ChaosRoutes::new,
-          OverviewRoutes::new,
+          NodeRoutes::new,
           QueueRoutes::new,
           TopicRoutes::new,
           CoordinationRoutes::new,

@@ -12,6 +12,10 @@ import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
 import dev.dcore.node.Watch;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.members.MemberRoutes;
+import dev.dcore.node.members.MembersFeature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +106,7 @@ final class DashboardRoutes {
 
   /// Remembers the last events, for pages that are opened later.
   private void keepEvents() {
-    try (Watch<MemberChange> changes = node.events()) {
+    try (Watch<MemberChange> changes = node.memberChanges()) {
       while (!changes.isClosed()) {
         MemberChange change = changes.poll(WATCHED);
         if (change != null && !(change instanceof MemberChange.Resync)) {
@@ -128,8 +132,15 @@ final class DashboardRoutes {
 
   private void answerOthers(Messages messages) {
     messages.onBeside(DETAILS, (_, _) -> JsonObject.line(details()));
-    messages.onBeside(DRAIN, (on, _) -> outcome(() -> MemberRoutes.drain(node, text(on))));
+    messages.onBeside(
+        DRAIN, (on, _) -> outcome(() -> Json.object(members().drain(text(on).equals("true")))));
     messages.onBeside(LEAD, (to, _) -> outcome(() -> lead(text(to))));
+  }
+
+  private MemberRoutes members() {
+    var feature =
+        Handles.make().features(node).stream().filter(MembersFeature.class::isInstance).findFirst();
+    return ((MembersFeature) feature.orElseThrow()).routes();
   }
 
   private interface Change {
@@ -267,7 +278,7 @@ final class DashboardRoutes {
   }
 
   private JsonObject lead(String to) throws RequestRefused {
-    Member member = node.cluster().member(to).orElseThrow(() -> MemberRoutes.unknown(node, to));
+    Member member = node.cluster().member(to).orElseThrow(() -> members().unknown(to));
     await(GroupRoutes.group(node).transferLeadership(member.id()));
     return new JsonObject().with("to", to);
   }

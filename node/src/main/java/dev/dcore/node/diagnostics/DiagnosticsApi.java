@@ -69,5 +69,10 @@ public final class DiagnosticsApi {
           @Nullable Integer past,
       @Field(flat = true) AgentLog.@Nullable Entry entry) {}
 
-  public record HealthInfo(boolean ok, List<String> reasons) {}
+  public record HealthInfo(
+      boolean ok,
+      List<String> reasons,
+      @Field(value = "The reasons in one text, as any error has it.", optional = true)
+          @Nullable String error,
+      @Field(optional = true) @Nullable String code) {}
 }

@@ -1,4 +1,4 @@
-package dev.dcore.node.reconciliation;
+package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.MemberReport;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where members contradict each other.
-public final class Conflicts {
+final class Conflicts {
   /// More names do not help; the count does.
   private static final int NAMES_MAX = 8;
 
@@ -23,7 +23,7 @@ public final class Conflicts {
 
   /// @param members as the node that asked knows them, itself first
   /// @param ahead by how many milliseconds a member's clock is ahead of that node's, by its name
-  public static List<String> of(
+  static List<String> of(
       List<Member> members, List<MemberReport> reports, Map<String, Long> ahead) {
     String observer = members.getFirst().name();
     Conflicts found = new Conflicts();

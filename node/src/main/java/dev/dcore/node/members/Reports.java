@@ -1,21 +1,22 @@
-package dev.dcore.node;
+package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.StateView;
-import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.topic.TopicAnswer;
-import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.Codec;
+import dev.dcore.node.MemberReport;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -23,14 +24,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes this node's [MemberReport] when a member asks for it. Thread-safe.
-final class Reports {
+/// Makes this node's [MemberReport] when a member asks for it. Programs [#add] statements to it,
+/// and features [#contribute] their parts. Thread-safe.
+public final class Reports {
   static final String NAME = "dcore-report";
 
   /// Less than those that ask wait: one statement that hangs does not hide the others.
@@ -47,15 +51,32 @@ final class Reports {
   /// @param clockMillis the member's wall clock
   record Answer(MemberReport report, long clockMillis) {}
 
-  private final Node node;
+  private final NodeContext context;
+  private final StoreFeature stores;
   private final Map<String, Supplier<?>> statements = new ConcurrentSkipListMap<>();
+  private final List<Consumer<ReportDraft>> parts = new CopyOnWriteArrayList<>();
+  private final List<Function<ReportDraft, CompletableFuture<?>>> storeParts =
+      new CopyOnWriteArrayList<>();
 
-  Reports(Node node) {
-    this.node = node;
-    node.messages().onBeside(NAME, (_, _) -> answer());
+  Reports(NodeContext context, StoreFeature stores, Messages messages) {
+    this.context = context;
+    this.stores = stores;
+    messages.onUnordered(NAME, (_, _) -> answer());
   }
 
-  Subscription add(String name, Supplier<?> statement) {
+  /// Adds a part that a feature knows without waiting.
+  public void contribute(Consumer<ReportDraft> part) {
+    parts.add(part);
+  }
+
+  /// Adds a part that a feature reads from this node's replica, and is not asked for while there is
+  /// none. If it fails or is late, the report has the reason in place of the store.
+  public void contributeToStore(Function<ReportDraft, CompletableFuture<?>> part) {
+    storeParts.add(part);
+  }
+
+  /// See [dev.dcore.node.Cluster#report].
+  public Subscription add(String name, Supplier<?> statement) {
     MemberName.require("the name of a statement", name);
     if (statements.size() >= STATEMENTS_MAX) {
       throw new IllegalArgumentException("a node makes at most " + STATEMENTS_MAX + " statements");
@@ -67,25 +88,27 @@ final class Reports {
   }
 
   private byte[] answer() throws IOException {
-    return Codec.JSON_RECORDS.encode(new Answer(report(), System.currentTimeMillis()));
+    return Codec.JSON_RECORDS.encode(new Answer(report(), context.scheduler().currentMillis()));
   }
 
   private MemberReport report() {
-    CompletableFuture<MemberReport.@Nullable Store> store = ask(this::store);
+    ReportDraft draft = new ReportDraft();
+    parts.forEach(part -> part.accept(draft));
+    CompletableFuture<MemberReport.@Nullable Store> store = ask(() -> store(draft));
     Map<String, CompletableFuture<Object>> asked = new TreeMap<>();
     statements.forEach((name, statement) -> asked.put(name, ask(() -> value(statement.get()))));
     Map<String, Object> said = new TreeMap<>();
     asked.forEach(
         (name, statement) -> said.put(name, statement.exceptionally(Reports::failure).join()));
-    List<Member> members = node.members();
+    List<Member> members = context.members();
     Runtime heap = Runtime.getRuntime();
-    String version = Node.class.getPackage().getImplementationVersion();
+    String version = Reports.class.getPackage().getImplementationVersion();
     return new MemberReport(
-        node.name(),
+        context.name(),
         members.getFirst().id().toString(),
-        node.phase().name().toLowerCase(Locale.ROOT),
+        MembersApi.label(context.phase()),
         version == null ? "unpackaged" : version,
-        node.coordinator(),
+        stores.coordinator(),
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
         heap.availableProcessors(),
         heap.totalMemory() - heap.freeMemory(),
@@ -93,14 +116,13 @@ final class Reports {
         (int) members.stream().filter(Member::alive).count(),
         store.exceptionally(_ -> null).join(),
         store.isCompletedExceptionally() ? failure(store.exceptionNow()) : "",
-        node.applications().list(),
+        draft.applications,
         said);
   }
 
-  private static <T extends @Nullable Object> CompletableFuture<T> ask(Callable<T> statement) {
-    return Scheduler.SYSTEM
-        .supply(statement)
-        .orTimeout(STATEMENT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+  private <T extends @Nullable Object> CompletableFuture<T> ask(Callable<T> statement) {
+    Scheduler scheduler = context.scheduler();
+    return scheduler.timeout(scheduler.supply(statement), STATEMENT_MAX);
   }
 
   private static String failure(Throwable failure) {
@@ -129,38 +151,31 @@ final class Reports {
   }
 
   /// Reads what is on this node, whether or not a majority is there.
-  private MemberReport.@Nullable Store store() throws Exception {
-    boolean replicated = node.group().isPresent();
-    if (node.replica().isEmpty()) {
-      return null; // Only its user begins one.
+  private MemberReport.@Nullable Store store(ReportDraft draft) throws Exception {
+    if (stores.replica().isEmpty()) {
+      return null; // Any request would create one.
     }
-    Group group = node.home();
-    GroupAnswer.Status status = group.status().get();
-    QueueAnswer.Queues queues = node.ownQueues().get();
-    TopicAnswer.Topics topics =
-        KeptTopic.calls(group)
-            .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
-            .get();
-    long jobs = 0;
-    for (QueueAnswer.Counts each : queues.queues()) {
-      jobs += (long) each.waiting() + each.delayed() + each.taken();
+    boolean replicated = stores.group().isPresent();
+    GroupAnswer.Status status = stores.home().status().get();
+    for (var part : storeParts) {
+      var _ = part.apply(draft).get();
     }
     NodeId leader = status.raft().leader();
-    try (StateView state = group.snapshot()) {
+    try (StateView state = stores.homeReplica().snapshot()) {
       return new MemberReport.Store(
           replicated,
           replicated && leader != null ? name(leader) : "",
           state.position(),
           KvMachine.keys(state),
           status.bytes(),
-          queues.queues().size(),
-          jobs,
-          topics.topics().size());
+          draft.queues,
+          draft.jobs,
+          draft.topics);
     }
   }
 
   private String name(NodeId id) {
-    return node.members().stream()
+    return context.members().stream()
         .filter(member -> member.id().equals(id))
         .map(Member::name)
         .findFirst()

@@ -1,36 +1,24 @@
-package dev.dcore.node.admin;
+package dev.dcore.node.diagnostics;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.HotSpotDiagnosticMXBean.ThreadDumpFormat;
-import dev.dcore.io.http.Answer;
-import dev.dcore.node.Node;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.lang.management.OperatingSystemMXBean;
 import java.lang.management.RuntimeMXBean;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// The route that tells what the agent's process does at this moment, for a report of a problem.
-final class ProcessRoutes {
-  private final Path directory;
-
-  ProcessRoutes(Node node, Routes routes) {
-    this.directory = node.dataDirectory();
-    routes.get(
-        "/v1/process",
-        List.of(),
-        _ ->
-            Answer.of(
-                200,
-                "text/plain; charset=utf-8",
-                (numbers() + "\n" + threads()).getBytes(StandardCharsets.UTF_8)));
+/// What the agent's process does at this moment, as text for a report of a problem.
+///
+/// @param directory takes a temporary file
+record ProcessDump(Path directory) {
+  String text() {
+    return numbers() + "\n" + threads();
   }
 
   private static String numbers() {

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,7 +9,7 @@ import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.reconciliation.Conflicts;
+import dev.dcore.node.MemberReport;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

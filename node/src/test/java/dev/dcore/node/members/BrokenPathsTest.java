@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Reachability;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class ReachabilityTest {
+class BrokenPathsTest {
   private static final long NEVER = -1;
 
   @Test
@@ -49,7 +50,7 @@ class ReachabilityTest {
 
   private static Reachability.@Nullable Broken broken(
       PeerReport.Row forth, PeerReport.@Nullable Row back) {
-    return Reachability.broken("a", "b", forth, back);
+    return BrokenPaths.broken("a", "b", forth, back);
   }
 
   /// Ages in seconds.

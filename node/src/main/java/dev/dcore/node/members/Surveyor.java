@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
@@ -7,8 +7,15 @@ import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.Codec;
+import dev.dcore.node.MemberReport;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Overview;
+import dev.dcore.node.Reachability;
+import dev.dcore.node.RoundTrip;
+import dev.dcore.node.Topology;
 import dev.dcore.node.context.Failures;
-import dev.dcore.node.reconciliation.Conflicts;
+import dev.dcore.node.context.NodeContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Asks the members what they know of the network and of themselves, and puts their answers
 /// together. Thread-safe.
-record Surveyor(Node node) {
+public final class Surveyor {
   private static final double NANOS_PER_MILLI = 1e6;
 
   /// A member that is well answers within milliseconds; one that opens its store takes longer.
@@ -37,30 +44,38 @@ record Surveyor(Node node) {
   /// row.
   private static final NodeId NOBODY = new NodeId(0, 1);
 
-  CompletableFuture<Topology> topology() {
+  private final NodeContext context;
+  private final Messages messages;
+
+  Surveyor(NodeContext context, Messages messages) {
+    this.context = context;
+    this.messages = messages;
+  }
+
+  public CompletableFuture<Topology> topology() {
     return survey(List.of(), new PeerReport.Query(List.of(NOBODY), false))
         .thenApply(
             replies ->
-                Topology.of(
-                    node.name(),
+                Zones.topology(
+                    context.name(),
                     replies.stream()
                         .filter(reply -> reply.member().state().participates())
-                        .map(reply -> Topology.place(reply.member(), coordinate(reply)))
+                        .map(reply -> Zones.place(reply.member(), coordinate(reply)))
                         .toList()));
   }
 
-  CompletableFuture<Reachability> reachability() {
+  public CompletableFuture<Reachability> reachability() {
     return members()
         .thenCompose(
             members -> {
-              boolean missedOnly = members.size() > Reachability.ALL_PATHS_MEMBERS_MAX;
+              boolean missedOnly = members.size() > BrokenPaths.ALL_PATHS_MEMBERS_MAX;
               return survey(List.of(), new PeerReport.Query(List.of(), missedOnly));
             })
-        .thenApply(replies -> Reachability.of(node.name(), replies));
+        .thenApply(replies -> BrokenPaths.reachability(context.name(), replies));
   }
 
   /// Asks all members at once. A member that is frozen or slow does not hold up the others.
-  CompletableFuture<Overview> overview() {
+  public CompletableFuture<Overview> overview() {
     return members().thenCompose(this::overview);
   }
 
@@ -69,10 +84,10 @@ record Surveyor(Node node) {
     Map<Member, CompletableFuture<MemberReport>> asked = new LinkedHashMap<>();
     for (Member member : members) {
       if (member.state().participates()) {
-        long sent = System.currentTimeMillis();
+        long sent = context.scheduler().currentMillis();
         asked.put(
             member,
-            node.messages()
+            messages
                 .request(
                     member.id().toString(), Reports.NAME, new byte[0], byte[].class, REPORT_MAX)
                 .thenApply(answer -> report(answer, sent, ahead)));
@@ -96,17 +111,18 @@ record Surveyor(Node node) {
                   .filter(member -> member.state() == MemberState.DEAD)
                   .forEach(member -> silent.putIfAbsent(member.name(), "it is dead"));
               return new Overview(
-                  node.name(), reports, silent, Conflicts.of(members, reports, ahead));
+                  context.name(), reports, silent, Conflicts.of(members, reports, ahead));
             });
   }
 
   /// @param sent when the member was asked
   /// @param ahead gets by how much its clock differs, if that is more than the way explains
-  private static MemberReport report(byte[] answer, long sent, Map<String, Long> ahead) {
+  private MemberReport report(byte[] answer, long sent, Map<String, Long> ahead) {
     try {
       Reports.Answer read = Codec.JSON_RECORDS.decode(answer, Reports.Answer.class);
       long clock = read.clockMillis();
-      long off = clock - Math.clamp(clock, sent, Math.max(sent, System.currentTimeMillis()));
+      long off =
+          clock - Math.clamp(clock, sent, Math.max(sent, context.scheduler().currentMillis()));
       if (Math.abs(off) > CLOCK_MILLIS_MAX) {
         ahead.put(read.report().name(), off);
       }
@@ -116,8 +132,8 @@ record Surveyor(Node node) {
     }
   }
 
-  /// @return fails with `NoSuchElementException` when this node knows one of them not
-  CompletableFuture<RoundTrip> roundTrip(String from, String to) {
+  /// @return fails with `NoSuchElementException` when this node does not know one of them
+  public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
     return members()
         .thenCompose(
             members -> {
@@ -129,7 +145,8 @@ record Surveyor(Node node) {
             });
   }
 
-  static RoundTrip roundTrip(Member from, Member to, List<Delivery.Surveyed.Reply> replies) {
+  private static RoundTrip roundTrip(
+      Member from, Member to, List<Delivery.Surveyed.Reply> replies) {
     Map<NodeId, Delivery.Surveyed.Reply> byId = new LinkedHashMap<>();
     replies.forEach(reply -> byId.put(reply.member().id(), reply));
     Delivery.Surveyed.Reply one = byId.get(from.id());
@@ -149,7 +166,8 @@ record Surveyor(Node node) {
 
   private CompletableFuture<List<Delivery.Surveyed.Reply>> survey(
       List<NodeId> asked, PeerReport.Query query) {
-    return node.command(ticket -> new Command.Survey(ticket, asked, query))
+    return context
+        .command(ticket -> new Command.Survey(ticket, asked, query))
         .thenApply(
             answer -> {
               Delivery.Surveyed surveyed = (Delivery.Surveyed) answer;
@@ -161,7 +179,8 @@ record Surveyor(Node node) {
   }
 
   private CompletableFuture<List<Member>> members() {
-    return node.command(Command.ListMembers::new)
+    return context
+        .command(Command.ListMembers::new)
         .thenApply(answer -> ((Delivery.Members) answer).members());
   }
 
@@ -172,7 +191,7 @@ record Surveyor(Node node) {
         .orElseThrow(
             () ->
                 new NoSuchElementException(
-                    node.name() + " does not know a member \"" + name + "\""));
+                    context.name() + " does not know a member \"" + name + "\""));
   }
 
   private static @Nullable Coordinate coordinate(Delivery.Surveyed.Reply reply) {

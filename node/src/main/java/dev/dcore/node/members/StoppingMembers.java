@@ -1,8 +1,13 @@
-package dev.dcore.node;
+package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Group;
+import dev.dcore.node.Messages;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,33 +17,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps a voter in the cluster while other members are in their orderly stop. When all nodes stop
 /// at once, idle voters would otherwise take the majority away from a node that has yet to
 /// acknowledge a job or to store a resource's state. Thread-safe.
-final class StoppingMembers {
+///
+/// It must be the last feature to [#release].
+public final class StoppingMembers implements Feature {
   /// The request whether a member's stop has begun and still needs the store: one byte if so.
-  static final String NAME = "dcore-stopping";
+  public static final String NAME = "dcore-stopping";
 
   /// A member that does not answer in this time delays the stop no longer.
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration POLL = Duration.ofMillis(100);
 
+  private final NodeContext context;
+  private final StoreFeature store;
   private final Messages messages;
   private final OrderlyStop stop;
   private volatile boolean finished;
 
-  StoppingMembers(Messages messages, OrderlyStop stop) {
+  public StoppingMembers(NodeContext context, StoreFeature store, Messages messages) {
+    this.context = context;
+    this.store = store;
     this.messages = messages;
-    this.stop = stop;
-    messages.onBeside(NAME, (_, _) -> new byte[stop.hasBegun() && !finished ? 1 : 0]);
+    this.stop = context.orderlyStop();
+    messages.onUnordered(NAME, (_, _) -> new byte[stop.hasBegun() && !finished ? 1 : 0]);
   }
 
   /// This node needs the store no more. A voter waits until the others can say the same, at most
   /// until the time for all stages of its own stop is over.
-  void finishAndAwait(@Nullable Group group) throws InterruptedException {
+  @Override
+  public void release(boolean workEnded) throws InterruptedException {
+    Group group = store.group().orElse(null);
     finished = true;
     try {
       if (group == null || stop.isOverdue() || !votes(group)) {
@@ -50,7 +62,7 @@ final class StoppingMembers {
           if (stop.isOverdue()) {
             return;
           }
-          Thread.sleep(POLL);
+          context.scheduler().sleep(POLL);
         }
       }
     } catch (ExecutionException | TimeoutException | IllegalStateException _) {
@@ -61,17 +73,13 @@ final class StoppingMembers {
   private boolean votes(Group group)
       throws InterruptedException, ExecutionException, TimeoutException {
     var raft = group.status().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).raft();
-    return messages.node().members().stream()
+    return context.members().stream()
         .limit(1)
         .anyMatch(self -> raft.configuration().all().contains(self.id()));
   }
 
   private List<NodeId> others() {
-    return messages.node().members().stream()
-        .skip(1)
-        .filter(Member::alive)
-        .map(Member::id)
-        .toList();
+    return context.members().stream().skip(1).filter(Member::alive).map(Member::id).toList();
   }
 
   private List<NodeId> stopping(List<NodeId> members) throws InterruptedException {

@@ -1,0 +1,95 @@
+package dev.dcore.node.admin;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.Request;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeHealth;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
+import dev.dcore.node.diagnostics.DiagnosticsApi.HealthInfo;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.AgentStatus;
+import dev.dcore.node.members.MembersApi.Leaving;
+import dev.dcore.node.monitoring.AgentMetrics;
+import dev.dcore.node.monitoring.Health;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Serves the operations that concern a node as a whole, and so belong to no feature: its status,
+/// health, metrics and stop.
+final class NodeRoutes {
+  private final Node node;
+
+  NodeRoutes(Node node, Routes routes) {
+    this.node = node;
+    Server members = routes.server("members");
+    members.serve(MembersApi.STATUS, _ -> status(routes.facts()));
+    members.respond(MembersApi.LEAVE, (_, _) -> leave());
+    Server diagnostics = routes.server("diagnostics");
+    diagnostics.respond(DiagnosticsApi.METRICS, (_, request) -> metrics(routes.metrics(), request));
+    probe(diagnostics, DiagnosticsApi.LIVE, Health::live);
+    probe(diagnostics, DiagnosticsApi.READY, Health::ready);
+    probe(diagnostics, DiagnosticsApi.STARTUP, Health::started);
+  }
+
+  private AgentStatus status(AgentFacts facts) {
+    List<Member> members = node.members();
+    Member self = members.getFirst();
+    // A node that stops has none.
+    Optional<NodeHealth> health =
+        node.health().thenApply(Optional::of).exceptionally(_ -> Optional.empty()).join();
+    return new AgentStatus(
+        facts,
+        self.id().toString(),
+        MembersApi.label(node.phase()),
+        Json.orNull(node.phaseDetail()),
+        self.incarnation(),
+        members.stream().filter(Member::alive).count(),
+        node.protocol(),
+        node.credentials().flatMap(_ -> node.security().rejection()).orElse(null),
+        node.refused(),
+        health.map(NodeHealth::viewAgreement).orElse(null),
+        health.map(NodeHealth::localHealth).orElse(null));
+  }
+
+  private Answer leave() {
+    // Only after the answer: what ends the process waits for this.
+    return MembersApi.LEAVE
+        .answer(new Leaving(node.name()))
+        .then(
+            () -> {
+              var _ = node.leave();
+            });
+  }
+
+  private static Answer metrics(AgentMetrics metrics, Request request) {
+    String accepted = request.header("Accept");
+    String type =
+        accepted != null && accepted.contains("application/openmetrics-text")
+            ? AgentMetrics.OPEN_METRICS
+            : AgentMetrics.TEXT;
+    return Answer.of(200, type, metrics.scrape(type).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void probe(
+      Server server, Endpoint<None, HealthInfo> endpoint, Function<Node, Health> check) {
+    server.respond(
+        endpoint,
+        (_, _) -> {
+          List<String> reasons = check.apply(node).reasons();
+          return reasons.isEmpty()
+              ? endpoint.answer(new HealthInfo(true, reasons, null, null))
+              : endpoint.answer(
+                  503,
+                  new HealthInfo(
+                      false, reasons, String.join("; ", reasons), ErrorCode.UNAVAILABLE.name()));
+        });
+  }
+}

@@ -1,0 +1,258 @@
+package dev.dcore.node.chaos;
+
+import dev.dcore.io.runtime.Faults;
+import dev.dcore.kernel.chaos.Fault;
+import dev.dcore.kernel.chaos.Majority;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.identity.Incarnation;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Chaos;
+import dev.dcore.node.Chaos.Begun;
+import dev.dcore.node.Group;
+import dev.dcore.node.Messages;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.store.StoreFeature;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// Injects faults at this node, and tells the other members to do their part. The methods of the
+/// same names in [Chaos] have the contracts. Thread-safe.
+public final class ChaosFeature implements Feature, Served {
+  /// People forget a fault that lasts longer.
+  private static final Duration LASTS_MAX = Duration.ofHours(1);
+
+  private static final String NAME = "dcore-chaos";
+  private static final String HEAL = "heal";
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+  private final NodeContext context;
+  private final StoreFeature store;
+  private final Messages messages;
+  private final @Nullable Faults faults;
+
+  /// Boot numbers of members whose replica stopped with their disk: it stays so until the member
+  /// starts again.
+  private final Map<String, Long> broken = new ConcurrentHashMap<>();
+
+  /// @param faults null when the node was started without chaos
+  public ChaosFeature(
+      NodeContext context, StoreFeature store, Messages messages, @Nullable Faults faults) {
+    this.context = context;
+    this.store = store;
+    this.messages = messages;
+    this.faults = faults;
+    if (faults != null) {
+      messages.onUnordered(
+          NAME, (body, _) -> onOrder(faults, new String(body, StandardCharsets.UTF_8)));
+    }
+  }
+
+  @Override
+  public void serve(Server server) {
+    new ChaosRoutes(context.name(), this).serve(server);
+  }
+
+  @Override
+  public void closing() {
+    if (faults != null) {
+      faults.heal(); // A paused node cannot leave.
+    }
+  }
+
+  public boolean enabled() {
+    return faults != null;
+  }
+
+  public List<Faults.Active> active() {
+    return faults == null ? List.of() : faults.active();
+  }
+
+  public Begun begin(Fault fault, Duration lasts) throws InterruptedException {
+    Faults own = own();
+    requireTime(lasts);
+    requireKnown(fault);
+    requireRunning(fault.victim());
+    remember(fault);
+    String id = HexFormat.of().toHexDigits(context.scheduler().random().nextInt());
+    List<String> missing = broadcast(id + " " + lasts.toMillis() + " " + fault);
+    context.scheduler().sleep(Faults.SOON); // The others begin now.
+    own.begin(id, fault, lasts);
+    return new Begun(id, missing);
+  }
+
+  private void remember(Fault fault) {
+    if (fault instanceof Fault.FailingDisk) {
+      context.members().stream()
+          .filter(member -> member.name().equals(fault.victim()))
+          .forEach(member -> broken.put(member.name(), Incarnation.boot(member.incarnation())));
+    }
+  }
+
+  public void join(String id, Fault fault, Duration lasts) {
+    requireTime(lasts);
+    own().begin(id, fault, lasts);
+  }
+
+  public List<String> heal() throws InterruptedException {
+    own().heal(); // First, so that the others can be reached.
+    return broadcast(HEAL);
+  }
+
+  public void healAlone() {
+    own().heal();
+  }
+
+  public void killBy(Runnable how) {
+    own().killBy(how);
+  }
+
+  public boolean takesMajority(Fault another) throws InterruptedException {
+    Group group = store.group().orElse(null);
+    if (group == null) {
+      return false;
+    }
+    List<Fault> now = active().stream().map(Faults.Active::fault).toList();
+    Map<NodeId, String> names = new TreeMap<>();
+    Set<String> gone = new TreeSet<>();
+    Set<String> doubtful = new TreeSet<>();
+    for (Member member : context.members()) {
+      names.put(member.id(), member.name());
+      // One that is cut off from here may be well.
+      boolean dead = !member.alive() && Majority.hearEachOther(context.name(), member.name(), now);
+      long boot = Incarnation.boot(member.incarnation());
+      if (member.state() == MemberState.LEFT || broken.getOrDefault(member.name(), -1L) == boot) {
+        gone.add(member.name());
+      } else if (dead) {
+        doubtful.add(member.name());
+      }
+    }
+    List<String> voters = new ArrayList<>();
+    for (NodeId id : voters(group)) {
+      String name = names.getOrDefault(id, id.toString());
+      voters.add(name);
+      if (!names.containsKey(id)) {
+        gone.add(name);
+      }
+    }
+    return Majority.mayBeLost(voters, gone, doubtful, now, another);
+  }
+
+  private static List<NodeId> voters(Group group) throws InterruptedException {
+    try {
+      return group
+          .status()
+          .get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+          .raft()
+          .configuration()
+          .all();
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IllegalStateException("this node does not know the voters now", e);
+    }
+  }
+
+  private Faults own() {
+    Faults own = faults;
+    if (own == null) {
+      throw new IllegalStateException(
+          context.name()
+              + " takes part in no chaos: start it with `dcore agent --chaos` or"
+              + " NodeBuilder.chaos(true)");
+    }
+    return own;
+  }
+
+  private static void requireTime(Duration lasts) {
+    if (!lasts.isPositive() || lasts.compareTo(LASTS_MAX) > 0) {
+      throw new IllegalArgumentException("a fault lasts up to " + LASTS_MAX.toHours() + " hour");
+    }
+  }
+
+  /// A dead member would take no part, and be listed with a fault all the same. One that is cut off
+  /// or paused only seems dead.
+  private void requireRunning(String victim) {
+    List<Fault> now = active().stream().map(Faults.Active::fault).toList();
+    boolean dead =
+        context.members().stream()
+            .anyMatch(each -> each.name().equals(victim) && each.state() == MemberState.DEAD);
+    if (dead
+        && Majority.hearEachOther(context.name(), victim, now)
+        && now.stream().noneMatch(each -> each.victim().equals(victim))) {
+      throw new IllegalStateException(
+          victim + " does not run, or cannot be reached: start it with `dcore chaos restart`");
+    }
+  }
+
+  private void requireKnown(Fault fault) {
+    List<String> known = context.members().stream().map(Member::name).toList();
+    for (String name : fault.named()) {
+      if (!known.contains(name)) {
+        throw new IllegalArgumentException(
+            context.name()
+                + " knows no member \""
+                + name
+                + "\": there are "
+                + String.join(", ", known));
+      }
+    }
+  }
+
+  /// @return the names of those that did not answer
+  private List<String> broadcast(String order) throws InterruptedException {
+    Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
+    List<String> missing = new ArrayList<>();
+    for (Member member : context.members()) {
+      if (member.state() == MemberState.DEAD) {
+        missing.add(member.name()); // It may be paused, or cut off.
+      } else if (member.state().participates() && !member.name().equals(context.name())) {
+        asked.put(
+            member.name(),
+            messages.request(
+                member.id().toString(),
+                NAME,
+                order.getBytes(StandardCharsets.UTF_8),
+                byte[].class,
+                ANSWER_MAX));
+      }
+    }
+    for (var each : asked.entrySet()) {
+      try {
+        byte[] _ = each.getValue().get();
+      } catch (ExecutionException _) {
+        missing.add(each.getKey());
+      }
+    }
+    return missing;
+  }
+
+  /// Carries out the order of another member: `heal`, or `ID MILLIS FAULT`.
+  private byte[] onOrder(Faults own, String order) {
+    if (order.equals(HEAL)) {
+      own.heal();
+    } else {
+      String[] parts = order.split(" ", 3);
+      Duration lasts = Duration.ofMillis(Long.parseLong(parts[1]));
+      requireTime(lasts);
+      Fault fault = Fault.parse(parts[2]);
+      remember(fault);
+      own.beginSoon(parts[0], fault, lasts);
+    }
+    return new byte[0];
+  }
+}

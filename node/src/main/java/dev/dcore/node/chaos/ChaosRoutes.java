@@ -1,0 +1,60 @@
+package dev.dcore.node.chaos;
+
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.chaos.Fault;
+import dev.dcore.node.Chaos;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.chaos.ChaosApi.ActiveFault;
+import dev.dcore.node.chaos.ChaosApi.ActiveFaults;
+import dev.dcore.node.chaos.ChaosApi.Heal;
+import dev.dcore.node.chaos.ChaosApi.Healed;
+import dev.dcore.node.chaos.ChaosApi.Inject;
+import dev.dcore.node.chaos.ChaosApi.Injected;
+import java.util.List;
+
+/// Serves [ChaosApi].
+record ChaosRoutes(String name, ChaosFeature chaos) {
+  void serve(Server server) {
+    server.serve(ChaosApi.LIST, _ -> list());
+    server.serve(ChaosApi.INJECT, asked -> inject(asked));
+    server.serve(ChaosApi.HEAL, asked -> heal(asked));
+  }
+
+  private ActiveFaults list() {
+    return new ActiveFaults(
+        name, chaos.enabled(), chaos.active().stream().map(ActiveFault::of).toList());
+  }
+
+  private Injected inject(Inject asked) throws RequestRefused, InterruptedException {
+    Fault fault = Fault.parse(asked.fault());
+    String id = asked.id();
+    try {
+      if (id != null) {
+        chaos.join(id, fault, asked.lasts());
+        return new Injected(id, fault.toString(), asked.lasts(), List.of());
+      }
+      if (chaos.enabled() && !asked.force() && chaos.takesMajority(fault)) {
+        throw new RequestRefused(
+            409,
+            "the voters of the store would have no majority, so nothing could be written: add"
+                + " --force to do it all the same");
+      }
+      Chaos.Begun begun = chaos.begin(fault, asked.lasts());
+      return new Injected(begun.id(), fault.toString(), asked.lasts(), begun.missing());
+    } catch (IllegalStateException e) {
+      throw new RequestRefused(409, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Healed heal(Heal asked) throws RequestRefused, InterruptedException {
+    try {
+      if (asked.alone()) {
+        chaos.healAlone();
+        return new Healed(name, List.of());
+      }
+      return new Healed(name, chaos.heal());
+    } catch (IllegalStateException e) {
+      throw new RequestRefused(409, String.valueOf(e.getMessage()));
+    }
+  }
+}

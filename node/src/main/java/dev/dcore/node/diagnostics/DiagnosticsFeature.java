@@ -1,0 +1,69 @@
+package dev.dcore.node.diagnostics;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.node.admin.AgentLog;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.diagnostics.DiagnosticsApi.LogLine;
+import dev.dcore.node.diagnostics.DiagnosticsApi.ReadLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Serves the agent's log and its process. Metrics and health concern the whole node, so the admin
+/// server serves those itself.
+public final class DiagnosticsFeature implements Feature, Served {
+  private final NodeContext context;
+
+  public DiagnosticsFeature(NodeContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.serve(DiagnosticsApi.LOG, asked -> past(asked));
+    server.stream(
+        DiagnosticsApi.FOLLOW_LOG,
+        this::open,
+        DiagnosticsFeature::firstLines,
+        (AgentLog.Entry entry) -> new LogLine(null, entry));
+    server.respond(DiagnosticsApi.PROCESS, (_, _) -> process());
+  }
+
+  private List<AgentLog.Entry> past(ReadLog asked) throws IOException {
+    try (AgentLog log = open(asked)) {
+      return log.past();
+    }
+  }
+
+  private AgentLog open(ReadLog asked) {
+    Duration age = asked.since();
+    Instant since = age == null ? Instant.EPOCH : context.scheduler().now().minus(age);
+    return new AgentLog(
+        context.dataDirectory(), new AgentLog.Wanted(asked.lines(), asked.level(), since));
+  }
+
+  /// The number of old entries comes first, so that a reader of several logs can merge them.
+  private static List<LogLine> firstLines(AgentLog log) {
+    try {
+      List<AgentLog.Entry> past = log.past();
+      List<LogLine> lines = new ArrayList<>();
+      lines.add(new LogLine(past.size(), null));
+      past.forEach(entry -> lines.add(new LogLine(null, entry)));
+      return lines;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Answer process() {
+    String text = new ProcessDump(context.dataDirectory()).text();
+    return Answer.of(200, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,74 @@
+package dev.dcore.node.members;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.swim.Evidence;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.Explanation;
+import dev.dcore.node.Explanation.Step;
+import dev.dcore.node.context.NodeContext;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Turns the kernel's evidence about a member into an [Explanation].
+final class Explainer {
+  private Explainer() {}
+
+  /// Blocks while the accuser is asked for its record.
+  ///
+  /// @return empty when the node knows no such member
+  static Optional<Explanation> explain(NodeContext context, String member) {
+    Delivery answer = context.command(ticket -> new Command.Explain(ticket, member)).join();
+    Delivery.Explained explained = (Delivery.Explained) answer;
+    Instant now = context.scheduler().now();
+    Evidence own = explained.own();
+    if (own == null) {
+      return context.members().stream()
+          .limit(1)
+          .filter(self -> self.name().equals(member) || self.id().toString().equals(member))
+          .map(self -> ofSelf(self, now))
+          .findFirst();
+    }
+    Evidence accuser = explained.accuser();
+    return Optional.of(
+        new Explanation(
+            own.name(),
+            own.target().toString(),
+            own.state(),
+            own.incarnation(),
+            context.name(),
+            now,
+            steps(now, own),
+            own.accuserName(),
+            accuser == null ? null : steps(now, accuser),
+            explained.note()));
+  }
+
+  private static Explanation ofSelf(Member self, Instant now) {
+    return new Explanation(
+        self.name(),
+        self.id().toString(),
+        self.state(),
+        self.incarnation(),
+        self.name(),
+        now,
+        List.of(),
+        "",
+        null,
+        "a node has no evidence about itself; ask another one");
+  }
+
+  /// Turns ages into instants: two nodes' monotonic clocks cannot be compared.
+  private static List<Step> steps(Instant now, Evidence evidence) {
+    return evidence.steps().stream()
+        .map(
+            step ->
+                new Step(
+                    now.minusNanos(step.agoNanos()),
+                    step.kind().label(),
+                    step.via(),
+                    step.detail()))
+        .toList();
+  }
+}

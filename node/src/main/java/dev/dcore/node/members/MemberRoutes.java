@@ -1,0 +1,134 @@
+package dev.dcore.node.members;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.ChangeTags;
+import dev.dcore.node.members.MembersApi.Drained;
+import dev.dcore.node.members.MembersApi.EventSent;
+import dev.dcore.node.members.MembersApi.ForcedToLeave;
+import dev.dcore.node.members.MembersApi.Joining;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.MembersApi.SendEvent;
+import dev.dcore.node.members.MembersApi.Tags;
+import dev.dcore.node.members.MembersApi.Verdict;
+import dev.dcore.node.members.MembersApi.ViewInfo;
+import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
+import dev.dcore.node.members.NetworkApi.RoundTripInfo;
+import dev.dcore.node.members.NetworkApi.TopologyInfo;
+import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Serves [MembersApi] and [NetworkApi]. The status and the stop concern the whole node, so the
+/// admin server serves those two itself.
+public final class MemberRoutes {
+  private final NodeContext context;
+  private final MembersFeature members;
+
+  MemberRoutes(NodeContext context, MembersFeature members) {
+    this.context = context;
+    this.members = members;
+  }
+
+  void serve(Server server) {
+    server.serve(MembersApi.MEMBERS, _ -> MemberInfo.listOf(context.members()));
+    server.stream(MembersApi.CHANGES, _ -> context.memberChanges(), _ -> List.of(), Change::of);
+    server.serve(MembersApi.STABLE_VIEW, _ -> stableView());
+    server.serve(MembersApi.EXPLAIN, asked -> explain(asked.member()));
+    server.serve(MembersApi.FORCE_LEAVE, asked -> forceLeave(asked.member()));
+    server.serve(MembersApi.JOIN, asked -> join(asked.member()));
+    server.serve(MembersApi.DRAIN, asked -> drain(asked.on()));
+    server.serve(MembersApi.TAGS, _ -> new Tags(context.name(), members.tags()));
+    server.serve(MembersApi.CHANGE_TAGS, asked -> changeTags(asked));
+    server.serve(MembersApi.SEND_EVENT, asked -> sendEvent(asked));
+    Surveyor surveyor = members.surveyor();
+    server.serve(MembersApi.OVERVIEW, _ -> await(surveyor.overview()));
+    server.serve(NetworkApi.TOPOLOGY, _ -> TopologyInfo.of(await(surveyor.topology())));
+    server.serve(NetworkApi.REACHABILITY, _ -> ReachabilityInfo.of(await(surveyor.reachability())));
+    server.serve(
+        NetworkApi.ROUND_TRIP,
+        asked -> RoundTripInfo.of(await(surveyor.roundTrip(asked.from(), asked.to()))));
+  }
+
+  private ViewInfo stableView() throws RequestRefused {
+    StableView view =
+        context
+            .stableViews()
+            .latest()
+            .orElseThrow(() -> new RequestRefused(404, context.name() + " has no stable view yet"));
+    return ViewInfo.of(view, context.members());
+  }
+
+  private Verdict explain(String member) throws RequestRefused {
+    return Verdict.of(await(members.explain(member)).orElseThrow(() -> unknown(member)));
+  }
+
+  private ForcedToLeave forceLeave(String member) throws RequestRefused {
+    if (member.equals(context.name())) {
+      throw new RequestRefused(409, member + " cannot mark itself as left: use leave");
+    }
+    Member before = await(members.forceLeave(member)).orElseThrow(() -> unknown(member));
+    return new ForcedToLeave(MemberInfo.of(before), before.state().label());
+  }
+
+  private Joining join(String member) throws RequestRefused {
+    try {
+      return new Joining(
+          context.name(), members.join(member).stream().map(Address::toString).toList());
+    } catch (UnknownHostException _) {
+      throw new RequestRefused(409, "the host of \"" + member + "\" cannot be resolved");
+    }
+  }
+
+  /// Answers [MembersApi#DRAIN], also for a request that another agent forwards.
+  public Drained drain(boolean on) throws RequestRefused {
+    Phase phase = await(members.drain(on));
+    if (phase != (on ? Phase.DRAINING : Phase.UP)) {
+      throw new RequestRefused(
+          409,
+          context.name()
+              + " is "
+              + MembersApi.label(phase)
+              + ": only a node that is up can start draining, and only a draining node can go "
+              + "back to up");
+    }
+    return new Drained(context.name(), MembersApi.label(phase));
+  }
+
+  private Tags changeTags(ChangeTags asked) throws RequestRefused {
+    Map<String, String> set = new LinkedHashMap<>();
+    for (String pair : asked.set()) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new RequestRefused(400, "set must be KEY=VALUE, not \"" + pair + "\"");
+      }
+      set.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    try {
+      return new Tags(context.name(), members.changeTags(set, asked.delete()));
+    } catch (IllegalStateException e) {
+      throw new RequestRefused(503, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private EventSent sendEvent(SendEvent asked) throws RequestRefused {
+    String name = MemberName.require("an event's name", asked.name());
+    await(members.sendEvent(name, asked.payload(), asked.coalesced()));
+    return new EventSent(name, context.name());
+  }
+
+  /// The refusal of a name or id that this node does not know.
+  public RequestRefused unknown(String member) {
+    return new RequestRefused(404, context.name() + " does not know a member \"" + member + "\"");
+  }
+}

@@ -1,0 +1,165 @@
+package dev.dcore.node.members;
+
+import dev.dcore.io.runtime.SeedSources;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.ProtocolRange;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.EventRefused;
+import dev.dcore.node.Explanation;
+import dev.dcore.node.Messages;
+import dev.dcore.node.NodeHealth;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.store.StoreFeature;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// This node as a member: what it says of itself, and what it asks of the others. The methods of
+/// the same names in `Node` and `Cluster` have the contracts. Thread-safe.
+public final class MembersFeature implements Feature, Served {
+  private final NodeContext context;
+  private final Surveyor surveyor;
+  private final Reports reports;
+  private final List<SelfListener> listeners = new CopyOnWriteArrayList<>();
+  private final Object tagsLock = new Object();
+
+  /// Is called after this node has changed its tags, or has started or stopped draining.
+  @FunctionalInterface
+  public interface SelfListener {
+    void changed(Metadata tags, boolean draining);
+  }
+
+  public MembersFeature(NodeContext context, StoreFeature store, Messages messages) {
+    this.context = context;
+    this.surveyor = new Surveyor(context, messages);
+    this.reports = new Reports(context, store, messages);
+  }
+
+  @Override
+  public void serve(Server server) {
+    routes().serve(server);
+  }
+
+  public MemberRoutes routes() {
+    return new MemberRoutes(context, this);
+  }
+
+  public Surveyor surveyor() {
+    return surveyor;
+  }
+
+  public Reports reports() {
+    return reports;
+  }
+
+  public void onSelfChange(SelfListener listener) {
+    listeners.add(listener);
+  }
+
+  public Map<String, String> tags() {
+    List<Member> members = context.members();
+    if (members.isEmpty()) {
+      throw new IllegalStateException("the node is stopped");
+    }
+    return members.getFirst().metadata().asMap();
+  }
+
+  public void tags(Map<String, String> tags) {
+    Metadata metadata = Metadata.of(tags);
+    synchronized (tagsLock) {
+      if (!context.submit(new Command.SetMetadata(metadata))) {
+        throw context.isStopped()
+            ? new IllegalStateException("the node is stopped")
+            : new TooManyRequests();
+      }
+    }
+    changed(metadata, context.phase());
+  }
+
+  public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {
+    synchronized (tagsLock) {
+      Map<String, String> changed = tags();
+      delete.forEach(changed::remove);
+      changed.putAll(set);
+      tags(changed);
+      return changed;
+    }
+  }
+
+  public CompletableFuture<Phase> drain(boolean on) {
+    return context
+        .command(ticket -> new Command.Drain(ticket, on))
+        .thenApplyAsync(
+            answer -> {
+              Phase phase = ((Delivery.Drained) answer).phase();
+              changed(Metadata.of(tags()), phase);
+              return phase;
+            },
+            context.scheduler());
+  }
+
+  private void changed(Metadata tags, Phase phase) {
+    listeners.forEach(listener -> listener.changed(tags, phase == Phase.DRAINING));
+  }
+
+  public List<Address> join(String member) throws UnknownHostException {
+    return SeedSources.resolve(Address.parse(member)).stream()
+        .filter(each -> context.submit(new Command.Join(each)))
+        .toList();
+  }
+
+  public CompletableFuture<Optional<Member>> forceLeave(String member) {
+    return context
+        .command(ticket -> new Command.ForceLeave(ticket, member))
+        .thenApply(answer -> Optional.ofNullable(((Delivery.ForcedToLeave) answer).before()));
+  }
+
+  public CompletableFuture<Optional<Explanation>> explain(String member) {
+    return context.scheduler().supply(() -> Explainer.explain(context, member));
+  }
+
+  public CompletableFuture<NodeHealth> health() {
+    return context
+        .command(Command.AskHealth::new)
+        .thenApply(
+            answer -> {
+              Delivery.Health health = (Delivery.Health) answer;
+              return new NodeHealth(health.viewAgreement(), health.localHealth());
+            });
+  }
+
+  public int protocol() {
+    return ProtocolRange.spokenBy(
+        context.members().stream()
+            .filter(member -> member.state().participates())
+            .map(Member::protocol)
+            .toList());
+  }
+
+  /// @param payload is not copied
+  public CompletableFuture<Void> sendEvent(String name, byte[] payload, boolean coalesced) {
+    return context
+        .command(ticket -> new Command.SendEvent(ticket, name, payload, coalesced))
+        .thenAccept(
+            answer -> {
+              String refused = ((Delivery.EventSent) answer).refused();
+              if (!refused.isEmpty()) {
+                throw new CompletionException(new EventRefused(ErrorCode.LIMIT_EXCEEDED, refused));
+              }
+            });
+  }
+}
