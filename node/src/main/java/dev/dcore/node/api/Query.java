@@ -101,13 +101,18 @@ final class Query {
   /// The body of a request; empty if it has none.
   static byte[] body(Object request) {
     for (Part part : Shape.of(request.getClass()).parts) {
-      Object value = part.bodyBytesMax > 0 ? part.of(request) : null;
-      if (value instanceof byte[] bytes) {
-        return bytes;
-      } else if (value instanceof String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-      } else if (value instanceof Record record) {
-        return ((Answer.Whole) Routes.json(Json.object(record)).content()).bytes();
+      Object value = part.bodyBytesMax > 0 || isNested(part) ? part.of(request) : null;
+      byte[] body =
+          switch (value) {
+            case byte[] bytes -> bytes;
+            case String text -> text.getBytes(StandardCharsets.UTF_8);
+            case Record nested when isNested(part) -> body(nested);
+            case Record record ->
+                ((Answer.Whole) Routes.json(Json.object(record)).content()).bytes();
+            case null, default -> new byte[0];
+          };
+      if (body.length > 0) {
+        return body;
       }
     }
     return new byte[0];
