@@ -11,7 +11,11 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Trust;
-import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.None;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.remote.Failover;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -84,6 +88,38 @@ public final class AgentOptions {
 
   public Path directory() {
     return directory.path();
+  }
+
+  /// Calls any agent, as [#ask(AdminClient, Question)] does.
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return call(any(), endpoint, request);
+  }
+
+  public <A> A call(Endpoint<None, A> endpoint) throws CommandFailed, InterruptedException {
+    return call(endpoint, None.NONE);
+  }
+
+  public static <Q, A> A call(AdminClient agent, Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return ask(agent, asked -> Caller.of(asked).call(endpoint, request));
+  }
+
+  /// Calls the agent of [#ofStore], as [#askStore(Question)] does.
+  public <Q, A> A callStore(Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return callStore(ofStore(""), endpoint, request);
+  }
+
+  /// As [#callStore(Endpoint, Object)], of [#ofKeys].
+  public <Q, A> A callKeys(Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return callStore(ofKeys(""), endpoint, request);
+  }
+
+  public static <Q, A> A callStore(AdminClient agent, Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return askStore(agent, asked -> Caller.of(asked).call(endpoint, request));
   }
 
   /// Asks this agent. An error of it or of the connection becomes one sentence.
@@ -195,33 +231,15 @@ public final class AgentOptions {
         : ofStore(lastChoice);
   }
 
-  /// A client with failover among the agents that share the store of [#ofStore]; to be closed.
-  public DcoreClient store() throws CommandFailed {
-    return client(this::ofStore);
+  /// Failover among the agents that share the store of [#ofStore]; to be closed. It looks for them
+  /// at its first call, whose failure then has the [CommandFailed] among its causes.
+  public Failover storeFailover() {
+    return new Failover(List.of(), this::withStore, Scheduler.SYSTEM);
   }
 
-  /// As [#store], for [#ofKeys].
-  public DcoreClient keys() throws CommandFailed {
-    return client(this::ofKeys);
-  }
-
-  private interface Choice {
-    AdminClient of(String lastChoice) throws CommandFailed;
-  }
-
-  private DcoreClient client(Choice choice) throws CommandFailed {
+  private List<AdminClient> withStore() throws IOException {
     try {
-      return DcoreClient.of(() -> chosenFirst(choice));
-    } catch (IOException e) {
-      throw e.getCause() instanceof CommandFailed failed
-          ? failed
-          : new CommandFailed(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private List<AdminClient> chosenFirst(Choice choice) throws IOException {
-    try {
-      AdminClient chosen = choice.of("");
+      AdminClient chosen = ofStore("");
       return meanOne() ? List.of(chosen) : first(chosen);
     } catch (CommandFailed e) {
       throw new IOException(e.getMessage(), e);
@@ -401,7 +419,7 @@ public final class AgentOptions {
   public AdminClient named(String named) throws CommandFailed {
     AdminClient client = named.indexOf(':') >= 0 ? atAddress(named) : ofName(named);
     try {
-      client.within(Failover.LAST_GREETING_TIMEOUT).get("/v1/status");
+      var _ = Caller.of(client.within(Failover.LAST_GREETING_TIMEOUT)).call(MembersApi.STATUS);
       return client;
     } catch (AdminClient.Refused e) {
       throw new CommandFailed("the agent " + named + " refuses: " + e.getMessage(), e);

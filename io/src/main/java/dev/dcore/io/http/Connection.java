@@ -1,6 +1,7 @@
 package dev.dcore.io.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -67,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   // Of the request in flight.
   private boolean bodyEnded = true;
   private @Nullable Wanted wanted;
+  private @Nullable BodyParts parts;
   private @Nullable Thread streamer;
   private @Nullable Runnable watcher;
   private boolean withdraws;
@@ -160,6 +162,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
     advance();
   }
 
+  /// Passes the body of the request under way on as it arrives, also while the answer is written.
+  void read(BodyParts into) {
+    if (state == State.SERVING || state == State.STREAMING) {
+      parts = into;
+      advance();
+    } else {
+      into.breakOff();
+    }
+  }
+
+  private void endParts() {
+    if (parts != null) {
+      parts.breakOff();
+      parts = null;
+    }
+  }
+
   /// The answer goes on for as long as the client listens.
   ///
   /// @param by interrupted when it does not any more
@@ -214,6 +233,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void answered(boolean keep) {
     streamer = null;
     watcher = null;
+    endParts();
     while (!bodyEnded && !unread.isEmpty()) {
       release(unread.remove());
     }
@@ -278,19 +298,34 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /// Takes what has come as far as it is wanted now, and asks for more if that was too little.
-  private void advance() {
-    while (!unread.isEmpty() && (state != State.SERVING || wanted != null)) {
+  void advance() {
+    while (!unread.isEmpty() && (state != State.SERVING || wanted != null || parts != null)) {
       HttpObject next = unread.remove();
       Wanted body = wanted;
       if (state == State.WAITING && next instanceof HttpRequest head) {
         onRequest(head);
       } else if (body != null && next instanceof HttpContent content) {
         onContent(body, content);
+      } else if (parts != null && next instanceof HttpContent content) {
+        onPart(parts, content);
       } else {
         release(next);
       }
     }
-    channel.config().setAutoRead(state != State.SERVING || wanted != null || watcher != null);
+    boolean more = state != State.SERVING || wanted != null || watcher != null;
+    channel.config().setAutoRead(parts == null ? more : !parts.isFull());
+  }
+
+  private void onPart(BodyParts into, HttpContent content) {
+    boolean last = content instanceof LastHttpContent;
+    boolean whole = content.decoderResult().isSuccess();
+    if (whole) {
+      into.add(ByteBufUtil.getBytes(content.content()), last);
+    }
+    if (last || !whole) {
+      endParts();
+    }
+    release(content);
   }
 
   private void onRequest(HttpRequest head) {
@@ -361,6 +396,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     state = State.ENDING;
     unread.forEach(ReferenceCountUtil::release);
     unread.clear();
+    endParts();
     tellWatcher();
     Wanted body = wanted;
     if (body != null) {

@@ -53,6 +53,9 @@ final class Exchange implements Runnable {
   private final AnswerRoom.Holder answerRoom;
   private boolean bodyRead;
 
+  /// Confined to the thread that reads the body in parts.
+  private @Nullable BodyParts parts;
+
   /// The header `Allow` of a refusal, or empty.
   private String allowed = "";
 
@@ -200,6 +203,15 @@ final class Exchange implements Runnable {
       }
       throw new IOException("the body did not arrive", e);
     }
+  }
+
+  byte[] bodyPart() throws IOException, InterruptedException {
+    if (parts == null) {
+      BodyParts begun = new BodyParts(() -> port.later(connection::advance));
+      port.later(() -> connection.read(begun));
+      parts = begun;
+    }
+    return parts.take(port.limits().stallWait());
   }
 
   void onAbandoned(boolean waits, Runnable action) {

@@ -176,6 +176,29 @@ public record AdminClient(
     }
   }
 
+  /// Begins a `POST` whose body and answer both flow in chunks, for as long as the caller likes.
+  ///
+  /// @return when the agent has accepted it; the answer's first chunk is read next
+  public Socket openChunked(String path) throws IOException {
+    Socket socket = connect();
+    try {
+      socket.setTcpNoDelay(true);
+      String request =
+          "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nTransfer-Encoding: chunked\r\n\r\n"
+              .formatted(path, address, token);
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      Head head = head(socket.getInputStream());
+      if (!head.isOk()) {
+        throw refused(head, text(socket.getInputStream(), head));
+      }
+      socket.setSoTimeout(0);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
   /// Opens a stream of events.
   public Events stream(String path, @Nullable Object... parameters) throws IOException {
     Socket socket = connect();

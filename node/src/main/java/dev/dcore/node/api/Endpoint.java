@@ -57,6 +57,7 @@ public final class Endpoint<Q, A> {
   private Open open = Open.NOBODY;
   private boolean idempotent;
   private boolean whileLeaving;
+  private boolean bodyStreamed;
 
   private Endpoint(String method, String path, String summary) {
     int brace = path.indexOf('{');
@@ -146,6 +147,12 @@ public final class Endpoint<Q, A> {
     return this;
   }
 
+  /// The handler reads the body as it arrives, by `Request.bodyPart`.
+  public Endpoint<Q, A> streamsBody() {
+    bodyStreamed = true;
+    return this;
+  }
+
   /// Needs no token.
   public Endpoint<Q, A> open() {
     open = Open.EVERYBODY;
@@ -188,6 +195,10 @@ public final class Endpoint<Q, A> {
 
   public boolean isIdempotent() {
     return idempotent;
+  }
+
+  public boolean isBodyStreamed() {
+    return bodyStreamed;
   }
 
   public boolean isServedWhileLeaving() {

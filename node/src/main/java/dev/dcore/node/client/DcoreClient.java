@@ -1,5 +1,6 @@
 package dev.dcore.node.client;
 
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.NamedRules;
@@ -18,6 +19,8 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.RemoteSubscriber;
 import dev.dcore.node.remote.Failover;
+import dev.dcore.node.remote.Remote;
+import dev.dcore.node.remote.RemoteKvStore;
 import dev.dcore.node.topics.TopicFollower;
 import dev.dcore.node.topics.remote.AgentTopic;
 import java.io.IOException;
@@ -50,7 +53,9 @@ import org.slf4j.LoggerFactory;
 public final class DcoreClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreClient.class);
 
-  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
+  /// For locks and elections, which have to go on with another agent while their session lasts.
+  private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration SLACK = Duration.ofSeconds(5);
   private static final int PAGE = 1_000;
 
@@ -73,21 +78,25 @@ public final class DcoreClient implements AutoCloseable {
     List<AdminClient> agents() throws IOException;
   }
 
+  private final Remote remote;
   private final Failover failover;
   private final Codec codec;
   private final Duration storeTimeout;
 
-  private DcoreClient(Failover failover, Codec codec, Duration storeTimeout) {
-    this.failover = failover;
+  private DcoreClient(Remote remote, Codec codec, Duration storeTimeout) {
+    this.remote = remote;
+    this.failover = remote.failover();
     this.codec = codec;
     this.storeTimeout = storeTimeout;
   }
 
-  private DcoreClient(List<AdminClient> agents, Directory directory) {
-    this(
-        new Failover(agents, directory::agents, Scheduler.SYSTEM),
-        Codec.JSON_RECORDS,
-        STORE_TIMEOUT);
+  private static DcoreClient of(List<AdminClient> agents, Directory directory) {
+    if (agents.isEmpty()) {
+      throw new IllegalArgumentException("name at least one agent");
+    }
+    Failover failover = new Failover(agents, directory::agents, Scheduler.SYSTEM);
+    return new DcoreClient(
+        new Remote(failover, Scheduler.SYSTEM), Codec.JSON_RECORDS, Remote.TIMEOUT);
   }
 
   /// A client of the agents that `dcore up` started, or of the one with this data directory.
@@ -138,7 +147,7 @@ public final class DcoreClient implements AutoCloseable {
   ///
   /// @throws IOException when there are none now
   public static DcoreClient of(Directory directory) throws IOException {
-    return new DcoreClient(directory.agents(), directory);
+    return of(directory.agents(), directory);
   }
 
   private static DcoreClient connect(@Nullable Trust trust, List<Agent> agents) {
@@ -146,18 +155,18 @@ public final class DcoreClient implements AutoCloseable {
     for (Agent each : agents) {
       all.add(new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
     }
-    return new DcoreClient(all, () -> all);
+    return of(all, () -> all);
   }
 
   /// The same client with the codec of the nodes' programs.
   public DcoreClient withCodec(Codec other) {
-    return new DcoreClient(failover, other, storeTimeout);
+    return new DcoreClient(remote, other, storeTimeout);
   }
 
   /// The same client, which waits so long for an agent's answer about the store before it asks the
   /// next: 30 s unless given, since a store that opens replays its log first.
   public DcoreClient within(Duration longest) {
-    return new DcoreClient(failover, codec, longest);
+    return new DcoreClient(remote, codec, longest);
   }
 
   // ------------------------------------------------------------------------------ keys and values
@@ -218,14 +227,14 @@ public final class DcoreClient implements AutoCloseable {
   ///
   /// @param name of this program, which others see; unlike that of any other
   public LinearizableStore coordination(String name) throws ClientFailed {
-    return new LinearizableStore(new ClientStore(this), name);
+    return new LinearizableStore(connectKeys(), name);
   }
 
   /// The configuration that this program shares with the members and with other clients.
   ///
   /// @param name as for [#coordination]
   public Configuration configuration(String name) throws ClientFailed {
-    return new Configuration(new ClientStore(this), name);
+    return new Configuration(connectKeys(), name);
   }
 
   // ------------------------------------------------------------------------------------- messages
@@ -366,19 +375,30 @@ public final class DcoreClient implements AutoCloseable {
   /// Closes the connections of this client, and of those that [#withCodec] and [#within] made.
   @Override
   public void close() {
-    failover.close();
+    remote.close();
+  }
+
+  private KvStore connectKeys() throws ClientFailed {
+    RemoteKvStore keys = remote.connect(SESSION_TIMEOUT);
+    try {
+      var _ = keys.describe();
+      return keys;
+    } catch (IOException e) {
+      keys.close();
+      throw failed(e);
+    }
   }
 
   <T> T ask(boolean idempotent, Duration timeout, Failover.Attempt<T> attempt) throws ClientFailed {
     try {
       return failover.ask(idempotent, timeout, attempt);
     } catch (IOException e) {
-      throw new ClientFailed(ErrorCode.of(e), String.valueOf(e.getMessage()), e);
+      throw failed(e);
     }
   }
 
-  void leaveAgent() {
-    failover.leave();
+  private static ClientFailed failed(IOException e) {
+    return new ClientFailed(ErrorCode.of(e), String.valueOf(e.getMessage()), e);
   }
 
   private byte[] encode(Object message) throws ClientFailed {

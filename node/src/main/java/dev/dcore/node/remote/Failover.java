@@ -4,16 +4,23 @@ import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
 import dev.dcore.node.admin.AdminConnections;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.AgentStatus;
+import dev.dcore.node.remote.RemoteApi.Describe;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,15 +63,27 @@ public final class Failover implements AutoCloseable {
   }
 
   /// The known agents, and the index of the one that is asked first.
-  private record Choice(List<AdminClient> agents, int index) {
+  ///
+  /// @param drained the agent that was left for this one because it drains
+  private record Choice(List<AdminClient> agents, int index, @Nullable Address drained) {
+    Choice(List<AdminClient> agents) {
+      this(List.copyOf(agents), 0, null);
+    }
+
     AdminClient agent() {
       return agents.get(index);
     }
 
+    boolean isAt(AdminClient other) {
+      return !agents.isEmpty() && agent().address().equals(other.address());
+    }
+
     Choice next() {
-      return new Choice(agents, (index + 1) % agents.size());
+      return agents.isEmpty() ? this : new Choice(agents, (index + 1) % agents.size(), null);
     }
   }
+
+  private record Policy(boolean idempotent, BooleanSupplier withdrawn) {}
 
   private final Directory directory;
   private final Scheduler scheduler;
@@ -73,15 +92,12 @@ public final class Failover implements AutoCloseable {
   private volatile Choice choice;
   private volatile boolean closed;
 
-  /// @param agents at least one; the first is asked first
+  /// @param agents known now, perhaps none; the first is asked first
   /// @param directory asked when none of the known agents answers
   public Failover(List<AdminClient> agents, Directory directory, Scheduler scheduler) {
-    if (agents.isEmpty()) {
-      throw new IllegalArgumentException("name at least one agent");
-    }
     this.directory = directory;
     this.scheduler = scheduler;
-    this.choice = new Choice(List.copyOf(agents), 0);
+    this.choice = new Choice(agents);
     this.drainCheckedNanos = new AtomicLong(scheduler.nanoTime() - DRAIN_CHECK.toNanos());
   }
 
@@ -93,8 +109,8 @@ public final class Failover implements AutoCloseable {
   public static Optional<AdminClient> choose(List<AdminClient> agents) throws Refused {
     AdminClient outside = null;
     for (AdminClient agent : agents) {
-      JsonObject status = greet(agent, GREETING_TIMEOUT);
-      if (status != null && isOutside(status)) {
+      AgentStatus status = greet(agent, GREETING_TIMEOUT);
+      if (status != null && status.isOutside()) {
         outside = agent;
       } else if (status != null) {
         return Optional.of(agent);
@@ -107,15 +123,10 @@ public final class Failover implements AutoCloseable {
     return greet(first, LAST_GREETING_TIMEOUT) == null ? Optional.empty() : Optional.of(first);
   }
 
-  private static boolean isOutside(JsonObject status) {
-    Object phase = status.get("phase");
-    return "leaving".equals(phase) || "down".equals(phase) || status.containsKey("rejection");
-  }
-
   /// @return null if the agent does not answer
-  private static @Nullable JsonObject greet(AdminClient agent, Duration timeout) throws Refused {
+  private static @Nullable AgentStatus greet(AdminClient agent, Duration timeout) throws Refused {
     try {
-      return agent.within(timeout).get("/v1/status");
+      return Caller.of(agent.within(timeout)).call(MembersApi.STATUS);
     } catch (Refused e) {
       if (e.status() == UNAUTHORIZED) {
         throw new Refused(e.status(), "the agent " + agent.name() + " refuses: " + e.getMessage());
@@ -126,9 +137,34 @@ public final class Failover implements AutoCloseable {
     }
   }
 
+  /// Calls with failover, which repeat only the endpoints that are declared idempotent.
+  ///
+  /// @param timeout for each agent's answer
+  public Caller caller(Duration timeout) {
+    return new FailoverCaller(this, timeout);
+  }
+
   /// The agent that is asked next.
-  public AdminClient current() {
-    return choice.agent();
+  ///
+  /// @throws IOException when none is known, and the directory has none
+  public AdminClient current() throws IOException {
+    return known().agent();
+  }
+
+  private Choice known() throws IOException {
+    Choice known = choice;
+    if (known.agents.isEmpty()) {
+      try {
+        known = new Choice(directory.agents());
+      } catch (IOException e) {
+        throw new NoAnswer(e);
+      }
+      if (known.agents.isEmpty()) {
+        throw new NoAnswer(new IOException("no agent runs"));
+      }
+      choice = known;
+    }
+    return known;
   }
 
   /// Sends the next call to another agent.
@@ -136,30 +172,61 @@ public final class Failover implements AutoCloseable {
     choice = choice.next();
   }
 
+  /// As [#leave()], unless another thread has already moved away from this agent.
+  void leave(AdminClient agent) {
+    Choice known = choice;
+    if (known.isAt(agent)) {
+      choice = known.next();
+    }
+  }
+
+  boolean isAt(AdminClient agent) {
+    return choice.isAt(agent);
+  }
+
+  /// Whether this agent was left only because it drains.
+  boolean isDraining(AdminClient agent) {
+    return Objects.equals(agent.address(), choice.drained);
+  }
+
+  int agentCount() {
+    return choice.agents.size();
+  }
+
   /// Tries each known agent once, and then those that the directory has now.
   ///
   /// @param timeout for each agent's answer
   public <T> T ask(boolean idempotent, Duration timeout, Attempt<T> attempt) throws IOException {
+    return ask(new Policy(idempotent, () -> false), timeout, attempt);
+  }
+
+  /// As [#ask(boolean, Duration, Attempt)], of a call that is not idempotent. The agent does not
+  /// answer a withdrawn call, and is not left for that.
+  <T> T ask(Future<?> withdrawn, Duration timeout, Attempt<T> attempt) throws IOException {
+    return ask(new Policy(false, withdrawn::isDone), timeout, attempt);
+  }
+
+  private <T> T ask(Policy policy, Duration timeout, Attempt<T> attempt) throws IOException {
     if (closed) {
       throw closed();
     }
     if (timeout.compareTo(HURRIED) > 0) {
       avoidDraining();
     }
-    Choice known = choice;
+    Choice known = known();
     try {
-      return askEach(known, idempotent, timeout, attempt);
+      return askEach(known, policy, timeout, attempt);
     } catch (IOException e) {
-      if (!mayMoveOn(e, idempotent)) {
+      if (!mayMoveOn(e, policy)) {
         throw e;
       }
       List<AdminClient> now = agentsNow(known.agents);
       if (now.equals(known.agents)) {
         throw e;
       }
-      Choice found = new Choice(now, 0);
+      Choice found = new Choice(now);
       choice = found;
-      return askEach(found, idempotent, timeout, attempt);
+      return askEach(found, policy, timeout, attempt);
     }
   }
 
@@ -168,7 +235,7 @@ public final class Failover implements AutoCloseable {
   /// @param onFailure gets the first failure
   public <T> T retry(Duration timeout, Attempt<T> attempt, Consumer<IOException> onFailure)
       throws InterruptedException {
-    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX, () -> scheduler.random().nextLong());
+    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (boolean first = true; ; first = false) {
       try {
         return ask(true, timeout, attempt);
@@ -181,7 +248,7 @@ public final class Failover implements AutoCloseable {
     }
   }
 
-  private <T> T askEach(Choice first, boolean idempotent, Duration timeout, Attempt<T> attempt)
+  private <T> T askEach(Choice first, Policy policy, Duration timeout, Attempt<T> attempt)
       throws IOException {
     IOException failure = null;
     Choice next = first;
@@ -197,11 +264,11 @@ public final class Failover implements AutoCloseable {
         failure = e;
       } catch (IOException e) {
         failure = new NoAnswer(agent, e);
-        if (!Thread.currentThread().isInterrupted() && !mayMoveOn(failure, idempotent)) {
+        if (!isGivenUp(policy) && !mayMoveOn(failure, policy)) {
           choice = next.next(); // The agent may be frozen.
         }
       }
-      if (!mayMoveOn(failure, idempotent)) {
+      if (!mayMoveOn(failure, policy)) {
         break;
       }
     }
@@ -209,10 +276,11 @@ public final class Failover implements AutoCloseable {
   }
 
   /// Whether another agent may get the call after this failure.
-  private boolean mayMoveOn(IOException failure, boolean idempotent) {
-    if (closed || Thread.currentThread().isInterrupted()) {
-      return false; // This side closed the socket: the agent is not to blame.
+  private boolean mayMoveOn(IOException failure, Policy policy) {
+    if (isGivenUp(policy)) {
+      return false;
     }
+    boolean idempotent = policy.idempotent;
     return failure instanceof Refused refused
         ? refused.status() == UNAVAILABLE
             || refused.status() == UNAUTHORIZED
@@ -220,9 +288,14 @@ public final class Failover implements AutoCloseable {
         : idempotent || !ErrorCode.of(failure).indeterminate();
   }
 
+  /// Whether this side has ended the call, so that the agent is not to blame.
+  private boolean isGivenUp(Policy policy) {
+    return closed || Thread.currentThread().isInterrupted() || policy.withdrawn.getAsBoolean();
+  }
+
   /// Moves away from an agent that drains, so that no call is in flight when it stops. Stays where
   /// keys or leases are the agent's own.
-  private void avoidDraining() {
+  void avoidDraining() {
     Choice known = choice;
     long checked = drainCheckedNanos.get();
     long now = scheduler.nanoTime();
@@ -236,7 +309,7 @@ public final class Failover implements AutoCloseable {
     List<AdminClient> running = agentsNow(known.agents);
     for (int i = 0; i < running.size(); i++) {
       if (isIn("up", running.get(i))) {
-        choice = new Choice(running, i);
+        choice = new Choice(running, i, known.agent().address());
         return;
       }
     }
@@ -244,18 +317,19 @@ public final class Failover implements AutoCloseable {
 
   private boolean isIn(String phase, AdminClient agent) {
     try {
-      return connections.use(
-          () -> agent.within(DRAIN_CHECK).get("/v1/status").text("phase").equals(phase));
+      Caller hurried = Caller.of(agent.within(DRAIN_CHECK));
+      return connections.use(() -> hurried.call(MembersApi.STATUS)).phase().equals(phase);
     } catch (IOException _) {
       return false;
     }
   }
 
-  private static boolean isReplaceable(AdminClient agent) {
+  /// Whether other agents have the same keys and leases.
+  boolean isReplaceable(AdminClient agent) {
     try {
-      JsonObject coordinator = agent.within(DRAIN_CHECK).get("/v1/coordinator");
-      return coordinator.flag("shared")
-          && coordinator.text("leases").equals(Guarantees.Leases.SHARED.name());
+      Caller hurried = Caller.of(agent.within(DRAIN_CHECK));
+      RemoteApi.Coordinator its = hurried.call(RemoteApi.COORDINATOR, Describe.UNCHECKED);
+      return its.shared() && its.leases().equals(Guarantees.Leases.SHARED.name());
     } catch (IOException _) {
       return false;
     }

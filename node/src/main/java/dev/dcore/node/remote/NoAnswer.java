@@ -16,6 +16,12 @@ public final class NoAnswer extends IOException implements Coded {
         cause instanceof AdminClient.Unanswered ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
   }
 
+  /// @param lookup why no agent was found
+  NoAnswer(IOException lookup) {
+    super(lookup.getMessage(), lookup);
+    this.code = ErrorCode.UNAVAILABLE;
+  }
+
   @Override
   public ErrorCode code() {
     return code;

@@ -1,0 +1,198 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.ReadLevel;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The bodies of [RemoteApi#CALLS]. Numbers are big-endian, and a length counts the bytes after it.
+///
+/// ```text
+/// call     length:4 id:4 kind:1 level:1 nameLength:1 machine body      the id is positive
+/// reply    length:4 id:4 0:1 answer
+///          length:4 id:4 code:1 sentence      the ErrorCode's number, and UTF-8
+///          length:4 0:4 0:1                   a heartbeat
+///          length:4 -1:4 0:1                  the end: the calls without a reply had no effect
+/// ```
+///
+/// The agent submits calls in their order, and replies as they end. A stream that breaks off before
+/// its end says nothing about the calls without a reply.
+final class CallFrames {
+  static final int HEARTBEAT = 0;
+  static final int END = -1;
+
+  /// No larger command fits a record of the log.
+  static final int BODY_BYTES_MAX = 1 << 20;
+
+  private static final int CALL_HEAD_BYTES = 7;
+  private static final int CALL_BYTES_MAX = CALL_HEAD_BYTES + 255 + BODY_BYTES_MAX;
+  private static final int REPLY_HEAD_BYTES = 5;
+
+  /// As for any answer of an agent.
+  static final int REPLY_BYTES_MAX = 64 << 20;
+
+  /// A kind's or level's index is its byte: add new ones at the end.
+  private static final List<Kind> KINDS =
+      List.of(Kind.EXECUTE, Kind.ADD, Kind.QUERY, Kind.SUBMIT, Kind.ASK, Kind.ASK_LEADER);
+
+  private static final List<ReadLevel> LEVELS =
+      List.of(ReadLevel.LINEARIZABLE, ReadLevel.FOLLOWER, ReadLevel.LOCAL);
+
+  /// The first three go to the coordinator's `KvStore`, the others to the `StorePort`.
+  enum Kind {
+    EXECUTE,
+    ADD,
+    QUERY,
+    SUBMIT,
+    ASK,
+    ASK_LEADER,
+
+    /// Of a later release.
+    UNKNOWN;
+
+    boolean writes() {
+      return this == EXECUTE || this == ADD || this == SUBMIT;
+    }
+
+    boolean isForKeys() {
+      return this == EXECUTE || this == ADD || this == QUERY;
+    }
+  }
+
+  /// @param machine empty for the coordinator
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Call(Kind kind, ReadLevel level, String machine, byte[] body) {
+    Call(Kind kind, String machine, byte[] body) {
+      this(kind, ReadLevel.LINEARIZABLE, machine, body);
+    }
+  }
+
+  record Numbered(int id, Call call) {}
+
+  /// @param code null for an answer
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Reply(int id, @Nullable ErrorCode code, byte[] body) {
+    Reply(int id, ErrorCode code, String sentence) {
+      this(id, code, sentence.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Reply signal(int id) {
+      return new Reply(id, null, new byte[0]);
+    }
+
+    String sentence() {
+      return new String(body, StandardCharsets.UTF_8);
+    }
+  }
+
+  /// Supplies a body in the parts in which it arrives.
+  @FunctionalInterface
+  interface Parts {
+    /// @return empty at the end
+    byte[] next() throws IOException;
+  }
+
+  private CallFrames() {}
+
+  static byte[] encode(int id, Call call) {
+    byte[] name = call.machine.getBytes(StandardCharsets.US_ASCII);
+    return frame(CALL_HEAD_BYTES + name.length + call.body.length, id)
+        .put((byte) KINDS.indexOf(call.kind))
+        .put((byte) LEVELS.indexOf(call.level))
+        .put((byte) name.length)
+        .put(name)
+        .put(call.body)
+        .array();
+  }
+
+  static byte[] encode(Reply reply) {
+    return frame(REPLY_HEAD_BYTES + reply.body.length, reply.id)
+        .put((byte) (reply.code == null ? 0 : reply.code.number()))
+        .put(reply.body)
+        .array();
+  }
+
+  private static ByteBuffer frame(int length, int id) {
+    return ByteBuffer.allocate(Integer.BYTES + length).putInt(length).putInt(id);
+  }
+
+  /// Reads the length of a call, so that the agent can make room before it reads the rest.
+  static int callLength(DataInputStream in) throws IOException {
+    return within(in.readInt(), CALL_HEAD_BYTES, CALL_BYTES_MAX);
+  }
+
+  static Numbered call(DataInputStream in, int length) throws IOException {
+    int id = within(in.readInt(), 1, Integer.MAX_VALUE);
+    int kind = in.readUnsignedByte();
+    int level = in.readUnsignedByte();
+    int rest = length - CALL_HEAD_BYTES;
+    byte[] name = bytes(in, within(in.readUnsignedByte(), 0, rest));
+    byte[] body = bytes(in, rest - name.length);
+    String machine = new String(name, StandardCharsets.US_ASCII);
+    return new Numbered(
+        id,
+        kind < KINDS.size() && level < LEVELS.size()
+            ? new Call(KINDS.get(kind), LEVELS.get(level), machine, body)
+            : new Call(Kind.UNKNOWN, machine, body));
+  }
+
+  static Reply reply(DataInputStream in) throws IOException {
+    int length = within(in.readInt(), REPLY_HEAD_BYTES, REPLY_BYTES_MAX);
+    int id = in.readInt();
+    int code = in.readUnsignedByte();
+    return new Reply(
+        id,
+        code == 0 ? null : ErrorCode.numbered(code).orElse(ErrorCode.INDETERMINATE),
+        bytes(in, length - REPLY_HEAD_BYTES));
+  }
+
+  private static byte[] bytes(DataInputStream in, int count) throws IOException {
+    byte[] bytes = new byte[count];
+    in.readFully(bytes);
+    return bytes;
+  }
+
+  private static int within(int number, int least, int most) throws IOException {
+    if (number < least || number > most) {
+      throw new IOException("a frame is malformed");
+    }
+    return number;
+  }
+
+  /// Joins the parts of a body, since a frame may span several.
+  static DataInputStream joined(Parts parts) {
+    return new DataInputStream(
+        new InputStream() {
+          private ByteBuffer part = ByteBuffer.allocate(0);
+
+          private boolean fill() throws IOException {
+            if (!part.hasRemaining()) {
+              part = ByteBuffer.wrap(parts.next());
+            }
+            return part.hasRemaining();
+          }
+
+          @Override
+          public int read() throws IOException {
+            return fill() ? Byte.toUnsignedInt(part.get()) : -1;
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            Objects.checkFromIndexSize(offset, length, into.length);
+            if (length > 0 && !fill()) {
+              return -1;
+            }
+            int count = Math.min(length, part.remaining());
+            part.get(into, offset, count);
+            return count;
+          }
+        });
+  }
+}

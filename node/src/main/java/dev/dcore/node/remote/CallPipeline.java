@@ -1,0 +1,466 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AdminClient.Refused;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Reply;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// All of one client's calls to the store, on one connection. A lone call is sent at once; calls
+/// that arrive during a write to the socket share the next one. Replies come in any order.
+/// Thread-safe; no method but [#close] blocks.
+///
+/// Writes reach the store in the order in which they were made, also across a failover: the next
+/// connection opens only when every call on the last has ended, or is known to have had no effect.
+/// A write whose connection breaks is indeterminate, and is never sent again.
+///
+/// Futures fail with [GroupFailed], [TooManyRequests], or `IllegalStateException` after [#close].
+final class CallPipeline implements AutoCloseable {
+  /// Calls that are sent and have no reply. It bounds the memory that their answers take at the
+  /// agent, and the number of writes that its crash leaves in doubt.
+  static final int IN_FLIGHT_MAX = 256;
+
+  /// A batch ends with the call that exceeds this.
+  private static final int BATCH_BYTES = 64 << 10;
+
+  /// How often deadlines are checked: a timer for each call would cost as much as the call.
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /// After two missed heartbeats no new call is entrusted to a connection.
+  private static final long SILENCE_NANOS = RemoteApi.HEARTBEAT.toNanos() * 5 / 2;
+
+  /// How long the calls at an agent that has failed another call may hold up new ones.
+  private static final long GRACE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// A client that is never closed holds no connection or thread for longer. The agent waits twice
+  /// as long, so it is the client that closes.
+  private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// How long an agent of release 0.2 is not asked again whether it has been upgraded.
+  private static final long LEGACY_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// How long [#close] waits for the calls that were made before.
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  static final String TOO_MANY = "too many requests of this client wait for an agent";
+
+  private static final int NOT_FOUND = 404;
+  private static final int UNAVAILABLE = 503;
+
+  private static final class Pending {
+    final Call call;
+    final Duration timeout;
+    final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+
+    /// When it began to wait: for its turn, or for its reply.
+    long sinceNanos;
+
+    int attempts;
+
+    Pending(Call call, Duration timeout, long nowNanos) {
+      this.call = call;
+      this.timeout = timeout;
+      this.sinceNanos = nowNanos;
+    }
+
+    boolean isOverdue(long nowNanos) {
+      return Duration.ofNanos(nowNanos - sinceNanos).compareTo(timeout) >= 0;
+    }
+  }
+
+  /// An agent without [RemoteApi#CALLS].
+  private record Legacy(AdminClient agent, long foundNanos) {}
+
+  private final Failover failover;
+  private final Scheduler scheduler;
+  private final int waitingMax;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition sendable = lock.newCondition();
+  private volatile @Nullable Legacy legacy;
+
+  // Guarded by the lock, as is the state of each link.
+  private final Deque<Pending> waiting = new ArrayDeque<>();
+  private @Nullable Link link;
+  private boolean closed;
+
+  /// Done when the sending thread has ended.
+  private CompletableFuture<Boolean> stopped = CompletableFuture.completedFuture(true);
+
+  /// @param waitingMax calls that may wait for their turn; the next fails with [TooManyRequests]
+  CallPipeline(Failover failover, Scheduler scheduler, int waitingMax) {
+    this.failover = failover;
+    this.scheduler = scheduler;
+    this.waitingMax = waitingMax;
+  }
+
+  /// @param timeout for its turn, and again for each agent's reply
+  /// @return fails with [ErrorCode#UNSUPPORTED] at an agent of release 0.2
+  CompletableFuture<byte[]> send(Call call, Duration timeout) {
+    if (call.body().length > CallFrames.BODY_BYTES_MAX) {
+      String sentence =
+          "the request has %s bytes; the limit is %s"
+              .formatted(call.body().length, CallFrames.BODY_BYTES_MAX);
+      return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, sentence));
+    }
+    Pending pending = new Pending(call, timeout, scheduler.nanoTime());
+    if (call.kind().isForKeys() && isAtLegacyAgent(pending.sinceNanos)) {
+      return CompletableFuture.failedFuture(unsupported());
+    }
+    lock.lock();
+    try {
+      if (closed || waiting.size() >= waitingMax) {
+        return CompletableFuture.failedFuture(closed ? Failover.closed() : new TooManyRequests());
+      }
+      waiting.add(pending);
+      if (stopped.isDone()) {
+        stopped = new CompletableFuture<>();
+        Thread _ = scheduler.start("dcore-client-sender", this::run);
+      }
+      sendable.signal();
+      return pending.answer;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isAtLegacyAgent(long nowNanos) {
+    Legacy known = legacy;
+    return known != null
+        && nowNanos - known.foundNanos < LEGACY_NANOS
+        && failover.isAt(known.agent);
+  }
+
+  private static GroupFailed unsupported() {
+    return new GroupFailed(
+        ErrorCode.UNSUPPORTED,
+        "agents of release 0.2 do not offer this to a client: upgrade the agents");
+  }
+
+  /// The sending thread: one connection after the other, while calls wait.
+  private void run() {
+    for (List<Pending> first = waitingOrStop(); !first.isEmpty(); first = waitingOrStop()) {
+      try {
+        open(first).run();
+      } catch (GroupFailed | RuntimeException e) {
+        // Calls that came later get an attempt of their own.
+        int count = first.size();
+        locked(() -> failWaiting(count, e));
+      }
+    }
+  }
+
+  private List<Pending> waitingOrStop() {
+    lock.lock();
+    try {
+      link = null;
+      if (waiting.isEmpty()) {
+        stopped.complete(true);
+      }
+      return List.copyOf(waiting);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Link open(List<Pending> calls) throws GroupFailed {
+    boolean onlyKeys = calls.stream().allMatch(each -> each.call.kind().isForKeys());
+    AtomicBoolean metLegacy = new AtomicBoolean();
+    try {
+      return failover.ask(
+          true,
+          calls.getFirst().timeout,
+          agent -> {
+            try {
+              return new Link(agent, new CallSocket(agent));
+            } catch (Refused e) {
+              if (e.status() != NOT_FOUND) {
+                throw e;
+              }
+              metLegacy.set(true);
+              legacy = new Legacy(agent, scheduler.nanoTime());
+              // Keys have routes there. For the rest, an agent with the same store may be newer.
+              throw onlyKeys || !failover.isReplaceable(agent) ? e : new Refused(UNAVAILABLE, "");
+            }
+          });
+    } catch (IOException e) {
+      throw metLegacy.get()
+          ? unsupported()
+          : new GroupFailed(
+              ErrorCode.of(e).indeterminate() ? ErrorCode.UNAVAILABLE : ErrorCode.of(e),
+              String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void failWaiting(int count, Exception why) {
+    for (int i = 0; i < count && !waiting.isEmpty(); i++) {
+      fail(waiting.remove(), why);
+    }
+  }
+
+  /// A caller's code may block, so it runs on no thread of this pipeline.
+  private void fail(Pending pending, Exception why) {
+    scheduler.execute(() -> pending.answer.completeExceptionally(why));
+  }
+
+  private void locked(Runnable step) {
+    lock.lock();
+    try {
+      step.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Takes no more calls, and lets those that were made end. Writes that are still in flight after
+  /// [#CLOSE_TIMEOUT] are indeterminate.
+  @Override
+  public void close() {
+    CompletableFuture<Boolean> ended;
+    lock.lock();
+    try {
+      closed = true;
+      ended = stopped.copy();
+      sendable.signal();
+    } finally {
+      lock.unlock();
+    }
+    if (!scheduler.timeout(ended, CLOSE_TIMEOUT).exceptionally(_ -> false).join()) {
+      locked(
+          () -> {
+            if (link != null) {
+              link.abandon("the client was closed");
+            }
+            failWaiting(waiting.size(), Failover.closed());
+          });
+    }
+  }
+
+  /// One connection, with a thread that sends, one that receives, and one that checks deadlines.
+  private final class Link {
+    private final AdminClient agent;
+    private final CallSocket socket;
+
+    /// By id, in the order in which they were sent.
+    private final Map<Integer, Pending> inFlight = new LinkedHashMap<>();
+
+    /// Calls for the next connection.
+    private final List<Pending> again = new ArrayList<>();
+
+    private final long openedNanos = scheduler.nanoTime();
+    private long heardNanos = openedNanos;
+    private long usedNanos = openedNanos;
+
+    /// When this was last the agent that the client had chosen.
+    private long chosenNanos = openedNanos;
+
+    private int lastId;
+
+    /// Takes no more calls.
+    private boolean retired;
+
+    Link(AdminClient agent, CallSocket socket) {
+      this.agent = agent;
+      this.socket = socket;
+    }
+
+    /// Returns when no call is in flight any more, and none will be.
+    void run() {
+      locked(() -> link = this);
+      Thread _ = scheduler.start("dcore-client-receiver", this::receive);
+      scheduler.after(TICK).execute(this::tick);
+      try {
+        for (byte[] batch = nextBatch(); batch.length > 0; batch = nextBatch()) {
+          try {
+            socket.send(batch);
+          } catch (IOException _) {
+            // The receiver learns more: the stream's end may be on its way.
+            locked(() -> retired = true);
+          }
+        }
+      } finally {
+        socket.close();
+      }
+    }
+
+    /// @return empty when this connection is done with
+    private byte[] nextBatch() {
+      lock.lock();
+      try {
+        while (true) {
+          retired |= !failover.isAt(agent) || (closed && waiting.isEmpty());
+          if (retired && inFlight.isEmpty()) {
+            again.reversed().forEach(waiting::addFirst);
+            return new byte[0];
+          }
+          if (!retired && !waiting.isEmpty() && inFlight.size() < IN_FLIGHT_MAX) {
+            return takeBatch();
+          }
+          sendable.awaitUninterruptibly();
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private byte[] takeBatch() {
+      ByteArrayOutputStream batch = new ByteArrayOutputStream();
+      usedNanos = scheduler.nanoTime();
+      while (!waiting.isEmpty() && inFlight.size() < IN_FLIGHT_MAX && batch.size() < BATCH_BYTES) {
+        Pending next = waiting.remove();
+        next.sinceNanos = usedNanos;
+        next.attempts++;
+        lastId = lastId % Integer.MAX_VALUE + 1;
+        inFlight.put(lastId, next);
+        batch.writeBytes(CallFrames.encode(lastId, next.call));
+      }
+      return batch.toByteArray();
+    }
+
+    private void receive() {
+      try {
+        for (Reply next = socket.receive(); next.id() != CallFrames.END; next = socket.receive()) {
+          Reply reply = next;
+          locked(() -> onReply(reply));
+        }
+        locked(this::onEnd);
+      } catch (IOException e) {
+        String why = e instanceof EOFException ? "it closed the connection" : e.getMessage();
+        locked(() -> abandon(why));
+      }
+    }
+
+    private void onReply(Reply reply) {
+      heardNanos = scheduler.nanoTime();
+      Pending pending = inFlight.remove(reply.id());
+      if (pending == null) {
+        return; // A heartbeat, or a reply that came too late.
+      }
+      ErrorCode code = reply.code();
+      if (code == null) {
+        scheduler.execute(() -> pending.answer.complete(reply.body()));
+      } else if (code.indeterminate() && mayRetry(pending, 0)) {
+        leave();
+        again.add(pending);
+      } else {
+        fail(pending, new GroupFailed(code, reply.sentence()));
+      }
+      if (retired || !waiting.isEmpty()) {
+        sendable.signal();
+      }
+    }
+
+    /// The agent has taken none of the calls in flight. If it is leaving, it refuses the next
+    /// connection.
+    private void onEnd() {
+      for (Pending each : inFlight.values()) {
+        if (each.attempts <= 2 * failover.agentCount()) {
+          again.add(each);
+        } else {
+          fail(each, new GroupFailed(ErrorCode.UNAVAILABLE, agent.name() + " takes no calls"));
+        }
+      }
+      inFlight.clear();
+      retired = true;
+      sendable.signal();
+    }
+
+    /// Gives up on all calls in flight.
+    void abandon(@Nullable String why) {
+      if (!inFlight.isEmpty()) {
+        failover.leave(agent);
+      }
+      inFlight.values().forEach(each -> giveUp(each, 1, why));
+      inFlight.clear();
+      retired = true;
+      sendable.signal();
+      scheduler.execute(socket::close); // Frees a sender that the agent's full buffer blocks.
+    }
+
+    private void giveUp(Pending pending, int extra, @Nullable String why) {
+      if (mayRetry(pending, extra)) {
+        again.add(pending);
+        return;
+      }
+      ErrorCode code =
+          pending.call.kind().writes() ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
+      fail(
+          pending, new GroupFailed(code, "the agent " + agent.name() + " does not answer: " + why));
+    }
+
+    /// A read is tried at each agent once.
+    ///
+    /// @param extra more attempts: an agent whose connection broke may have restarted
+    private boolean mayRetry(Pending pending, int extra) {
+      boolean read = !pending.call.kind().writes();
+      return read && !closed && pending.attempts < failover.agentCount() + extra;
+    }
+
+    private void leave() {
+      failover.leave(agent);
+      retired = true;
+    }
+
+    private void tick() {
+      boolean used;
+      lock.lock();
+      try {
+        if (link != this) {
+          return;
+        }
+        long now = scheduler.nanoTime();
+        used = now - usedNanos < 2 * TICK.toNanos();
+        checkDeadlines(now);
+        sendable.signal();
+      } finally {
+        lock.unlock();
+      }
+      scheduler.after(TICK).execute(this::tick);
+      if (used) {
+        failover.avoidDraining();
+      }
+    }
+
+    private void checkDeadlines(long now) {
+      for (var each = inFlight.values().iterator(); each.hasNext(); ) {
+        Pending pending = each.next();
+        if (pending.isOverdue(now)) {
+          each.remove();
+          leave();
+          giveUp(pending, 0, "the call timed out");
+        }
+      }
+      while (!waiting.isEmpty()
+          && waiting.element().isOverdue(now)
+          && waiting.element().timeout.compareTo(Duration.ofNanos(now - openedNanos)) <= 0
+          && !retired) {
+        fail(waiting.remove(), new GroupFailed(ErrorCode.OVERLOADED, TOO_MANY));
+      }
+      retired |= now - heardNanos > SILENCE_NANOS;
+      retired |= inFlight.isEmpty() && now - usedNanos > IDLE_NANOS;
+      if (failover.isAt(agent) || failover.isDraining(agent)) {
+        chosenNanos = now;
+      }
+      if (inFlight.isEmpty() ? retired : now - chosenNanos > GRACE_NANOS && !waiting.isEmpty()) {
+        abandon("the client has gone on to another agent");
+      }
+    }
+  }
+}

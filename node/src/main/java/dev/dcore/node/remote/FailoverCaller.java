@@ -1,0 +1,40 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Media;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// Calls endpoints by a [Failover]. A lost answer is a [NoAnswer], whose code says whether the call
+/// may have had an effect.
+record FailoverCaller(Failover agents, Duration timeout) implements Caller {
+  @Override
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request) throws IOException {
+    return agents.ask(
+        endpoint.isIdempotent(), timeout, agent -> Caller.of(agent).call(endpoint, request));
+  }
+
+  @Override
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+      throws IOException {
+    return agents.ask(
+        withdrawn, timeout, agent -> Caller.of(agent).call(endpoint, request, withdrawn));
+  }
+
+  /// Fails over until the stream is open; the caller opens another when it breaks.
+  @Override
+  public <Q, E> Events<E> stream(Endpoint<Q, Events<E>> endpoint, Q request) throws IOException {
+    return agents.ask(
+        endpoint.isIdempotent(), timeout, agent -> Caller.of(agent).stream(endpoint, request));
+  }
+
+  /// Asks one agent only, since bytes that were copied cannot be taken back.
+  @Override
+  public <Q> void copy(Endpoint<Q, Media> endpoint, Q request, OutputStream to) throws IOException {
+    Caller.of(agents.current().within(timeout)).copy(endpoint, request, to);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.StorePort;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// One client's ports to a cluster. They share the choice of an agent, and its connections. Nothing
+/// is opened before the first call. Thread-safe.
+public final class Remote implements AutoCloseable {
+  /// For an agent's answer about the store, which replays its log first when it opens.
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /// Leaves time to ask other agents while the session lasts.
+  private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofMillis(1_500);
+
+  private final Failover failover;
+  private final Scheduler scheduler;
+  private final CallPipeline pipeline;
+  private final Set<RemoteKvStore> stores = ConcurrentHashMap.newKeySet();
+
+  public Remote(Failover failover, Scheduler scheduler) {
+    this.failover = failover;
+    this.scheduler = scheduler;
+    this.pipeline = new CallPipeline(failover, scheduler, TooManyRequests.REQUESTS_MAX);
+  }
+
+  /// For every other operation of the admin API: see [Failover#caller].
+  public Failover failover() {
+    return failover;
+  }
+
+  /// @param timeout for each agent's answer
+  public StorePort store(Duration timeout) {
+    return new RemoteStorePort(pipeline, timeout);
+  }
+
+  /// The keys where the agents have them: in the store, or at etcd or ZooKeeper. Each connection
+  /// has watches of its own.
+  ///
+  /// @param timeout for each agent's answer
+  public RemoteKvStore connect(Duration timeout) {
+    RemoteKvStore store = new RemoteKvStore(this, timeout, KEEP_ALIVE_TIMEOUT);
+    stores.add(store);
+    return store;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
+  CallPipeline pipeline() {
+    return pipeline;
+  }
+
+  void forget(RemoteKvStore closed) {
+    stores.remove(closed);
+  }
+
+  /// Lets the calls to the store that were made before end, and closes all connections.
+  @Override
+  public void close() {
+    pipeline.close();
+    stores.forEach(RemoteKvStore::close);
+    failover.close();
+  }
+}

@@ -1,0 +1,130 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Media;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on which a client's ports stand. Commands, queries and answers are in the store's
+/// own encoding, [dev.dcore.kernel.store.KvMessages]; other programs find `/v1/kv` simpler.
+@SuppressWarnings("ArrayRecordComponent") // They are sent, and never compared.
+public final class RemoteApi {
+  /// The store's limit for a command.
+  static final int BODY_BYTES_MAX = 768 << 10;
+
+  /// Longer than an adapter takes to say why a call fails.
+  static final long CHECK_MILLIS_MAX = 15_000;
+
+  /// The time between two heartbeats of [#CALLS].
+  static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+  public static final Endpoint<Describe, Coordinator> COORDINATOR =
+      Endpoint.get("/v1/coordinator", "Describes the coordinator and what it guarantees.")
+          .takes(Describe.class)
+          .returns(Coordinator.class);
+
+  static final Endpoint<Command, Executed> EXECUTE =
+      Endpoint.post("/v1/coordinator/execute", "Executes a command in the store's own encoding.")
+          .takes(Command.class)
+          .returns(Executed.class);
+
+  static final Endpoint<Query, Answered> ASK =
+      Endpoint.post("/v1/coordinator/ask", "Answers a query in the store's own encoding.")
+          .takes(Query.class)
+          .returns(Answered.class)
+          .needs(Role.READ)
+          .idempotent();
+
+  static final Endpoint<Lease, Answered> KEEP_ALIVE =
+      Endpoint.post("/v1/coordinator/keep-alive", "Renews a lease.")
+          .takes(Lease.class)
+          .returns(Answered.class)
+          .idempotent();
+
+  static final Endpoint<Watched, Events<Notice>> WATCH =
+      Endpoint.get("/v1/coordinator/watch", "Streams a watch's position, and then its notices.")
+          .takes(Watched.class)
+          .streams(Notice.class);
+
+  /// See [CallFrames] for both bodies, and [StoreCalls] for the role that each call needs.
+  static final Endpoint<None, Media> CALLS =
+      Endpoint.post(
+              "/v1/calls",
+              "Carries the Java client's calls to keys and state machines, as binary frames in"
+                  + " both directions. Calls that write need the role operate.")
+          .returnsMedia("application/octet-stream")
+          .needs(Role.READ)
+          .streamsBody();
+
+  public record Describe(
+      @Param(
+              value = "Checks that etcd or ZooKeeper takes a write within this time.",
+              min = 1,
+              max = CHECK_MILLIS_MAX,
+              refusal = "check must be a number of milliseconds from 1 to " + CHECK_MILLIS_MAX)
+          @Nullable Duration check) {
+    public static final Describe UNCHECKED = new Describe(null);
+  }
+
+  public record Coordinator(
+      @Field("The agent.") String name,
+      String coordinator,
+      @Field(
+              "Whether all agents have the same keys. If not, the guarantees hold only for"
+                  + " programs that ask this agent.")
+          boolean shared,
+      String reads,
+      int transactionSteps,
+      boolean readsInWrites,
+      String watches,
+      String leases,
+      String durability,
+      @Field(flat = true) @Nullable Check check) {
+    Guarantees guarantees() {
+      return new Guarantees(
+          Guarantees.Reads.valueOf(reads),
+          transactionSteps,
+          readsInWrites,
+          Guarantees.Watches.valueOf(watches),
+          Guarantees.Leases.valueOf(leases),
+          Guarantees.Durability.valueOf(durability));
+    }
+  }
+
+  public record Check(
+      @Field("With `check`: why the coordinator took no write, or null.")
+          @Nullable String problem) {}
+
+  public record Command(@Param(body = BODY_BYTES_MAX) byte[] command) {}
+
+  public record Executed(
+      @Field(encoding = Field.BASE64, optional = true) byte @Nullable [] answer,
+      @Field(value = "After an addition to a counter, if the store did add.", optional = true)
+          @Nullable String sum) {}
+
+  public record Query(
+      @Param(orElse = "linearizable", refusal = "read must be linearizable, follower or local")
+          ReadLevel read,
+      @Param(body = BODY_BYTES_MAX) byte[] query) {}
+
+  public record Answered(@Field(encoding = Field.BASE64) byte[] answer) {}
+
+  public record Lease(
+      @Param(min = 1, refusal = "lease must be the number of a lease") long lease) {}
+
+  public record Watched(byte[] watch) {}
+
+  public record Notice(
+      @Field(value = "In the first line: the revision at which the watch began.", optional = true)
+          @Nullable Long position,
+      @Field(encoding = Field.BASE64, optional = true) byte @Nullable [] notice) {}
+
+  private RemoteApi() {}
+}

@@ -1,0 +1,253 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAddition;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchMessages;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Kind;
+import dev.dcore.node.remote.RemoteApi.Describe;
+import dev.dcore.node.remote.RemoteApi.Notice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinator of a cluster, through any of its agents. Commands and queries share the client's
+/// [CallPipeline]. Keep-alives and watches have connections of their own, so that no backlog delays
+/// them.
+public final class RemoteKvStore implements KvStore {
+  private final Remote remote;
+  private final Failover failover;
+  private final Scheduler scheduler;
+  private final Duration timeout;
+  private final Duration keepAliveTimeout;
+  private final LegacyCalls legacy;
+  private final Set<Streamed> streams = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable Guarantees guarantees;
+  private volatile boolean closed;
+
+  private interface Decoder<T> {
+    T decode(byte[] answer) throws MalformedFrame;
+  }
+
+  RemoteKvStore(Remote remote, Duration timeout, Duration keepAliveTimeout) {
+    this.remote = remote;
+    this.failover = remote.failover();
+    this.scheduler = remote.scheduler();
+    this.timeout = timeout;
+    this.keepAliveTimeout = keepAliveTimeout;
+    this.legacy = new LegacyCalls(failover.caller(timeout), timeout);
+  }
+
+  /// The guarantees, which an agent is asked for once.
+  public Guarantees describe() throws IOException {
+    Guarantees known = guarantees;
+    if (known == null) {
+      known = failover.caller(timeout).call(RemoteApi.COORDINATOR, Describe.UNCHECKED).guarantees();
+      guarantees = known;
+    }
+    return known;
+  }
+
+  /// @throws IllegalStateException when they are not known yet, and no agent answers
+  @Override
+  public Guarantees guarantees() {
+    try {
+      return describe();
+    } catch (IOException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> execute(KvMutation command) {
+    Call call = new Call(Kind.EXECUTE, "", KvMessages.MUTATIONS.encode(command));
+    return send(call, KvMessages.ANSWERS::decode);
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
+    return send(
+        new Call(Kind.ADD, "", KvMessages.ADDITIONS.encode(new KvAddition(key, amount))),
+        sum ->
+            sum.length == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteBuffer.wrap(sum).getLong()));
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+    Call call = new Call(Kind.QUERY, level, "", KvMessages.QUERIES.encode(query));
+    return send(call, KvMessages.ANSWERS::decode);
+  }
+
+  private <T> CompletableFuture<T> send(Call call, Decoder<T> decoder) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closed());
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var _ =
+        remote
+            .pipeline()
+            .send(call, timeout)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure == null) {
+                    complete(result, () -> decoder.decode(answer));
+                  } else if (ErrorCode.of(failure) == ErrorCode.UNSUPPORTED) {
+                    scheduler.execute(
+                        () -> complete(result, () -> decoder.decode(legacy.call(call))));
+                  } else {
+                    result.completeExceptionally(known(failure));
+                  }
+                });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> keepAlive(long lease) {
+    return run(
+        () -> {
+          // Where a lease is its agent's own, to ask the next agent is to give the lease up.
+          boolean own = describe().leases() == Guarantees.Leases.OWN;
+          try {
+            return KvMessages.ANSWERS.decode(
+                failover
+                    .caller(own ? timeout : keepAliveTimeout)
+                    .call(RemoteApi.KEEP_ALIVE, new RemoteApi.Lease(lease))
+                    .answer());
+          } catch (IOException e) {
+            // The agent may be cut off from the others, and its watches silent.
+            failover.leave();
+            legacy.forgetCalls();
+            streams.forEach(Streamed::end);
+            throw e;
+          }
+        });
+  }
+
+  @Override
+  public CompletableFuture<Notices> watch(KvWatch watch) {
+    RemoteApi.Watched asked = new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch));
+    return run(
+        () -> {
+          Events<Notice> events = failover.caller(timeout).stream(RemoteApi.WATCH, asked);
+          try {
+            Streamed begun = new Streamed(events, present(line(events).position()));
+            streams.add(begun);
+            if (closed) {
+              throw closed();
+            }
+            return begun;
+          } catch (IOException | RuntimeException e) {
+            events.close();
+            throw e;
+          }
+        });
+  }
+
+  /// Ends its watches; leases expire by themselves.
+  @Override
+  public void close() {
+    closed = true;
+    streams.forEach(Streamed::end);
+    remote.forget(this);
+  }
+
+  private final class Streamed implements Notices {
+    private final Events<Notice> events;
+    private final long position;
+
+    Streamed(Events<Notice> events, long position) {
+      this.events = events;
+      this.position = position;
+    }
+
+    @Override
+    public long position() {
+      return position;
+    }
+
+    @Override
+    public CompletableFuture<List<WatchNotice>> next() {
+      return run(
+          () -> {
+            try {
+              return List.of(WatchMessages.NOTICES.decode(present(line(events).notice())));
+            } catch (IOException e) {
+              throw closed ? closed() : e;
+            }
+          });
+    }
+
+    @Override
+    public void end() {
+      streams.remove(this);
+      events.close();
+    }
+  }
+
+  private static Notice line(Events<Notice> events) throws IOException {
+    try {
+      return Objects.requireNonNull(events.next(Long.MAX_VALUE), "it has no deadline");
+    } catch (IOException e) {
+      throw new IOException("the watch at an agent broke: " + e.getMessage(), e);
+    }
+  }
+
+  static <T> T present(@Nullable T field) throws IOException {
+    if (field == null) {
+      throw new IOException("the agent's answer is incomplete");
+    }
+    return field;
+  }
+
+  private <T> CompletableFuture<T> run(Callable<T> call) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closed());
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    scheduler.execute(() -> complete(result, call));
+    return result;
+  }
+
+  private static <T> void complete(CompletableFuture<T> result, Callable<T> call) {
+    try {
+      result.complete(call.call());
+    } catch (Exception e) {
+      result.completeExceptionally(known(e));
+    }
+  }
+
+  private static Throwable known(Throwable failure) {
+    Throwable cause = Failures.causeOf(failure);
+    return cause instanceof IllegalStateException
+        ? cause
+        : new KvStoreFailed(ErrorCode.of(cause), String.valueOf(cause.getMessage()));
+  }
+
+  private static IllegalStateException closed() {
+    return new IllegalStateException("the client's store is closed");
+  }
+}

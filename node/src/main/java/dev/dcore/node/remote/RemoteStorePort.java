@@ -1,0 +1,27 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Kind;
+import dev.dcore.node.store.StorePort;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// The store's state machines, through any agent. At agents of release 0.2 every call fails with
+/// [dev.dcore.kernel.errors.ErrorCode#UNSUPPORTED].
+record RemoteStorePort(CallPipeline pipeline, Duration timeout) implements StorePort {
+  @Override
+  public CompletableFuture<byte[]> submit(String machine, byte[] command) {
+    return pipeline.send(new Call(Kind.SUBMIT, machine, command.clone()), timeout);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level) {
+    return pipeline.send(new Call(Kind.ASK, level, machine, query.clone()), timeout);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> askLeader(String machine, byte[] question) {
+    return pipeline.send(new Call(Kind.ASK_LEADER, machine, question.clone()), timeout);
+  }
+}
