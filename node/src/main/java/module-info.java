@@ -31,6 +31,12 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.messaging to
       dev.dcore.cli;
+  exports dev.dcore.node.configuration to
+      dev.dcore.cli;
+  exports dev.dcore.node.catalogue to
+      dev.dcore.cli;
+  exports dev.dcore.node.resources to
+      dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

@@ -30,9 +30,10 @@ public interface Application {
   }
 
   /// Begins a run, and returns when it works. Called again when a run has failed, and for each
-  /// share that this node gets of an application [by key][ApplicationSpec#byKey]; shares run side
-  /// by side.
+  /// share that this node gets of an application [by key][ApplicationSpec#byKey]; shares run
+  /// concurrently.
   ///
-  /// @throws Exception then it is called again after a pause, which grows from a second to a minute
+  /// @throws Exception then it is called again after a backoff, which grows from a second to a
+  ///   minute
   ApplicationRun start(ApplicationContext context) throws Exception;
 }

@@ -4,61 +4,40 @@ import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.applications.Supervisor.Run;
 import dev.dcore.kernel.applications.Supervisor.State;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.applications.ApplicationRuns;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.resources.ResourcesFeature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
 
 /// The [applications][Application] of a node. Thread-safe.
 public final class Applications {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  private final Node node;
-  private final Map<String, ApplicationSpec> specs = new TreeMap<>();
+  private final Scheduler scheduler;
   private final ApplicationRuns runs;
+  private final ResourcesFeature resources;
 
-  /// None.
-  Applications(Node node) {
-    this(node, "", List.of(), List.of(), new Supervisor(List.of()));
-  }
-
-  /// @param bindHost at which the node listens
-  /// @param asked the specification of each
-  Applications(
-      Node node,
-      String bindHost,
-      List<ApplicationSpec> asked,
-      List<Application> all,
-      Supervisor supervisor) {
-    this.node = node;
-    Map<String, Application> byName = new TreeMap<>();
-    for (int i = 0; i < all.size(); i++) {
-      specs.put(asked.get(i).name(), asked.get(i));
-      byName.put(asked.get(i).name(), all.get(i));
-    }
-    this.runs = new ApplicationRuns(node, bindHost, specs, byName, supervisor);
-  }
-
-  boolean any() {
-    return !specs.isEmpty();
-  }
-
-  ApplicationRuns runs() {
-    return runs;
+  Applications(Scheduler scheduler, ApplicationRuns runs, ResourcesFeature resources) {
+    this.scheduler = scheduler;
+    this.runs = runs;
+    this.resources = resources;
   }
 
   /// What this node runs, or is about to.
   public List<ApplicationReport> list() {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     Map<Run, Supervisor.Status> known = runs.status();
     List<ApplicationReport> all = new ArrayList<>();
     known.forEach((run, status) -> all.add(report(run, status, now)));
-    for (ApplicationSpec spec : specs.values()) {
+    for (ApplicationSpec spec : runs.specs().values()) {
       String trouble = spec.isPlaced() ? runs.shares(spec.name()).trouble() : "";
       boolean missing = !spec.isPlaced() && !known.containsKey(new Run(spec.name(), 0));
       if (missing || !trouble.isEmpty()) {
@@ -86,7 +65,7 @@ public final class Applications {
   }
 
   private ApplicationSpec spec(String application) {
-    ApplicationSpec spec = specs.get(application);
+    ApplicationSpec spec = runs.specs().get(application);
     if (spec == null) {
       throw new NoSuchElementException("this node has no application \"" + application + "\"");
     }
@@ -107,20 +86,21 @@ public final class Applications {
       throw new IllegalArgumentException(application + " runs on each node: ask by Messages");
     }
     String share = spec.resource(spec.shareOf(key));
-    long end = System.nanoTime() + timeout.toNanos();
-    return runs.shares(application)
-        .made()
-        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+    long end = scheduler.nanoTime() + timeout.toNanos();
+    return scheduler
+        .timeout(runs.shares(application).made(), timeout)
         .exceptionally(
             _ -> {
-              throw Messages.failed("the shares of " + application + " are not there yet", false);
+              throw new CompletionException(
+                  new MessageFailed(
+                      ErrorCode.TIMEOUT, "the shares of " + application + " are not there yet"));
             })
         .thenCompose(_ -> request(share, message, answer, end));
   }
 
   private <A> CompletableFuture<A> request(
       String share, Object message, Class<A> answer, long endNanos) {
-    Duration left = Duration.ofNanos(Math.max(1, endNanos - System.nanoTime()));
-    return node.resources().request(share, message, answer, left);
+    Duration left = Duration.ofNanos(Math.max(1, endNanos - scheduler.nanoTime()));
+    return resources.resources().request(share, message, answer, left);
   }
 }

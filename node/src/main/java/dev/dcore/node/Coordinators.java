@@ -7,13 +7,14 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.node.coordination.GossipRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The coordinators that a node can use.
+/// The coordination backends that a node can use.
 ///
 /// | | the data is kept by | |
 /// |---|---|---|
@@ -31,15 +32,13 @@ public final class Coordinators {
     return linearizable("raft", "", node -> node.replicated().connect());
   }
 
-  /// The store that has [Node#sharedKeyValues], for what a node does by itself: no program can
-  /// close it.
-  static Coordinator<LinearizableStore> own() {
-    return linearizable("own", "", Node::connectShared);
-  }
-
   /// The members and their tags; nothing that only one node may do can be decided by it.
   public static Coordinator<Registry> gossip() {
-    return new Coordinator<>("gossip", "", Registry.class, GossipRegistry::new);
+    return new Coordinator<>(
+        "gossip",
+        "",
+        Registry.class,
+        node -> new GossipRegistry(node.context(), node.cluster(), node::tags));
   }
 
   /// One store for all nodes of this JVM whose cluster has the same label.

@@ -2,14 +2,21 @@ package dev.dcore.node;
 
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.node.applications.ApplicationsFeature;
+import dev.dcore.node.applications.Deployment;
+import dev.dcore.node.catalogue.CatalogueFeature;
 import dev.dcore.node.chaos.ChaosFeature;
+import dev.dcore.node.configuration.ConfigurationFeature;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.coordination.CoordinationFeature;
+import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
+import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import dev.dcore.node.tracing.TracingFeature;
@@ -29,14 +36,23 @@ final class Features implements Feature {
   final ChaosFeature chaos;
   final TracingFeature tracing;
   final ReconciliationFeature reconciliation;
+  final CoordinationFeature coordination;
+  final ConfigurationFeature configuration;
+  final CatalogueFeature catalogue;
+  final ResourcesFeature resources;
+  final ApplicationsFeature applications;
 
+  /// @param node not complete yet: it is only kept for users' coordinators and applications
   Features(
       NodeLoop.Options options,
       NodeLoop loop,
       NodeContext context,
       MessagingFeature messaging,
       EntryTimes times,
-      @Nullable Faults faults) {
+      @Nullable Faults faults,
+      Node node,
+      @Nullable Coordinator<?> coordinator,
+      Deployment deployment) {
     this.context = context;
     store = add(new StoreFeature(context, options.group(), loop.state().name()));
     this.messaging = add(messaging);
@@ -46,6 +62,23 @@ final class Features implements Feature {
     add(new DiagnosticsFeature(context));
     tracing = add(new TracingFeature(context, store, messaging.messages(), times));
     reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
+    coordination =
+        add(
+            new CoordinationFeature(
+                context, store, coordinator, each -> each.opening().open(node)));
+    Sessions sessions = coordination.sessions();
+    configuration = add(new ConfigurationFeature(sessions, context.scheduler()));
+    catalogue = add(CatalogueFeature.ofMember(context, sessions));
+    resources = add(new ResourcesFeature(context, store, messaging, members, sessions));
+    applications =
+        add(
+            new ApplicationsFeature(
+                context,
+                members,
+                resources,
+                configuration,
+                deployment,
+                scope -> new ApplicationContext(node, scope)));
   }
 
   <F extends Feature> F add(F feature) {

@@ -1,11 +1,19 @@
 package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.applications.ApplicationRuns;
+import dev.dcore.node.catalogue.ServiceRegistry;
+import dev.dcore.node.configuration.ConfigurationSession;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.MessageBus;
+import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.resources.Ownership;
+import dev.dcore.node.resources.ResourceCalls;
+import dev.dcore.node.resources.ResourceHost;
+import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
 import java.util.List;
@@ -45,5 +53,36 @@ final class HandleFactory extends Handles {
   @Override
   public List<Feature> features(Node node) {
     return node.features.all();
+  }
+
+  @Override
+  public Configuration configuration(ConfigurationSession session) {
+    return new Configuration(session);
+  }
+
+  @Override
+  public Catalogue catalogue(ServiceRegistry registry) {
+    return new Catalogue(registry);
+  }
+
+  @Override
+  public Resources resources(NodeContext context, ResourceHost host, ResourceCalls calls) {
+    return new Resources(context, host, calls);
+  }
+
+  @Override
+  public OwnedResource ownedResource(Ownership ownership) {
+    return new OwnedResource(ownership);
+  }
+
+  @Override
+  public ResourceRequest resourceRequest(String name, byte[] body, Payloads payloads) {
+    return new ResourceRequest(name, body, payloads);
+  }
+
+  @Override
+  public Applications applications(
+      Scheduler scheduler, ApplicationRuns runs, ResourcesFeature resources) {
+    return new Applications(scheduler, runs, resources);
   }
 }

@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.IdentityDirectory;
@@ -11,7 +10,6 @@ import dev.dcore.io.runtime.Traffic;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
@@ -26,7 +24,7 @@ import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicQuestion;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.context.Feature;
+import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
@@ -41,7 +39,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -85,11 +82,8 @@ public final class Node implements AutoCloseable {
   private final JobWaiters waiters;
   private final MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> topics;
   private final WriteTraces writeTraces;
-  private final Coordination coordination = new Coordination();
-  private volatile @Nullable Resources resources;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile @Nullable Security security;
-  private volatile Applications applications = new Applications(this);
   private final AtomicBoolean leaving = new AtomicBoolean();
 
   /// Done when the node holds no locks and leases any more.
@@ -104,11 +98,15 @@ public final class Node implements AutoCloseable {
       NodeContext context,
       MessagingFeature messaging,
       EntryTimes times,
-      @Nullable Faults faults) {
+      @Nullable Faults faults,
+      @Nullable Coordinator<?> coordinator,
+      Deployment deployment) {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
-    this.features = new Features(options, loop, context, messaging, times, faults);
+    this.features =
+        new Features(
+            options, loop, context, messaging, times, faults, this, coordinator, deployment);
     this.context = context;
     this.messages = messaging.messages();
     this.store = features.store;
@@ -122,9 +120,7 @@ public final class Node implements AutoCloseable {
     this.writeTraces = new WriteTraces(features.tracing);
     this.cluster =
         new Cluster(context, options.cluster(), features.members, features.reconciliation);
-    features.members.onSelfChange(this::describe);
     Reports reports = features.members.reports();
-    reports.contribute(draft -> draft.applications(applications().list()));
     reports.contributeToStore(
         draft ->
             ownQueues()
@@ -141,7 +137,6 @@ public final class Node implements AutoCloseable {
             topics
                 .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
                 .thenAccept(all -> draft.topics(all.topics().size())));
-    features.add(new Unmoved());
     Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
   }
 
@@ -244,7 +239,7 @@ public final class Node implements AutoCloseable {
   /// @throws KvStoreFailed in one sentence, when it cannot be reached
   public <T extends Registry> T coordination(Coordinator<T> coordinator)
       throws KvStoreFailed, InterruptedException {
-    return coordination.open(this, coordinator);
+    return features.coordination.open(coordinator);
   }
 
   /// The configuration that all members share. The same object each time; it costs nothing before
@@ -252,69 +247,24 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the members share no store, and when the node is stopped
   public Configuration configuration() {
-    if (!sharesKeyValues()) {
-      throw new IllegalStateException(
-          name
-              + " shares no store with other members, and so no configuration: use the coordinator"
-              + " raft, etcd or zookeeper");
-    }
-    return coordination.configuration(this);
-  }
-
-  /// Keeps shared keys and values at a coordinator that is not the nodes' own group.
-  void use(Coordinator<?> coordinator) throws KvStoreFailed, InterruptedException {
-    Registry opened = coordination(coordinator);
-    store.useCoordinator(
-        coordinator.name(), opened instanceof LinearizableStore keys ? keys.store() : null);
+    return features.configuration.configuration();
   }
 
   /// The applications that this node runs, by [NodeBuilder#application].
   public Applications applications() {
-    return applications;
-  }
-
-  void run(Applications all) {
-    applications = all;
-    if (all.any()) {
-      all.runs().begin();
-    }
+    return features.applications.applications();
   }
 
   /// Things that one node of the cluster each owns, such as rooms or shards.
   ///
   /// @throws IllegalStateException when the nodes share no store that could decide
   public Resources resources() {
-    Resources own = resources;
-    if (own != null) {
-      return own;
-    }
-    synchronized (coordination) {
-      if (resources == null) {
-        resources = new Resources(this, sharedStore());
-      }
-      return Objects.requireNonNull(resources);
-    }
+    return features.resources.resources();
   }
 
   /// The number of resources that this node owns, also while it uses none.
   public long ownedResources() {
-    Resources own = resources;
-    return own == null ? 0 : own.owned();
-  }
-
-  /// The store in which the nodes decide things together.
-  private LinearizableStore sharedStore() {
-    if (!sharesKeyValues()) {
-      Group _ = replicated(); // Says why there is none.
-    }
-    try {
-      return coordination(Coordinators.own());
-    } catch (KvStoreFailed e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
+    return features.resources.owned();
   }
 
   /// How long writes of keys took, and where.
@@ -354,7 +304,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws KvStoreFailed in one sentence, when the catalogue cannot be read
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
-    return coordination.catalogue(this).awaitRead();
+    return features.catalogue.catalogue();
   }
 
   /// Where queues and topics are.
@@ -563,13 +513,6 @@ public final class Node implements AutoCloseable {
     features.members.tags(tags);
   }
 
-  private void describe(Metadata tags, boolean draining) {
-    Resources own = resources;
-    if (own != null) {
-      own.describe(tags, draining || orderlyStop().hasBegun());
-    }
-  }
-
   /// Changes single tags; no other change of them comes in between.
   ///
   /// @param set keys and their new values
@@ -682,41 +625,6 @@ public final class Node implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       released.complete(null);
-    }
-  }
-
-  /// The stop of the parts that are no features yet.
-  private final class Unmoved implements Feature {
-    @Override
-    public boolean awaitsCaller() {
-      Resources own = resources;
-      return own != null && own.awaitsCaller();
-    }
-
-    @Override
-    public void handOver() {
-      Resources own = resources;
-      applications.runs().leave();
-      if (own != null) {
-        own.close();
-      }
-      applications.runs().awaitEnded();
-    }
-
-    @Override
-    public void release(boolean workEnded) {
-      if (workEnded) {
-        CompletableFuture<?> revoked = store.revokeLeases();
-        coordination.close();
-        revoked.join();
-      } else {
-        coordination.abandon();
-      }
-    }
-
-    @Override
-    public void halt() {
-      coordination.abandon();
     }
   }
 

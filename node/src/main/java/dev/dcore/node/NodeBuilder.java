@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
@@ -33,6 +32,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
@@ -576,7 +576,10 @@ public final class NodeBuilder {
             tracers,
             deliveries);
     NodeLoop loop = bridge.start(options, faults);
-    Node node = new Node(options, loop, deliveries, context, messaging, times, faults);
+    Deployment deployment = new Deployment(socket.getHostString(), applications, specs, supervisor);
+    Node node =
+        new Node(
+            options, loop, deliveries, context, messaging, times, faults, coordinator, deployment);
     listeners.forEach(node::subscribe);
     if (certified != null) {
       node.secure(certified, protection, hosts());
@@ -585,7 +588,6 @@ public final class NodeBuilder {
     if (certified != null) {
       node.security().begin();
     }
-    node.run(new Applications(node, socket.getHostString(), specs, applications, supervisor));
     if (closeOnShutdown) {
       node.closeOnShutdown();
     }
@@ -606,13 +608,8 @@ public final class NodeBuilder {
     boolean booted = false;
     try {
       node.awaitBooted(BOOT_TIMEOUT);
-      if (coordinator != null) {
-        node.use(coordinator);
-      }
       node.features().start();
       booted = true;
-    } catch (KvStoreFailed e) {
-      throw new NodeFailed("the coordinator cannot be used: " + e.getMessage(), e);
     } finally {
       if (!booted) {
         node.halt();

@@ -1,69 +1,23 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.node.messaging.Payloads;
 import java.io.IOException;
 
 /// A request to a resource, as its owner gets it.
 public final class ResourceRequest {
-  /// The message by which it travels.
-  static final String NAME = "dcore-resource";
+  private final String name;
+  private final byte[] body;
+  private final Payloads payloads;
 
-  /// The name of a message that asks whether the resource runs, and is no user's.
-  static final String PING = "";
-
-  /// @param name of the message
-  record Call(String resource, String name, byte[] body) {
-    static final RecordCodec<Call> CODEC =
-        RecordCodec.<Call>of("resource call")
-            .text(1, Call::resource)
-            .text(2, Call::name)
-            .bytes(3, Call::body)
-            .build(in -> new Call(in.text(1), in.text(2), in.bytes(3)));
-  }
-
-  /// @param away whether the resource does not run there, and nothing was done
-  /// @param failure why the handler failed, or empty
-  /// @param unhandled whether it failed before any of the user's code had it
-  record Answer(boolean away, String failure, byte[] body, boolean unhandled) {
-    static final RecordCodec<Answer> CODEC =
-        RecordCodec.<Answer>of("resource answer")
-            .flag(1, Answer::away)
-            .text(2, Answer::failure)
-            .bytes(3, Answer::body)
-            .flag(4, Answer::unhandled)
-            .build(in -> new Answer(in.flag(1), in.text(2), in.bytes(3), in.flag(4)));
-
-    static final Answer AWAY = new Answer(true, "", new byte[0], false);
-
-    static Answer of(byte[] body) {
-      return new Answer(false, "", body, false);
-    }
-
-    static Answer failed(String why, boolean unhandled) {
-      return new Answer(false, why, new byte[0], unhandled);
-    }
-  }
-
-  /// Thrown by a handler of this library that could not pass a request on to the user's code.
-  static final class Unhandled extends Exception {
-    private static final long serialVersionUID = 1;
-
-    Unhandled(String why) {
-      super(why);
-    }
-  }
-
-  private final Messages messages;
-  private final Call call;
-
-  ResourceRequest(Messages messages, Call call) {
-    this.messages = messages;
-    this.call = call;
+  ResourceRequest(String name, byte[] body, Payloads payloads) {
+    this.name = name;
+    this.body = body;
+    this.payloads = payloads;
   }
 
   /// The simple name of the message's class, or the one that the sender gave it.
   public String name() {
-    return call.name();
+    return name;
   }
 
   /// The message.
@@ -71,6 +25,6 @@ public final class ResourceRequest {
   /// @param type `byte[]` gives what was sent as it is
   /// @throws IOException when it is none of this type
   public <T> T as(Class<T> type) throws IOException {
-    return messages.decode(call.body(), type);
+    return payloads.decode(body, type);
   }
 }

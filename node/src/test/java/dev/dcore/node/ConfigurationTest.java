@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,9 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -109,18 +106,6 @@ class ConfigurationTest {
   }
 
   @Test
-  void aListenerThatDeletesItsKeyDoesNotWaitForItself() throws Exception {
-    SettingGroup group = new SettingGroup("k");
-    CompletableFuture<Boolean> returned = new CompletableFuture<>();
-    group.run(
-        () -> {
-          assertDoesNotThrow(() -> group.awaitApplied(1, Duration.ofDays(1)));
-          returned.complete(true);
-        });
-    assertTrue(returned.get(1, TimeUnit.MINUTES));
-  }
-
-  @Test
   void aProgramReadsItsOwnRemovalsFromTheCatalogue() throws Exception {
     Catalogue catalogue = cluster.node(2).catalogue();
     for (int i = 0; i < 10; i++) {
@@ -129,19 +114,6 @@ class ConfigurationTest {
           i % 2 == 0 ? catalogue.remove("web") : catalogue.remove("web", registered.address()));
       assertEquals(List.of(), catalogue.instances("web"));
     }
-  }
-
-  @Test
-  void aSettingSaysThatItsValueIsNotKnownUntilTheStoreHasAnswered() {
-    Setting<Integer> limit =
-        new Setting<>(one, "k", new SettingValues<>(Integer.class, 9), _ -> "");
-    assertFalse(limit.known());
-    assertTrue(limit.problem().startsWith("its value is not known yet"), limit.problem());
-
-    assertTrue(limit.apply(null));
-
-    assertTrue(limit.known());
-    assertEquals("", limit.problem());
   }
 
   @Test

@@ -314,7 +314,7 @@ class HandOverTest {
             linger(context);
             throw new InterruptedException();
           });
-      URI own = URI.create("http://" + context.address());
+      URI own = URI.create("http://" + context.node().applications().list().getFirst().address());
       Socket client = new Socket(own.getHost(), own.getPort());
       client.getOutputStream().write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
       return client::close;

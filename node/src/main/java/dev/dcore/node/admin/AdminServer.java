@@ -40,9 +40,6 @@ public final class AdminServer implements AutoCloseable {
           QueueRoutes::new,
           TopicRoutes::new,
           CoordinationRoutes::new,
-          ConfigurationRoutes::new,
-          ResourceRoutes::new,
-          CatalogueRoutes::new,
           SecurityRoutes::new);
 
   private final HttpPort port;

@@ -1,14 +1,28 @@
 package dev.dcore.node.context;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.Applications;
+import dev.dcore.node.Catalogue;
+import dev.dcore.node.Configuration;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeStore;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.Resources;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.applications.ApplicationRuns;
+import dev.dcore.node.catalogue.ServiceRegistry;
+import dev.dcore.node.configuration.ConfigurationSession;
 import dev.dcore.node.messaging.MessageBus;
+import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.resources.Ownership;
+import dev.dcore.node.resources.ResourceCalls;
+import dev.dcore.node.resources.ResourceHost;
+import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
 import java.util.List;
@@ -52,4 +66,17 @@ public abstract class Handles {
 
   /// The features of a node, in the order in which they start.
   public abstract List<Feature> features(Node node);
+
+  public abstract Configuration configuration(ConfigurationSession session);
+
+  public abstract Catalogue catalogue(ServiceRegistry registry);
+
+  public abstract Resources resources(NodeContext context, ResourceHost host, ResourceCalls calls);
+
+  public abstract OwnedResource ownedResource(Ownership ownership);
+
+  public abstract ResourceRequest resourceRequest(String name, byte[] body, Payloads payloads);
+
+  public abstract Applications applications(
+      Scheduler scheduler, ApplicationRuns runs, ResourcesFeature resources);
 }

@@ -1,0 +1,461 @@
+package dev.dcore.node.applications;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.applications.Supervisor;
+import dev.dcore.kernel.applications.Supervisor.Effect;
+import dev.dcore.kernel.applications.Supervisor.Run;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceView;
+import dev.dcore.node.Setting;
+import dev.dcore.node.configuration.ConfigurationFeature;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.resources.Ownership;
+import dev.dcore.node.resources.RequestUnhandled;
+import dev.dcore.node.resources.ResourcesFeature;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Begins and ends runs of applications as their [Supervisor] says. Thread-safe.
+public final class ApplicationRuns {
+  /// For a request to a run that is just beginning.
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Looks so often whether shares have an owner.
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  private static final Duration FOR_EVER = Duration.ofDays(10_000);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationRuns.class);
+
+  private static final class Slot {
+    @Nullable OwnedShare owned;
+    @Nullable RunScope scope;
+
+    /// Null until it has begun.
+    @Nullable ApplicationRun run;
+
+    /// Before it had begun.
+    @Nullable Throwable failure;
+  }
+
+  private final NodeContext node;
+  private final Scheduler scheduler;
+  private final ResourcesFeature resources;
+  private final ConfigurationFeature configuration;
+  private final Function<RunScope, ApplicationContext> contexts;
+  private final Deployment deployment;
+  private final Map<String, ApplicationSpec> specs = new TreeMap<>();
+  private final Map<String, Application> applications = new TreeMap<>();
+
+  /// Of the applications that the cluster places, by name.
+  private final Map<String, ApplicationShares> shares = new TreeMap<>();
+
+  private volatile boolean leaving;
+
+  // Guarded by this.
+  private final Supervisor supervisor;
+  private final Map<Run, Slot> slots = new HashMap<>();
+  private final Map<String, Setting<?>> settings = new HashMap<>();
+  private boolean closed;
+
+  ApplicationRuns(
+      NodeContext node,
+      ResourcesFeature resources,
+      ConfigurationFeature configuration,
+      Deployment deployment,
+      Function<RunScope, ApplicationContext> contexts) {
+    this.node = node;
+    this.scheduler = node.scheduler();
+    this.resources = resources;
+    this.configuration = configuration;
+    this.contexts = contexts;
+    this.deployment = deployment;
+    this.supervisor = deployment.supervisor();
+    for (int i = 0; i < deployment.specs().size(); i++) {
+      ApplicationSpec spec = deployment.specs().get(i);
+      specs.put(spec.name(), spec);
+      applications.put(spec.name(), deployment.applications().get(i));
+      if (spec.isPlaced()) {
+        shares.put(spec.name(), new ApplicationShares(resources, spec, this));
+      }
+    }
+  }
+
+  /// By name.
+  public Map<String, ApplicationSpec> specs() {
+    return Collections.unmodifiableMap(specs);
+  }
+
+  String bindHost() {
+    return deployment.bindHost();
+  }
+
+  /// @param application one that the cluster places
+  public ApplicationShares shares(String application) {
+    return Objects.requireNonNull(shares.get(application));
+  }
+
+  // ----------------------------------------------------------------------- lifetime of the node
+
+  /// Runs them from when the node is up.
+  void begin() {
+    scheduler.start("dcore-applications", this::run);
+    var _ = node.whenDown().whenComplete((_, _) -> abandon());
+  }
+
+  private void run() {
+    try {
+      node.awaitUp(FOR_EVER);
+      long up = scheduler.nanoTime();
+      for (ApplicationSpec spec : specs.values()) {
+        if (!spec.isPlaced()) {
+          want(new Run(spec.name(), 0), null);
+        }
+      }
+      List<ApplicationShares> unmade = new ArrayList<>(shares.values());
+      unmade.removeIf(each -> !each.begin());
+      do {
+        unmade.removeIf(each -> each.make(scheduler.nanoTime() - up));
+        if (awaitsPlaced()) {
+          look();
+        }
+        boolean _ = step(supervisor::onDue);
+      } while (awaitDue(unmade.isEmpty() && !awaitsPlaced() ? FOR_EVER : LOOK));
+    } catch (NodeFailed e) {
+      LOG.debug("the node has stopped before its applications began", e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (IllegalStateException e) {
+      LOG.warn("the applications do not run", e);
+    }
+  }
+
+  private synchronized boolean awaitsPlaced() {
+    return supervisor.awaitsPlaced();
+  }
+
+  /// @return false when the node stops
+  @SuppressWarnings("WaitNotInLoop") // Whatever wakes it, it looks at what is due.
+  private synchronized boolean awaitDue(Duration most) throws InterruptedException {
+    long now = scheduler.nanoTime();
+    long next = supervisor.nextNanos();
+    long millis = next == Long.MAX_VALUE ? most.toMillis() : (next - now) / NANOS_PER_MILLI + 1;
+    if (!closed) {
+      wait(Math.clamp(millis, 1, most.toMillis()));
+    }
+    return !closed;
+  }
+
+  /// Finds the applications whose shares all have an owner.
+  private void look() throws InterruptedException {
+    try {
+      Set<String> owned =
+          resources.resources().list().stream()
+              .filter(each -> !each.owner().isEmpty())
+              .map(ResourceView::name)
+              .collect(Collectors.toCollection(HashSet::new));
+      List<String> served =
+          shares.entrySet().stream()
+              .filter(each -> each.getValue().areOwned(owned))
+              .map(Map.Entry::getKey)
+              .toList();
+      boolean _ = step(now -> supervisor.onServed(served, now));
+    } catch (KvStoreFailed e) {
+      LOG.debug("the owners of applications are not known", e);
+    }
+  }
+
+  /// Ends those on each node. Shares run until another node has them.
+  void leave() {
+    leaving = true;
+    boolean _ = step(supervisor::onClose);
+  }
+
+  /// Waits until all have ended. An interrupt says that the time is over, and is passed on to them.
+  void awaitEnded() {
+    while (true) {
+      try {
+        boolean _ =
+            scheduler.await(this, Long.MAX_VALUE, () -> closed || supervisor.status().isEmpty());
+        return;
+      } catch (InterruptedException _) {
+        cutShort(_ -> true);
+      }
+    }
+  }
+
+  private void cutShort(Predicate<Run> which) {
+    List<RunScope> scopes = new ArrayList<>();
+    synchronized (this) {
+      slots.forEach(
+          (run, slot) -> {
+            if (slot.scope != null && which.test(run)) {
+              scopes.add(slot.scope);
+            }
+          });
+    }
+    scopes.forEach(RunScope::end);
+  }
+
+  private long stopNanos() {
+    return node.orderlyStop().timeoutNanos();
+  }
+
+  private long interruptedNanos() {
+    return node.orderlyStop().interruptedNanos();
+  }
+
+  /// The node is gone: nothing is waited for.
+  private void abandon() {
+    List<Slot> left;
+    synchronized (this) {
+      closed = true;
+      left = List.copyOf(slots.values());
+      slots.clear();
+      notifyAll();
+    }
+    left.forEach(each -> scheduler.execute(() -> stop(each.run, each.scope)));
+  }
+
+  // ------------------------------------------------------------------------------------------ runs
+
+  /// This node runs it from now on.
+  void want(Run run, @Nullable OwnedShare owned) {
+    boolean _ =
+        step(
+            now -> {
+              Slot slot = slots.computeIfAbsent(run, _ -> new Slot());
+              slot.owned = owned;
+              if (slot.scope != null && slot.run == null) {
+                // It still starts for an earlier time here, with what it had then.
+                slot.failure = new IllegalStateException("it came back before it had started");
+              }
+              return supervisor.onWanted(run, true, now);
+            });
+  }
+
+  /// Ends a share, and waits for that: the next owner starts it afterwards.
+  void release(Run run, OwnedResource share) {
+    boolean _ = step(now -> supervisor.onWanted(run, false, now));
+    BooleanSupplier ended = () -> closed || !supervisor.status().containsKey(run);
+    if (!Ownership.awaitWhileHeld(scheduler, share, this, stopNanos(), ended)) {
+      cutShort(run::equals); // It may still be starting.
+      if (!Ownership.awaitWhileHeld(scheduler, share, this, interruptedNanos(), ended)) {
+        LOG.warn("the application {} does not end, and may overlap with its next owner", run);
+      }
+    }
+  }
+
+  /// The run, when it has begun; waits while it starts.
+  synchronized ApplicationRun get(Run run) throws InterruptedException, RequestUnhandled {
+    boolean _ =
+        scheduler.await(this, START_TIMEOUT.toNanos(), () -> closed || running(run) != null);
+    ApplicationRun running = running(run);
+    if (running == null) {
+      Supervisor.Status status = supervisor.status().get(run);
+      throw new RequestUnhandled(
+          "the application "
+              + run.application()
+              + " does not run"
+              + (status == null || status.failure().isEmpty() ? "" : ": " + status.failure()));
+    }
+    return running;
+  }
+
+  private @Nullable ApplicationRun running(Run run) {
+    Slot slot = slots.get(run);
+    return slot == null ? null : slot.run;
+  }
+
+  public synchronized Map<Run, Supervisor.Status> status() {
+    return supervisor.status();
+  }
+
+  public synchronized String address(Run run) {
+    Slot slot = slots.get(run);
+    return slot == null || slot.scope == null ? "" : slot.scope.address();
+  }
+
+  /// @return false when the node is gone, and nothing was done
+  private boolean step(LongFunction<List<Effect>> input) {
+    List<Effect> effects;
+    synchronized (this) {
+      if (closed) {
+        return false;
+      }
+      effects = input.apply(scheduler.nanoTime());
+      notifyAll();
+    }
+    for (Effect effect : effects) {
+      scheduler.execute(
+          () -> {
+            switch (effect) {
+              case Effect.Begin(Run run) -> begin(run);
+              case Effect.End(Run run) -> end(run);
+              case Effect.GiveUp(Run run, String why) -> giveUp(run, why);
+            }
+          });
+    }
+    return true;
+  }
+
+  private void begin(Run run) {
+    Slot slot;
+    RunScope scope;
+    synchronized (this) {
+      slot = slots.get(run);
+      if (slot == null) {
+        return; // The node is gone.
+      }
+      slot.failure = null;
+      scope = new RunScope(node, this, run, slot.owned);
+      slot.scope = scope;
+    }
+    try {
+      Application application = Objects.requireNonNull(applications.get(run.application()));
+      ApplicationRun begun = scope.call(() -> application.start(contexts.apply(scope)));
+      boolean there =
+          step(
+              now -> {
+                slot.run = begun;
+                List<Effect> effects = new ArrayList<>(supervisor.onBegun(run, now));
+                Throwable failure = slot.failure;
+                if (failure != null) {
+                  effects.addAll(supervisor.onFailed(run, Failures.lineOf(failure), now));
+                }
+                return effects;
+              });
+      if (!there) {
+        stop(begun, scope);
+      }
+    } catch (Throwable e) {
+      LOG.warn("the application {} does not start", run, e);
+      stop(null, scope);
+      boolean _ =
+          step(
+              now -> {
+                slot.scope = null;
+                return supervisor.onFailed(run, Failures.lineOf(e), now);
+              });
+    }
+  }
+
+  void onFailure(RunScope scope, Throwable why) {
+    boolean _ =
+        step(
+            now -> {
+              Slot slot = slots.get(scope.run());
+              if (slot == null || slot.scope != scope) {
+                return List.of(); // Of a run that is over.
+              }
+              LOG.warn("the application {} failed", scope.run(), why);
+              if (slot.run == null) {
+                slot.failure = why;
+                return List.of();
+              }
+              return supervisor.onFailed(scope.run(), Failures.lineOf(why), now);
+            });
+  }
+
+  private void end(Run run) {
+    Slot slot;
+    synchronized (this) {
+      slot = slots.get(run);
+    }
+    if (slot != null) { // Else the node is gone.
+      stop(slot.run, slot.scope);
+      boolean _ =
+          step(
+              now -> {
+                slot.run = null;
+                slot.scope = null;
+                return supervisor.onEnded(run, now);
+              });
+    }
+  }
+
+  /// @param running null when it has not begun
+  /// @param scope null when it is not even starting
+  private void stop(@Nullable ApplicationRun running, @Nullable RunScope scope) {
+    if (scope == null) {
+      return;
+    }
+    try {
+      if (running != null) {
+        awaitStop(running, scope);
+      }
+      scope.end();
+      // A node that leaves has a limit of its own, and keeps its locks while this waits.
+      if (!scope.awaitThreads(leaving ? Long.MAX_VALUE : interruptedNanos())) {
+        LOG.warn("a thread of the application {} ignores its interrupt", scope.run());
+      }
+    } catch (InterruptedException _) {
+      scope.end();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void awaitStop(ApplicationRun running, RunScope scope) throws InterruptedException {
+    Callable<Boolean> stop =
+        () -> {
+          running.stop();
+          return true;
+        };
+    try {
+      boolean _ =
+          scheduler
+              .timeout(scheduler.supply(() -> scope.call(stop)), Duration.ofNanos(stopNanos()))
+              .get();
+    } catch (ExecutionException e) {
+      LOG.warn("the application {} does not end as it should", scope.run(), e);
+    }
+  }
+
+  private void giveUp(Run run, String why) {
+    OwnedShare owned;
+    synchronized (this) {
+      Slot slot = slots.get(run);
+      owned = slot == null ? null : slot.owned;
+    }
+    if (owned != null) {
+      owned.resource().giveUp(why);
+    }
+  }
+
+  /// One setting for each application, whatever run asks for it.
+  @SuppressWarnings("unchecked") // A key has the type of its first use.
+  <T> Setting<T> setting(
+      String application, Class<T> type, T initial, Function<T, String> validator) {
+    synchronized (settings) {
+      return (Setting<T>)
+          settings.computeIfAbsent(
+              application,
+              key -> configuration.configuration().setting(key, type, initial, validator));
+    }
+  }
+}

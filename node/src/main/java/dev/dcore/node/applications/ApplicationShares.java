@@ -1,0 +1,127 @@
+package dev.dcore.node.applications;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.applications.Supervisor.Run;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.resources.ResourcesFeature;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The shares of one application as resources: any of its nodes makes them, and the cluster gives
+/// them to nodes.
+public final class ApplicationShares implements ResourceHandler {
+  /// Nodes that start together are there by then, and get equal numbers of shares.
+  private static final Duration TOGETHER = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationShares.class);
+
+  private final ResourcesFeature resources;
+  private final String application;
+  private final Map<String, Run> byName = new TreeMap<>();
+  private final ApplicationRuns runs;
+  private final CompletableFuture<Void> made = new CompletableFuture<>();
+  private volatile String trouble = "";
+
+  ApplicationShares(ResourcesFeature resources, ApplicationSpec spec, ApplicationRuns runs) {
+    this.resources = resources;
+    this.application = spec.name();
+    this.runs = runs;
+    for (int share = 0; share < spec.shares(); share++) {
+      byName.put(spec.resource(share), new Run(application, share));
+    }
+  }
+
+  /// From now on this node takes some.
+  ///
+  /// @return false when it cannot, see [#trouble]
+  boolean begin() {
+    try {
+      resources.resources().type(application, this);
+      return true;
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      LOG.warn("this node does not run the application {}", application, e);
+      trouble = String.valueOf(e.getMessage());
+      return false;
+    }
+  }
+
+  /// Why this node takes none, or empty.
+  public String trouble() {
+    return trouble;
+  }
+
+  /// Makes those that no other node has made.
+  ///
+  /// @param upNanos how long the node is up
+  /// @return false when that has to be retried
+  boolean make(long upNanos) {
+    boolean all = true;
+    for (String name : byName.keySet()) {
+      try {
+        if (resources.resources().find(name).isPresent()) {
+          continue;
+        }
+        if (upNanos < TOGETHER.toNanos()) {
+          all = false;
+        } else {
+          var _ = resources.resources().create(name, ResourceSpec.of(application));
+        }
+      } catch (KvStoreFailed e) {
+        LOG.debug("{} is not placed yet", name, e); // Or another node was first.
+        all = false;
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    if (all) {
+      made.complete(null);
+    }
+    return all;
+  }
+
+  /// Done when all are there.
+  public CompletableFuture<Void> made() {
+    return made.copy();
+  }
+
+  /// @param owned names of the resources that have an owner
+  boolean areOwned(Set<String> owned) {
+    return owned.containsAll(byName.keySet());
+  }
+
+  private Run run(OwnedResource resource) {
+    Run run = byName.get(resource.name());
+    if (run == null) {
+      throw new IllegalStateException(
+          "the application had another number of shares when this one was made: delete it");
+    }
+    return run;
+  }
+
+  @Override
+  public void start(OwnedResource resource, byte[] state) {
+    runs.want(run(resource), new OwnedShare(resource, state));
+  }
+
+  @Override
+  public byte @Nullable [] stop(OwnedResource resource) {
+    runs.release(run(resource), resource);
+    return null; // What it has saved.
+  }
+
+  @Override
+  public @Nullable Object handle(OwnedResource resource, ResourceRequest request) throws Exception {
+    return runs.get(run(resource)).handle(request);
+  }
+}

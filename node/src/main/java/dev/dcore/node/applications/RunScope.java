@@ -1,0 +1,199 @@
+package dev.dcore.node.applications;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.http.HttpLimits;
+import dev.dcore.io.http.HttpPort;
+import dev.dcore.kernel.applications.Supervisor.Run;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.Setting;
+import dev.dcore.node.context.NodeContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The threads, ports and share of one run of an application, which all end with the run. The
+/// application sees it as an [ApplicationContext]. Thread-safe.
+public final class RunScope {
+  /// So many nodes of one machine find a port each.
+  private static final int PORTS_MAX = 100;
+
+  private final NodeContext node;
+  private final Run run;
+  private final ApplicationRuns runs;
+  private final @Nullable OwnedShare owned;
+  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final List<HttpPort> ports = new CopyOnWriteArrayList<>();
+  private volatile boolean ended;
+  private volatile String address = "";
+
+  /// @param owned null for an application on each node
+  RunScope(NodeContext node, ApplicationRuns runs, Run run, @Nullable OwnedShare owned) {
+    this.node = node;
+    this.run = run;
+    this.runs = runs;
+    this.owned = owned;
+  }
+
+  public Run run() {
+    return run;
+  }
+
+  public void thread(ApplicationContext.Work work) {
+    Thread thread =
+        node.scheduler()
+            .thread(
+                "dcore-application",
+                () -> {
+                  try {
+                    work.run();
+                  } catch (Throwable e) {
+                    fail(e);
+                  } finally {
+                    onThreadEnd();
+                  }
+                });
+    requireRunning();
+    threads.add(thread);
+    thread.start();
+    endLate();
+  }
+
+  /// Calls the application on this thread, which the end of the run interrupts and waits for.
+  <T> T call(Callable<T> application) throws Exception {
+    threads.add(Thread.currentThread());
+    try {
+      return application.call();
+    } finally {
+      onThreadEnd();
+      boolean _ = Thread.interrupted();
+    }
+  }
+
+  /// Waits for the threads of a run that has ended.
+  ///
+  /// @return false when one still runs
+  boolean awaitThreads(long nanos) throws InterruptedException {
+    return node.scheduler().await(this, nanos, threads::isEmpty);
+  }
+
+  private synchronized void onThreadEnd() {
+    threads.remove(Thread.currentThread());
+    notifyAll();
+  }
+
+  public void fail(Throwable why) {
+    if (!ended) {
+      runs.onFailure(this, why);
+    }
+  }
+
+  public InetSocketAddress listenAddress(int firstPort) throws IOException {
+    String owner = run.application() + " " + firstPort;
+    DurablePorts ports = new DurablePorts(node.dataDirectory().resolve("ports"));
+    IOException last = new IOException("all are kept for others");
+    for (int port : ports.candidates(owner, firstPort, PORTS_MAX)) {
+      InetSocketAddress candidate = new InetSocketAddress(runs.bindHost(), port);
+      try (ServerSocket socket = new ServerSocket()) {
+        socket.bind(candidate);
+      } catch (IOException e) {
+        last = e;
+        continue;
+      }
+      ports.keep(owner, port);
+      address = node.address().host() + ":" + port;
+      return candidate;
+    }
+    throw new IOException("no port from " + firstPort + " on is free at " + runs.bindHost(), last);
+  }
+
+  String address() {
+    return address;
+  }
+
+  public void serve(int firstPort, ApplicationContext.Answers answers) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      InetSocketAddress free = listenAddress(firstPort);
+      try {
+        HttpPort port = HttpPort.take(run.application(), free, HttpLimits.DEFAULT);
+        ports.add(port);
+        port.serve(
+            new ServedRequests(whileRunning(answers), free.getAddress().isLoopbackAddress()));
+        endLate();
+        return;
+      } catch (IOException e) {
+        if (attempt == PORTS_MAX) {
+          throw e; // Not because another node of this machine has just taken it.
+        }
+      }
+    }
+  }
+
+  /// Makes requests a part of this run, so that the next one begins only when they have ended.
+  private ApplicationContext.Answers whileRunning(ApplicationContext.Answers answers) {
+    return request ->
+        call(
+            () -> {
+              requireRunning();
+              return answers.answer(request);
+            });
+  }
+
+  public <T> Setting<T> settings(Class<T> type, T initial, Function<T, String> validator) {
+    return runs.setting(run.application(), type, initial, validator);
+  }
+
+  private OwnedShare placed() {
+    OwnedShare share = owned;
+    if (share == null) {
+      throw new IllegalStateException("an application on each node owns nothing");
+    }
+    return share;
+  }
+
+  public byte[] state() {
+    return owned == null ? new byte[0] : owned.state();
+  }
+
+  public void save(byte[] next) throws KvStoreFailed, InterruptedException {
+    placed().save(this, next);
+  }
+
+  /// @throws IllegalStateException when the application runs on each node
+  public OwnedResource resource() {
+    return placed().resource();
+  }
+
+  boolean ended() {
+    return ended;
+  }
+
+  private void requireRunning() {
+    if (ended) {
+      throw new IllegalStateException("this run of the application is over");
+    }
+  }
+
+  void end() {
+    ended = true;
+    endLate();
+  }
+
+  /// Also what began while the run ended.
+  private void endLate() {
+    if (ended) {
+      // First, so that no client takes a request that was cut short for one that was refused.
+      ports.forEach(HttpPort::close);
+      synchronized (this) {
+        threads.forEach(Thread::interrupt);
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.dcore.node.applications;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestHandler;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.StoreFailed;
+import dev.dcore.node.context.Failures;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.regex.Pattern;
+
+/// Requests to an [Application] over HTTP, with an answer for each exception.
+///
+/// @param local whether only this machine reaches it
+record ServedRequests(ApplicationContext.Answers answers, boolean local) implements RequestHandler {
+  /// Names of this machine that no other site can have.
+  private static final Pattern THIS_MACHINE =
+      Pattern.compile("(localhost|127[\\d.]+|\\[::1])(:\\d+)?", Pattern.CASE_INSENSITIVE);
+
+  private static final int MISTAKE = 400;
+  private static final int FORBIDDEN = 403;
+  private static final int UNKNOWN = 404;
+  private static final int UNAVAILABLE = 503;
+
+  @Override
+  public Answer answer(Request request) throws RequestRefused, InterruptedException {
+    requireOwnPage(request);
+    try {
+      return answers.answer(request);
+    } catch (RequestRefused | InterruptedException e) {
+      throw e;
+    } catch (NumberFormatException e) {
+      String typed = String.valueOf(e.getMessage()).replace("For input string: ", "");
+      throw new RequestRefused(MISTAKE, "this is no whole number: " + typed);
+    } catch (IllegalArgumentException e) {
+      throw new RequestRefused(MISTAKE, String.valueOf(e.getMessage()));
+    } catch (NoSuchElementException e) {
+      throw new RequestRefused(UNKNOWN, String.valueOf(e.getMessage()));
+    } catch (Exception e) {
+      Throwable cause = Failures.causeOf(e);
+      if (cause instanceof RuntimeException mistake && !(cause instanceof IllegalStateException)) {
+        throw mistake; // Of the application: it is logged, and the client hears of an error.
+      }
+      boolean unknown =
+          (cause instanceof GroupFailed group && group.indeterminate())
+              || (cause instanceof KvStoreFailed shared && shared.indeterminate())
+              || (cause instanceof StoreFailed own && own.indeterminate())
+              || (cause instanceof MessageFailed message && message.indeterminate());
+      throw new RequestRefused(
+          UNAVAILABLE,
+          (unknown ? "it is not known whether it was done: " : "") + cause.getMessage());
+    }
+  }
+
+  /// A browser also sends what a page of another site tells it, and takes any name for this machine
+  /// when the name's owner says so.
+  private void requireOwnPage(Request request) throws RequestRefused {
+    String host = request.header("Host");
+    String origin = request.header("Origin");
+    if (local && host != null && !THIS_MACHINE.matcher(host).matches()) {
+      throw new RequestRefused(FORBIDDEN, "call it by the address 127.0.0.1, not as " + host);
+    }
+    if (origin != null && !name(origin).equalsIgnoreCase(name(String.valueOf(host)))) {
+      throw new RequestRefused(FORBIDDEN, "pages of " + origin + " cannot call this application");
+    }
+  }
+
+  /// Without the port: a page may call another node of its machine.
+  private static String name(String origin) {
+    return origin.replaceFirst("^https?://", "").replaceFirst(":\\d+$", "");
+  }
+
+  @Override
+  public Answer refusal(int status, String sentence) {
+    try {
+      String json = JSON.std.asString(Map.of("error", sentence)) + "\n";
+      return Answer.of(status, "application/json", Bytes.utf8(json));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.node.catalogue;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.catalogue.Instance;
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Catalogue;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.catalogue.CatalogueApi.InstanceInfo;
+import dev.dcore.node.coordination.Sessions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/// Serves [CatalogueApi].
+record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
+  void serve(Server server) {
+    server.serve(CatalogueApi.SERVICES, _ -> services());
+    server.serve(CatalogueApi.INSTANCES, this::instances);
+    server.serve(CatalogueApi.REGISTER, this::register);
+    server.serve(CatalogueApi.REMOVE, this::remove);
+  }
+
+  private CatalogueApi.Services services() throws KvStoreFailed, InterruptedException {
+    Catalogue catalogue = feature.catalogue();
+    return new CatalogueApi.Services(
+        sessions.name(),
+        sessions.isShared(),
+        catalogue.services().stream()
+            .map(each -> summary(each, catalogue.instances(each)))
+            .toList());
+  }
+
+  private static CatalogueApi.Summary summary(String service, List<Instance> instances) {
+    return new CatalogueApi.Summary(
+        service,
+        instances.size(),
+        instances.stream().filter(Instance::healthy).count(),
+        instances.stream().flatMap(each -> each.tags().stream()).distinct().sorted().toList());
+  }
+
+  private CatalogueApi.Instances instances(CatalogueApi.Find asked)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    String service = Registration.service(asked.service());
+    Boolean healthy = asked.healthy();
+    List<Instance> all = feature.catalogue().instances(service);
+    if (all.isEmpty()) {
+      throw unknown(service);
+    }
+    return new CatalogueApi.Instances(
+        sessions.name(),
+        sessions.isShared(),
+        service,
+        all.stream()
+            .filter(each -> healthy == null || each.healthy() == healthy)
+            .map(CatalogueRoutes::info)
+            .toList());
+  }
+
+  private static RequestRefused unknown(String service) {
+    return new RequestRefused(404, "there is no service " + service);
+  }
+
+  private static InstanceInfo info(Instance instance) {
+    Registration registration = instance.registration();
+    return new InstanceInfo(
+        instance.address().toString(),
+        instance.address().host(),
+        instance.address().port(),
+        instance.healthy(),
+        Json.orNull(instance.health().detail()),
+        instance.tags(),
+        registration.agent(),
+        Json.orNull(registration.check()),
+        Duration.ofNanos(registration.intervalNanos()));
+  }
+
+  private CatalogueApi.Registered register(CatalogueApi.Register asked)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    String check = Objects.requireNonNullElse(asked.check(), "");
+    if (Registration.PROGRAM.equalsIgnoreCase(check)) {
+      throw new RequestRefused(400, "a program registers its own function, by the API of a node");
+    }
+    Catalogue catalogue = feature.catalogue();
+    String host = asked.address();
+    Instance registered =
+        host == null
+            ? catalogue.register(
+                asked.service(), asked.port(), asked.tags(), check, asked.interval())
+            : catalogue.register(
+                asked.service(),
+                new Address(host, asked.port()),
+                asked.tags(),
+                check,
+                asked.interval());
+    return new CatalogueApi.Registered(info(registered), registered.registration().service());
+  }
+
+  private CatalogueApi.Removed remove(CatalogueApi.Remove asked)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    Catalogue catalogue = feature.catalogue();
+    String service = Registration.service(asked.service());
+    Address id = asked.id() == null ? null : Catalogue.numeric(Address.parse(asked.id()));
+    boolean removed = id == null ? catalogue.remove(service) : catalogue.remove(service, id);
+    if (!removed) {
+      throw id == null
+          ? unknown(service)
+          : new RequestRefused(404, "the service " + service + " has no instance at " + id);
+    }
+    return new CatalogueApi.Removed(
+        sessions.name(), sessions.isShared(), service, id == null ? null : id.toString());
+  }
+}

@@ -1,0 +1,132 @@
+package dev.dcore.node.catalogue;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.context.Scheduler;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The registrations of a client, whose keys have the lease of its session and so end with it. A
+/// client that outlives its session, as after a partition, registers them again in the next one,
+/// unless they were removed or replaced. It adds this to the catalogue's duty. Thread-safe.
+final class EphemeralRegistrations implements Duty {
+  /// A registration of this client.
+  ///
+  /// @param item its key when it was last written
+  /// @param present false after the key was deleted
+  private record Own(Registration registration, KvItem item, boolean present) {}
+
+  private final String client;
+  private final Duty catalogue;
+  private final KvStore store;
+  private final Scheduler scheduler;
+
+  /// By key.
+  private final Map<String, Own> own = new ConcurrentSkipListMap<>();
+
+  /// Of the current session, or 0. Guarded by this.
+  private long lease;
+
+  EphemeralRegistrations(String client, Duty catalogue, KvStore store, Scheduler scheduler) {
+    this.client = client;
+    this.catalogue = catalogue;
+    this.store = store;
+    this.scheduler = scheduler;
+  }
+
+  /// The write that registers an instance in the current session. Waits until there is one.
+  synchronized KvMutation register(Registration registration, Duration timeout)
+      throws KvStoreFailed, InterruptedException {
+    if (!scheduler.await(this, timeout.toNanos(), () -> lease != 0)) {
+      throw new KvStoreFailed(
+          ErrorCode.UNAVAILABLE, "the store grants no lease, so nothing was registered");
+    }
+    KvOp.Put put = (KvOp.Put) CatalogueKeys.register(registration);
+    return new KvOp.Put(put.key(), put.value(), lease);
+  }
+
+  /// This client has removed these instances at that revision.
+  void forget(String service, Predicate<Address> which, long revision) {
+    own.values()
+        .removeIf(
+            each ->
+                each.registration.service().equals(service)
+                    && which.test(each.registration.address())
+                    && each.item.revision() <= revision);
+  }
+
+  @Override
+  public void onKey(KvItem item) {
+    catalogue.onKey(item);
+    String key = new String(item.key(), StandardCharsets.UTF_8);
+    if (item.version() == 0) {
+      onDeleted(key);
+      return;
+    }
+    Registration registration = registrationIn(item);
+    if (registration != null && registration.agent().equals(client)) {
+      own.put(key, new Own(registration, item, true));
+    } else {
+      own.remove(key);
+    }
+  }
+
+  /// A watch does not say why a key is gone. If its lease is still alive, a user removed it.
+  private void onDeleted(String key) {
+    Own gone = own.computeIfPresent(key, (_, was) -> new Own(was.registration, was.item, false));
+    if (gone != null) {
+      var _ =
+          store
+              .keepAlive(gone.item.lease())
+              .thenAccept(
+                  answer -> {
+                    if (answer instanceof KvAnswer.Granted) {
+                      own.remove(key, gone);
+                    }
+                  });
+    }
+  }
+
+  private static @Nullable Registration registrationIn(KvItem item) {
+    try {
+      return item.lease() == 0 ? null : CatalogueKeys.REGISTRATIONS.decode(item.value());
+    } catch (MalformedFrame _) {
+      return null; // The key holds an instance's health.
+    }
+  }
+
+  @Override
+  public void review(long nowNanos, Writes writes) {
+    synchronized (this) {
+      lease = writes.lease();
+      notifyAll();
+    }
+    own.forEach(
+        (key, each) -> {
+          KvItem item = each.item;
+          if (writes.lease() != 0 && writes.lease() != item.lease()) {
+            KvCompare unchanged =
+                KvCompare.revisionIs(item.key(), each.present ? item.revision() : 0);
+            KvOp put = new KvOp.Put(item.key(), item.value(), writes.lease());
+            writes.write(key, new KvMutation.Txn(List.of(unchanged), List.of(put), List.of()));
+          }
+        });
+    catalogue.review(nowNanos, writes);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.dcore.node.catalogue;
+
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.Scheduler;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One check of an instance: over HTTP, by a TCP connection, or by a function of this program. It
+/// reads only the final status of an answer, and follows no redirection.
+///
+/// @param functions of this program, by [#place]
+record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) {
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// `HTTP/1.1 200`.
+  private static final int STATUS_BYTES = 12;
+
+  /// Time for the rest of an answer, so that the program does not see a broken connection.
+  private static final long REST_NANOS = 200_000_000L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HealthCheck.class);
+
+  static String place(Registration registration) {
+    return registration.service() + "/" + registration.address();
+  }
+
+  /// Why the instance is not healthy, in a few words, or empty.
+  String problem(Registration registration) {
+    return switch (registration.check()) {
+      case "" -> "";
+      case Registration.PROGRAM -> ofProgram(registration);
+      default -> overNetwork(registration);
+    };
+  }
+
+  private String ofProgram(Registration registration) {
+    BooleanSupplier function = functions.get(place(registration));
+    if (function == null) {
+      return "its program has not registered it since its last start";
+    }
+    try {
+      return function.getAsBoolean() ? "" : "its program says so";
+    } catch (RuntimeException e) {
+      LOG.warn("the health function of {} failed", place(registration), e);
+      return "its health function failed";
+    }
+  }
+
+  private String overNetwork(Registration registration) {
+    Address address = registration.address();
+    long end = scheduler.nanoTime() + TIMEOUT.toNanos();
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(address.host(), address.port()), (int) TIMEOUT.toMillis());
+      return registration.check().equals(Registration.TCP)
+          ? ""
+          : overHttp(
+              socket,
+              registration.check().substring(Registration.HTTP.length()),
+              address.toString(),
+              end);
+    } catch (SocketTimeoutException _) {
+      return "no answer within " + TIMEOUT.toSeconds() + " s";
+    } catch (IOException e) {
+      return "no connection: " + e.getMessage();
+    }
+  }
+
+  private String overHttp(Socket socket, String path, String host, long end) throws IOException {
+    String request =
+        "GET "
+            + path
+            + " HTTP/1.1\r\nHost: "
+            + host
+            + "\r\nUser-Agent: dcore\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    InputStream in = new BufferedInputStream(socket.getInputStream());
+    String code = status(socket, in, end);
+    // Interim answers come before the final one; after 101 there is no more HTTP.
+    while (code.startsWith("1") && !code.equals("101")) {
+      skipHead(socket, in, end);
+      code = status(socket, in, end);
+    }
+    readRest(socket, in);
+    if (code.isEmpty()) {
+      return "no answer in HTTP";
+    }
+    return code.startsWith("2") ? "" : "HTTP status " + code;
+  }
+
+  /// @return its three digits, or empty when no status comes next
+  private String status(Socket socket, InputStream in, long end) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (text.length() < STATUS_BYTES) {
+      int next = read(socket, in, end);
+      if (next < 0) {
+        return "";
+      }
+      text.append((char) next);
+    }
+    return text.toString().matches("HTTP/1\\.\\d \\d{3}") ? text.substring(STATUS_BYTES - 3) : "";
+  }
+
+  /// Reads up to the empty line after the headers.
+  private void skipHead(Socket socket, InputStream in, long end) throws IOException {
+    boolean empty = false;
+    for (int next = read(socket, in, end); next >= 0; next = read(socket, in, end)) {
+      if (next == '\n' && empty) {
+        return;
+      }
+      empty = next == '\n' || (empty && next == '\r');
+    }
+  }
+
+  private int read(Socket socket, InputStream in, long end) throws IOException {
+    long left = (end - scheduler.nanoTime()) / 1_000_000;
+    if (left <= 0) {
+      throw new SocketTimeoutException();
+    }
+    socket.setSoTimeout((int) left);
+    return in.read();
+  }
+
+  private void readRest(Socket socket, InputStream in) {
+    long end = scheduler.nanoTime() + REST_NANOS;
+    byte[] part = new byte[8 << 10];
+    try {
+      for (long left = REST_NANOS; left > 0; left = end - scheduler.nanoTime()) {
+        socket.setSoTimeout((int) (left / 1_000_000) + 1);
+        if (in.read(part) < 0) {
+          return;
+        }
+      }
+    } catch (IOException _) {
+      // The status is what counts.
+    }
+  }
+}

@@ -1,0 +1,283 @@
+package dev.dcore.node.catalogue;
+
+import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.catalogue.CatalogueDuty;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
+import dev.dcore.kernel.catalogue.Health;
+import dev.dcore.kernel.catalogue.Instance;
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Catalogue;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One program's copy of the service catalogue, and its writes to it. Thread-safe.
+///
+/// A member's registrations are durable. A client's are [ephemeral][EphemeralRegistrations].
+public final class ServiceRegistry {
+  /// As long as a replicated store may take to find a leader.
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Most checks take milliseconds.
+  private static final Duration FIRST_CHECKS = Duration.ofSeconds(1);
+
+  /// Longer than a check takes.
+  private static final Duration CHECKED_TIMEOUT = HealthCheck.TIMEOUT.plusSeconds(1);
+
+  private final String name;
+  private final String host;
+  private final KvStore store;
+  private final Scheduler scheduler;
+  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Map<String, List<Instance>> services = new ConcurrentSkipListMap<>();
+  private final Map<String, BooleanSupplier> functions = new ConcurrentHashMap<>();
+  private final CatalogueDuty duty;
+  private final HealthChecks checks;
+  private final CompletableFuture<Control> control = new CompletableFuture<>();
+
+  /// Null in a member.
+  private final @Nullable EphemeralRegistrations ephemeral;
+
+  private volatile boolean closed;
+
+  // Guarded by this.
+  private boolean read;
+  private long readNanos;
+
+  /// @param name of this program, which checks what it registers
+  /// @param host where others reach this program
+  /// @param client whether its registrations end with its session
+  ServiceRegistry(
+      String name, String host, LinearizableStore session, Scheduler scheduler, boolean client) {
+    this.name = name;
+    this.host = host;
+    this.store = session.store();
+    this.scheduler = scheduler;
+    this.duty = new CatalogueDuty(name, numericOrEmpty(host), this::onChange);
+    this.checks =
+        new HealthChecks(name, this::start, new HealthCheck(scheduler, functions), this::onChecked);
+    this.ephemeral = client ? new EphemeralRegistrations(name, duty, store, scheduler) : null;
+    control.complete(session.control(CatalogueKeys.ALL, ephemeral == null ? duty : ephemeral));
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public String host() {
+    return host;
+  }
+
+  private static String numericOrEmpty(String host) {
+    try {
+      return Catalogue.numeric(new Address(host, 1)).host();
+    } catch (IllegalArgumentException _) {
+      return ""; // A registration at this host fails with the reason.
+    }
+  }
+
+  /// On the duty's thread.
+  private void onChange(SortedMap<String, List<Instance>> changed) {
+    changed.forEach(
+        (service, instances) -> {
+          if (instances.isEmpty()) {
+            services.remove(service);
+          } else {
+            services.put(service, instances);
+          }
+          if (checks.follow(service, instances)) {
+            var _ = control.thenAccept(Control::takePart);
+          }
+        });
+    synchronized (this) {
+      readNanos = read ? readNanos : scheduler.nanoTime();
+      read = true;
+      notifyAll();
+    }
+  }
+
+  private void onChecked(Registration registration, Health health) {
+    boolean _ = control.join().run(() -> duty.onChecked(registration, health));
+  }
+
+  /// Waits until all of it has been read once.
+  synchronized void awaitRead() throws KvStoreFailed, InterruptedException {
+    long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
+    if (!scheduler.await(this, READ_TIMEOUT.toNanos(), () -> read)) {
+      String why = control.join().trouble();
+      throw new KvStoreFailed(
+          ErrorCode.UNAVAILABLE,
+          "the service catalogue cannot be read" + (why.isEmpty() ? "" : ": " + why));
+    }
+    // A node that has just started would report its own instances as unhealthy.
+    long soon = Math.min(end, readNanos + FIRST_CHECKS.toNanos()) - scheduler.nanoTime();
+    boolean _ = soon > 0 && scheduler.await(this, soon, () -> !hasUnchecked());
+  }
+
+  private boolean hasUnchecked() {
+    return services.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(each -> each.registration().agent().equals(name) && !isChecked(each));
+  }
+
+  /// Sets the function that checks an instance whose check is [Registration#PROGRAM].
+  public void checkBy(Registration registration, BooleanSupplier healthy) {
+    functions.put(HealthCheck.place(registration), healthy);
+  }
+
+  /// Registers an instance, and waits for its first check.
+  ///
+  /// @param atHost whether it moves along when this member starts at another address
+  public Instance register(Registration registration, boolean atHost)
+      throws KvStoreFailed, InterruptedException {
+    KvMutation write;
+    if (ephemeral == null) {
+      write =
+          atHost
+              ? CatalogueKeys.registerAtAgent(registration)
+              : CatalogueKeys.register(registration);
+    } else {
+      boolean _ = control.join().takePart();
+      write = ephemeral.register(registration, READ_TIMEOUT);
+    }
+    KvAnswer.Stored stored = StoreCalls.await(store.execute(write), KvAnswer.Stored.class);
+    Supplier<Optional<Instance>> known =
+        () ->
+            instances(registration.service()).stream()
+                .filter(each -> each.address().equals(registration.address()))
+                .filter(each -> each.registered() >= stored.revision())
+                .findFirst();
+    BooleanSupplier checked = () -> known.get().filter(ServiceRegistry::isChecked).isPresent();
+    boolean _ = scheduler.await(this, CHECKED_TIMEOUT.toNanos(), checked);
+    return known
+        .get()
+        .orElseThrow(() -> new KvStoreFailed("it was removed at once, or this node lags", true));
+  }
+
+  private static boolean isChecked(Instance instance) {
+    return instance.health().registered() >= instance.registered();
+  }
+
+  /// @return whether the service had any instance
+  public boolean remove(String service) throws KvStoreFailed, InterruptedException {
+    KvAnswer.Deleted deleted =
+        StoreCalls.await(store.execute(CatalogueKeys.remove(service)), KvAnswer.Deleted.class);
+    awaitRemoved(service, deleted.revision(), _ -> true);
+    return deleted.keys() > 0;
+  }
+
+  /// @return whether the instance was there
+  public boolean remove(String service, Address address)
+      throws KvStoreFailed, InterruptedException {
+    KvAnswer.Decided decided =
+        StoreCalls.await(
+            store.execute(CatalogueKeys.remove(service, address)), KvAnswer.Decided.class);
+    awaitRemoved(service, decided.revision(), address::equals);
+    return decided.answers().getFirst() instanceof KvAnswer.Deleted deleted && deleted.keys() > 0;
+  }
+
+  /// Waits until this program has seen a removal, so that it reads its own write.
+  private void awaitRemoved(String service, long revision, Predicate<Address> which)
+      throws KvStoreFailed, InterruptedException {
+    if (ephemeral != null) {
+      ephemeral.forget(service, which, revision);
+    }
+    BooleanSupplier gone =
+        () ->
+            instances(service).stream()
+                .filter(it -> which.test(it.address()))
+                .allMatch(it -> it.registered() > revision);
+    if (!scheduler.await(this, READ_TIMEOUT.toNanos(), gone)) {
+      throw new KvStoreFailed("it was removed, but this node lags and still lists it", true);
+    }
+  }
+
+  public List<String> services() {
+    return List.copyOf(services.keySet());
+  }
+
+  public List<Instance> instances(String service) {
+    return services.getOrDefault(service, List.of());
+  }
+
+  public Subscription subscribe(String service, Consumer<List<Instance>> listener) {
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    Thread pump = start(() -> pump(service, listener, wanted));
+    return () -> {
+      wanted.set(false); // The listener may use up the interrupt.
+      pump.interrupt();
+    };
+  }
+
+  private void pump(String service, Consumer<List<Instance>> listener, AtomicBoolean wanted) {
+    List<Instance> last = null;
+    try {
+      while (wanted.get() && !closed) {
+        last = awaitOther(service, last);
+        if (wanted.get() && !closed) {
+          Failures.callLogged(listener, last);
+        }
+      }
+    } catch (InterruptedException _) {
+      // It was closed.
+    }
+  }
+
+  private synchronized List<Instance> awaitOther(String service, @Nullable List<Instance> last)
+      throws InterruptedException {
+    while (true) {
+      List<Instance> now = instances(service);
+      if (!now.equals(last)) {
+        return now;
+      }
+      wait();
+    }
+  }
+
+  private Thread start(Runnable task) {
+    Thread thread =
+        scheduler.thread(
+            "dcore-catalogue",
+            () -> {
+              try {
+                if (!closed) {
+                  task.run();
+                }
+              } finally {
+                threads.remove(Thread.currentThread());
+              }
+            });
+    threads.add(thread);
+    thread.start();
+    return thread;
+  }
+
+  /// Ends the checks and subscriptions. The session is closed by its owner.
+  void close() {
+    closed = true;
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,46 @@
+package dev.dcore.node.configuration;
+
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.coordination.Sessions;
+import org.jspecify.annotations.Nullable;
+
+/// The [Configuration] of a member or a client. It costs nothing before its first use.
+public final class ConfigurationFeature implements Feature, Served {
+  private final Sessions sessions;
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+  private @Nullable LinearizableStore session;
+  private @Nullable Configuration configuration;
+
+  public ConfigurationFeature(Sessions sessions, Scheduler scheduler) {
+    this.sessions = sessions;
+    this.scheduler = scheduler;
+  }
+
+  /// The same object each time, until its user closes it.
+  ///
+  /// @throws IllegalStateException when the members share no store, and after the stop
+  public synchronized Configuration configuration() {
+    sessions.requireShared("configuration");
+    LinearizableStore current = sessions.get(Sessions.Purpose.CONFIGURATION);
+    if (configuration == null || !current.equals(session)) {
+      session = current;
+      configuration =
+          Handles.make()
+              .configuration(new ConfigurationSession(current, sessions.name(), scheduler));
+    }
+    return configuration;
+  }
+
+  @Override
+  public void serve(Server server) {
+    new ConfigurationRoutes(sessions.name(), this).serve(server);
+  }
+}

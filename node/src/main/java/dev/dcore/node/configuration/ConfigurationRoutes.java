@@ -1,0 +1,136 @@
+package dev.dcore.node.configuration;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.configuration.Change;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
+import dev.dcore.node.configuration.ConfigurationApi.Changed;
+import dev.dcore.node.configuration.ConfigurationApi.Listed;
+import dev.dcore.node.configuration.ConfigurationApi.Version;
+import dev.dcore.node.context.Names;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Serves [ConfigurationApi].
+final class ConfigurationRoutes {
+  /// Of whole values in one list. JSON can make six times as much of them.
+  private static final int LISTED_BYTES_MAX = 1 << 20;
+
+  /// Of a value for which a list has no room: more than a line of a table shows.
+  private static final int CUT_BYTES = 256;
+
+  /// The memory that is reserved for the answer of a list.
+  private static final int LIST_BYTES = 2 * LISTED_BYTES_MAX;
+
+  private final String member;
+  private final ConfigurationFeature feature;
+
+  ConfigurationRoutes(String member, ConfigurationFeature feature) {
+    this.member = member;
+    this.feature = feature;
+  }
+
+  void serve(Server server) {
+    server.serve(ConfigurationApi.GET, this::get);
+    server.serve(
+        ConfigurationApi.PUT,
+        put ->
+            changed(put.key(), feature.configuration().set(put.key(), put.value(), by(put.by()))));
+    server.serve(ConfigurationApi.DELETE, this::delete);
+    server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
+    server.serve(ConfigurationApi.HISTORY, this::history);
+    server.serve(ConfigurationApi.ROLLBACK, this::rollback);
+  }
+
+  /// Who asked for a change, as far as the client says, and the member that was asked.
+  private String by(@Nullable String client) {
+    return client == null ? member : Names.require("by", client) + " at " + member;
+  }
+
+  private Changed changed(String key, Change change) {
+    return new Changed(member, info(key, change));
+  }
+
+  private Version get(ConfigurationApi.Key asked, Request request)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    request.expectAnswer(ConfigurationApi.VALUE_BYTES_MAX);
+    Configuration.Version found =
+        feature.configuration().get(asked.key()).orElseThrow(() -> none(asked.key()));
+    return version(found, found.value());
+  }
+
+  private static RequestRefused none(String key) {
+    return new RequestRefused(404, "the configuration has no key \"" + Server.cut(key) + "\"");
+  }
+
+  private Changed delete(ConfigurationApi.Delete asked)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    String key = asked.key();
+    return changed(
+        key, feature.configuration().delete(key, by(asked.by())).orElseThrow(() -> none(key)));
+  }
+
+  private ConfigurationApi.Keys list(Request request)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    request.expectAnswer(LIST_BYTES);
+    return new ConfigurationApi.Keys(member, listed(feature.configuration().list()));
+  }
+
+  private ConfigurationApi.History history(ConfigurationApi.Key asked, Request request)
+      throws KvStoreFailed, RequestRefused, InterruptedException {
+    request.expectAnswer(LIST_BYTES);
+    List<Configuration.Version> all = feature.configuration().history(asked.key());
+    if (all.isEmpty()) {
+      throw none(asked.key());
+    }
+    return new ConfigurationApi.History(member, asked.key(), listed(all.reversed()).reversed());
+  }
+
+  private Changed rollback(ConfigurationApi.Rollback asked)
+      throws KvStoreFailed, InterruptedException {
+    long to = Objects.requireNonNullElse(asked.to(), 0L);
+    return changed(asked.key(), feature.configuration().rollback(asked.key(), to, by(asked.by())));
+  }
+
+  /// With whole values as long as there is room, and then with the beginnings of long ones.
+  private static List<Listed> listed(List<Configuration.Version> all) {
+    List<Listed> versions = new ArrayList<>();
+    long room = LISTED_BYTES_MAX;
+    for (Configuration.Version each : all) {
+      byte[] value = each.value();
+      int length = value.length <= Math.max(room, CUT_BYTES) ? value.length : CUT_BYTES;
+      // Not within a character of UTF-8.
+      while (length < value.length && length > CUT_BYTES - 3 && (value[length] & 0xC0) == 0x80) {
+        length--;
+      }
+      room -= length;
+      versions.add(new Listed(version(each, Arrays.copyOf(value, length)), length < value.length));
+    }
+    return versions;
+  }
+
+  private static Version version(Configuration.Version version, byte[] value) {
+    return new Version(
+        info(version.key(), version.change()), version.change().hasValue() ? value : null);
+  }
+
+  private static ChangeInfo info(String key, Change change) {
+    return new ChangeInfo(
+        key,
+        change.number(),
+        change.by(),
+        Instant.ofEpochMilli(change.atMillis()),
+        change.deletes(),
+        change.restores() == 0 ? null : change.restores(),
+        Json.orNull(change.refusedBy()),
+        Json.orNull(change.reason()));
+  }
+}

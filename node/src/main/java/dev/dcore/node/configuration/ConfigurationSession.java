@@ -1,0 +1,166 @@
+package dev.dcore.node.configuration;
+
+import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.configuration.Change;
+import dev.dcore.kernel.configuration.ConfigurationDuty;
+import dev.dcore.kernel.configuration.ConfigurationKeys;
+import dev.dcore.kernel.configuration.ConfigurationListener;
+import dev.dcore.kernel.configuration.KeyState;
+import dev.dcore.kernel.configuration.Proposal;
+import dev.dcore.node.ChangeRefused;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One program's part in the configuration: it follows the keys that the program uses, votes on
+/// their changes, and proposes its own. Thread-safe.
+public final class ConfigurationSession {
+  /// Longer than a member has to validate a change.
+  private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(20);
+
+  private final LinearizableStore store;
+  private final String member;
+  private final Scheduler scheduler;
+  private final ConfigurationDuty duty;
+  private @Nullable Control begun;
+  private final Map<String, SettingGroup> followed = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Change>> proposed = new ConcurrentHashMap<>();
+
+  /// @param member the name of this program, which others see
+  public ConfigurationSession(LinearizableStore store, String member, Scheduler scheduler) {
+    this.store = store;
+    this.member = member;
+    this.scheduler = scheduler;
+    this.duty = new ConfigurationDuty(member, new Listener());
+  }
+
+  public LinearizableStore store() {
+    return store;
+  }
+
+  public String member() {
+    return member;
+  }
+
+  /// Follows a key from now on, and waits for a moment until its value is known.
+  public <T> SettingState<T> follow(
+      String key, Class<T> type, T initial, Function<T, String> validator) {
+    SettingGroup group = group(key);
+    SettingState<T> setting =
+        new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
+    group.add(setting);
+    boolean _ = control().takePart();
+    boolean _ = control().run(() -> duty.follow(key));
+    group.awaitFirst();
+    return setting;
+  }
+
+  /// Proposes the change that follows a state, and waits for the decision.
+  ///
+  /// @param restores the number of the change whose value it brings back, or 0
+  /// @return the change, which is in effect
+  /// @throws ChangeRefused when a member refuses it, or another change came first
+  public Change propose(
+      String key, KeyState state, boolean deletes, long restores, byte[] value, String by)
+      throws KvStoreFailed, InterruptedException {
+    long id = scheduler.random().nextLong(1, Long.MAX_VALUE);
+    Proposal proposal =
+        new Proposal(
+            key, state.decided(), id, by, scheduler.currentMillis(), deletes, restores, value);
+    CompletableFuture<Change> decided = new CompletableFuture<>();
+    proposed.put(id, decided);
+    if (!control().run(() -> duty.propose(proposal))) {
+      throw new IllegalStateException("the node is stopped");
+    }
+    try {
+      Change change = scheduler.timeout(decided, DECISION_TIMEOUT).get();
+      SettingGroup own = followed.get(key);
+      if (own != null && change.id() == id && !change.isRefused()) {
+        own.awaitApplied(change.number(), DECISION_TIMEOUT);
+      }
+      return settled(proposal, change);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof KvStoreFailed failed) {
+        throw failed;
+      }
+      String trouble = control().trouble();
+      throw new KvStoreFailed(
+          "the store has not decided in time" + (trouble.isEmpty() ? "" : ": " + trouble), true);
+    } finally {
+      proposed.remove(id);
+      boolean _ = control().run(() -> duty.forget(proposal));
+    }
+  }
+
+  private static Change settled(Proposal proposal, Change change) throws ChangeRefused {
+    String key = "\"" + proposal.key() + "\"";
+    if (change.id() != proposal.id()) {
+      throw new ChangeRefused(
+          change.by(),
+          "its change came first",
+          change.by() + " changes " + key + " at the same time; look at it, and try again");
+    }
+    if (change.isRefused()) {
+      throw new ChangeRefused(
+          change.refusedBy(),
+          change.reason(),
+          change.refusedBy() + " refuses the change of " + key + ": " + change.reason());
+    }
+    return change;
+  }
+
+  /// Begins to follow the keys. Reading them does not need it.
+  private synchronized Control control() {
+    Control control = begun;
+    if (control == null) {
+      control = store.control(ConfigurationKeys.ALL, duty);
+      begun = control;
+    }
+    return control;
+  }
+
+  private SettingGroup group(String key) {
+    return followed.computeIfAbsent(key, _ -> new SettingGroup(key, scheduler));
+  }
+
+  /// Called on the duty's thread.
+  private final class Listener implements ConfigurationListener {
+    @Override
+    public void judge(String key, long change, byte[] value) {
+      group(key)
+          .judge(
+              value,
+              refusal -> {
+                boolean _ = control().run(() -> duty.judged(key, change, refusal));
+              });
+    }
+
+    @Override
+    public void changed(String key, Change change, byte[] value) {
+      group(key).apply(change.number(), change.hasValue() ? value : null);
+    }
+
+    @Override
+    public void decided(Proposal proposal, Change change) {
+      CompletableFuture<Change> waits = proposed.get(proposal.id());
+      if (waits != null) {
+        waits.complete(change);
+      }
+    }
+
+    @Override
+    public void failed(Proposal proposal, String reason, boolean unknown) {
+      CompletableFuture<Change> waits = proposed.get(proposal.id());
+      if (waits != null) {
+        waits.completeExceptionally(new KvStoreFailed(reason, unknown));
+      }
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package dev.dcore.node.configuration;
+
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The settings of one key in this program. Their users' code runs one call at a time, in order.
+final class SettingGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingGroup.class);
+
+  /// A store that runs answers within milliseconds.
+  private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(5);
+
+  private final String key;
+  private final Scheduler scheduler;
+  private final List<SettingState<?>> settings = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Boolean> first = new CompletableFuture<>();
+
+  /// The thread that runs users' code now.
+  private volatile @Nullable Thread running;
+
+  // The fields below are guarded by this.
+  private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+  private boolean known;
+  private byte @Nullable [] value;
+
+  /// The number of the change whose value the settings have.
+  private long applied;
+
+  SettingGroup(String key, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.key = key;
+  }
+
+  synchronized void add(SettingState<?> setting) {
+    settings.add(setting);
+    if (known) {
+      run(
+          () -> {
+            if (setting.apply(value())) {
+              setting.announce();
+            }
+          });
+    }
+  }
+
+  private synchronized byte @Nullable [] value() {
+    return value;
+  }
+
+  /// Runs users' code after what was to run before.
+  synchronized void run(Runnable task) {
+    last =
+        last.thenRunAsync(
+            () -> {
+              running = Thread.currentThread();
+              try {
+                task.run();
+              } catch (Throwable e) {
+                LOG.warn("the code for the configuration of \"{}\" failed", key, e);
+              } finally {
+                running = null;
+              }
+            },
+            scheduler);
+  }
+
+  void judge(byte[] proposed, Consumer<String> refusal) {
+    run(
+        () ->
+            refusal.accept(
+                settings.stream()
+                    .map(each -> each.refusal(proposed))
+                    .filter(each -> !each.isEmpty())
+                    .findFirst()
+                    .orElse("")));
+  }
+
+  /// @param change its number
+  /// @param next null when the key has no value
+  synchronized void apply(long change, byte @Nullable [] next) {
+    known = true;
+    value = next;
+    run(
+        () -> {
+          List<SettingState<?>> changed =
+              settings.stream().filter(each -> each.apply(next)).toList();
+          onApplied(change); // Before the listeners, which may be slow.
+          changed.forEach(SettingState::announce);
+          first.complete(true);
+        });
+  }
+
+  private synchronized void onApplied(long change) {
+    applied = change;
+    notifyAll();
+  }
+
+  /// Waits until the settings have the value of a change that is in effect, or a later one. A
+  /// listener of this key does not wait: the change is applied when it has returned.
+  void awaitApplied(long change, Duration most) throws InterruptedException {
+    if (Thread.currentThread().equals(running)) {
+      return;
+    }
+    if (!scheduler.await(this, most.toNanos(), () -> applied >= change)) {
+      LOG.warn("the change {} of \"{}\" is in effect, but not yet in this program", change, key);
+    }
+  }
+
+  /// Waits until the present value is known and applied, for a moment.
+  void awaitFirst() {
+    CompletableFuture<Void> done;
+    try {
+      boolean _ = scheduler.timeout(first.copy(), FIRST_TIMEOUT).get();
+      synchronized (this) {
+        done = last;
+      }
+      scheduler.timeout(done.copy(), FIRST_TIMEOUT).get();
+    } catch (ExecutionException _) {
+      LOG.warn("the configuration of \"{}\" is not known yet: its default is used", key);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package dev.dcore.node.configuration;
+
+import dev.dcore.node.Setting;
+import dev.dcore.node.Subscription;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The value of one [dev.dcore.node.Setting] in this program, with its validator and listeners.
+/// Thread-safe.
+public final class SettingState<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Setting.class);
+
+  /// A refusal is stored in the history, and printed on a line. It may cite the value.
+  private static final int REFUSAL_CHARS_MAX = 500;
+
+  private static final String UNKNOWN =
+      "its value is not known yet, because the store has not answered: the default is used";
+
+  private final Executor callbacks;
+  private final String key;
+  private final SettingValues<T> values;
+  private final Function<T, String> validator;
+  private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
+  private volatile T value;
+  private volatile String problem = UNKNOWN;
+  private volatile boolean known;
+
+  /// @param callbacks runs users' code for this key, one call at a time
+  SettingState(
+      Executor callbacks, String key, SettingValues<T> values, Function<T, String> validator) {
+    this.callbacks = callbacks;
+    this.key = key;
+    this.values = values;
+    this.validator = validator;
+    this.value = values.initial();
+    String refusal = judge(value);
+    if (!refusal.isEmpty()) {
+      throw new IllegalArgumentException("the default of \"" + key + "\" is refused: " + refusal);
+    }
+  }
+
+  public String key() {
+    return key;
+  }
+
+  public T value() {
+    return value;
+  }
+
+  public boolean known() {
+    return known;
+  }
+
+  public String problem() {
+    return problem;
+  }
+
+  /// @throws IOException in one sentence, when the value cannot be written
+  public byte[] encode(T next) throws IOException {
+    return values.write(next);
+  }
+
+  public Subscription onChange(Consumer<T> listener) {
+    callbacks.execute(
+        () -> {
+          listeners.add(listener);
+          listener.accept(value);
+        });
+    return () -> listeners.remove(listener);
+  }
+
+  /// Why the program cannot use these bytes, or empty.
+  String refusal(byte[] bytes) {
+    String whole = wholeRefusal(bytes);
+    return whole.substring(0, Math.min(whole.length(), REFUSAL_CHARS_MAX));
+  }
+
+  private String wholeRefusal(byte[] bytes) {
+    try {
+      return judge(values.read(bytes));
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    } catch (Throwable e) {
+      return "its validator failed: " + e;
+    }
+  }
+
+  /// A validator that returns null has nothing against it.
+  private String judge(T candidate) {
+    return Objects.requireNonNullElse(validator.apply(candidate), "");
+  }
+
+  /// @param bytes null when the key has no value
+  /// @return whether it has taken the value
+  boolean apply(byte @Nullable [] bytes) {
+    String refusal = bytes == null ? "" : refusal(bytes);
+    if (!refusal.isEmpty()) {
+      problem = refusal;
+      known = true;
+      LOG.warn(
+          "the value of \"{}\" in the configuration is not used, because {}; {} is used instead",
+          key,
+          refusal,
+          value);
+      return false;
+    }
+    try {
+      value = bytes == null ? values.initial() : values.read(bytes);
+    } catch (IOException e) {
+      throw new IllegalStateException("a value that was just read cannot be read", e);
+    }
+    problem = "";
+    known = true;
+    return true;
+  }
+
+  /// Calls the listeners with the value.
+  void announce() {
+    for (Consumer<T> listener : listeners) {
+      try {
+        listener.accept(value);
+      } catch (RuntimeException e) {
+        LOG.warn("a listener failed on the value of \"{}\"", key, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package dev.dcore.node.configuration;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.base.TypedText;
+import dev.dcore.node.Codec;
+import dev.dcore.node.context.JsonRecords;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Values of one type in the configuration, as people type them or save them in files: in any case
+/// of letters, and with a mark or a line break that an editor has added.
+///
+/// A record is a JSON object. A field that is not there, or null, is as in the default, and one
+/// that the record does not have is refused: it is misspelt. Null anywhere else is refused, except
+/// for an `Optional`, which is then empty.
+///
+/// @param initial the default, which is of the type
+record SettingValues<T>(Class<T> type, T initial) {
+  /// @throws IOException in one sentence, when it cannot be written
+  byte[] write(T value) throws IOException {
+    return switch (value) {
+      case byte[] bytes -> bytes.clone();
+      case String text -> Bytes.utf8(text);
+      case Duration span -> Bytes.utf8(TypedSpan.text(span.toMillis()));
+      case Enum<?> constant -> Bytes.utf8(constant.name());
+      default -> Codec.JSON_RECORDS.encode(value);
+    };
+  }
+
+  /// @throws IOException in one sentence, when it is not of this type
+  T read(byte[] bytes) throws IOException {
+    if (type == byte[].class) {
+      return type.cast(bytes.clone());
+    }
+    String text = text(bytes);
+    if (type == String.class) {
+      return type.cast(text.replaceFirst("\\R\\z", ""));
+    }
+    String word = TypedText.word(text);
+    if (word.isEmpty()) {
+      throw new IOException("it is empty, and not of the type " + type.getSimpleName());
+    }
+    if (type == Duration.class) {
+      return type.cast(span(word));
+    }
+    if (type == Boolean.class && word.matches("(?i)true|false")) {
+      return type.cast(Boolean.valueOf(word));
+    }
+    if (type.isEnum()) {
+      return constant(word);
+    }
+    Object json = JsonRecords.isText(type) && !word.startsWith("\"") ? word : parse(text, word);
+    if (initial instanceof Record record && json instanceof Map<?, ?> fields) {
+      json = completed(fields, record);
+    }
+    return JsonRecords.withoutNulls(json, type);
+  }
+
+  private static String text(byte[] bytes) throws IOException {
+    String text = TypedText.decode(bytes);
+    int line = TypedText.firstSpoiltLine(text);
+    // Valid UTF-8 may have the replacement character itself.
+    if (line > 0 && !Arrays.equals(bytes, Bytes.utf8(new String(bytes, StandardCharsets.UTF_8)))) {
+      throw new IOException("line " + line + " is not in UTF-8: save the file as UTF-8");
+    }
+    return text;
+  }
+
+  /// @param word the text without what is not seen at its ends
+  private @Nullable Object parse(String text, String word) throws IOException {
+    // So that lines and columns are those of the text.
+    String lead = text.substring(0, text.indexOf(word)).replaceAll("[^\r\n]", " ");
+    try (JsonParser parser = JsonRecords.EXACT.createParser(lead + word)) {
+      parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      Object json = JsonRecords.EXACT.anyFrom(parser);
+      if (parser.nextToken() != null) {
+        throw new JsonParseException(
+            parser, "something follows the value", parser.currentTokenLocation());
+      }
+      return json;
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      throw new IOException(
+          "it is no JSON of the type "
+              + type.getSimpleName()
+              + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr())
+              + ": "
+              + mistake(String.valueOf(e.getOriginalMessage())),
+          e);
+    }
+  }
+
+  /// The parser's words, without its advice to programmers.
+  private static String mistake(String said) {
+    if (said.contains("comment")) {
+      return "JSON has no comments";
+    }
+    if (said.matches("(?s)Unexpected character \\('[}\\]]'.*(double-quote|valid value).*")) {
+      return "a comma or a colon has nothing after it";
+    }
+    return said.replaceAll("(?s) \\(code \\d+[^)]*\\)| \\((start marker|for ).*|: enable `.*", "");
+  }
+
+  private static Duration span(String word) throws IOException {
+    try {
+      return Duration.ofMillis(
+          TypedSpan.millis(word)
+              .orElseThrow(ArithmeticException::new)
+              .toBigInteger()
+              .longValueExact());
+    } catch (ArithmeticException e) {
+      throw new IOException(
+          "it is no time: write it like 30s, 500ms, 1m30s or 1d, not \"" + word + "\"", e);
+    }
+  }
+
+  private T constant(String word) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (T constant : type.getEnumConstants()) {
+      String name = ((Enum<?>) constant).name();
+      if (name.equalsIgnoreCase(word) || ("\"" + name + "\"").equalsIgnoreCase(word)) {
+        return constant;
+      }
+      names.add(name);
+    }
+    throw new IOException("\"" + word + "\" is none of " + String.join(", ", names));
+  }
+
+  /// The fields under their own names, and those that are missing as in the default.
+  private static Map<String, @Nullable Object> completed(Map<?, ?> fields, Record initial)
+      throws IOException {
+    Map<String, @Nullable Object> all = new LinkedHashMap<>();
+    byte[] json = Codec.JSON_RECORDS.encode(initial);
+    if (JsonRecords.EXACT.anyFrom(json) instanceof Map<?, ?> defaults) {
+      defaults.forEach((name, value) -> all.put(String.valueOf(name), value));
+    }
+    Set<String> given = new HashSet<>();
+    for (Map.Entry<?, ?> field : fields.entrySet()) {
+      RecordComponent component = component(String.valueOf(field.getKey()), initial);
+      if (!given.add(component.getName())) {
+        throw new IOException("it has the field \"" + component.getName() + "\" twice");
+      }
+      if (field.getValue() == null && !JsonRecords.isOptional(component.getType())) {
+        continue;
+      }
+      all.put(
+          component.getName(),
+          field.getValue() instanceof Map<?, ?> inner
+                  && value(component, initial) instanceof Record record
+              ? completed(inner, record)
+              : field.getValue());
+    }
+    return all;
+  }
+
+  private static RecordComponent component(String typed, Record record) throws IOException {
+    List<String> names = new ArrayList<>();
+    RecordComponent alike = null;
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      if (component.getName().equals(typed)) {
+        return component;
+      }
+      if (alike == null && component.getName().equalsIgnoreCase(typed)) {
+        alike = component;
+      }
+      names.add(component.getName());
+    }
+    if (alike != null) {
+      return alike;
+    }
+    throw new IOException(
+        "it has a field \"" + typed + "\", and there are only: " + String.join(", ", names));
+  }
+
+  private static @Nullable Object value(RecordComponent component, Record record)
+      throws IOException {
+    try {
+      component.getAccessor().setAccessible(true);
+      return component.getAccessor().invoke(record);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("the field " + component.getName() + " cannot be read", e);
+    }
+  }
+}

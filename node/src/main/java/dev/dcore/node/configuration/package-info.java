@@ -1,0 +1,9 @@
+/// The settings that members and clients share: it follows their keys, asks validators about
+/// proposed changes, and calls listeners. Start at
+/// [dev.dcore.node.configuration.ConfigurationSession].
+///
+/// Invariant: this package never runs a user's validator or listener on the session's thread.
+@NullMarked
+package dev.dcore.node.configuration;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,112 @@
+package dev.dcore.node.coordination;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.Registry;
+import dev.dcore.node.Coordinator;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.store.StoreFeature;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The coordinators that a node is connected to, and its sessions. Thread-safe.
+public final class CoordinationFeature implements Feature {
+  /// Connects to a coordinator.
+  @FunctionalInterface
+  public interface Connector {
+    Registry connect(Coordinator<?> coordinator) throws KvStoreFailed, InterruptedException;
+  }
+
+  private final StoreFeature store;
+  private final @Nullable Coordinator<?> configured;
+  private final Connector connector;
+  private final Sessions sessions;
+
+  // Guarded by this.
+  private final Map<String, Registry> opened = new LinkedHashMap<>();
+  private boolean closed;
+
+  /// @param configured keeps the shared keys and values; null when the nodes keep them
+  public CoordinationFeature(
+      NodeContext context,
+      StoreFeature store,
+      @Nullable Coordinator<?> configured,
+      Connector connector) {
+    this.store = store;
+    this.configured = configured;
+    this.connector = connector;
+    this.sessions = new Sessions(context.name(), store::connectShared, store::sharesKeyValues);
+  }
+
+  /// This node's sessions in the store that has the shared keys and values.
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  /// The same object each time, until its only user closes it.
+  public synchronized <T extends Registry> T open(Coordinator<T> coordinator)
+      throws KvStoreFailed, InterruptedException {
+    if (closed) {
+      throw new IllegalStateException("the node is stopped");
+    }
+    String key = coordinator.name() + " " + coordinator.where();
+    Registry before = opened.get(key);
+    if (before != null && (!(before instanceof LinearizableStore session) || session.share())) {
+      return coordinator.type().cast(before);
+    }
+    T fresh = coordinator.type().cast(connector.connect(coordinator));
+    opened.put(key, fresh);
+    return fresh;
+  }
+
+  @Override
+  public void start() throws NodeFailed, InterruptedException {
+    if (configured == null) {
+      return;
+    }
+    try {
+      Registry registry = open(configured);
+      store.useCoordinator(
+          configured.name(),
+          registry instanceof LinearizableStore session ? session.store() : null);
+    } catch (KvStoreFailed e) {
+      throw new NodeFailed("the coordinator cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void release(boolean workEnded) {
+    if (workEnded) {
+      // First, since these leases may be at a coordinator whose connection is closed here.
+      CompletableFuture<?> revoked = store.revokeLeases();
+      close(true);
+      revoked.join();
+    } else {
+      close(false);
+    }
+  }
+
+  @Override
+  public void halt() {
+    close(false);
+  }
+
+  /// All sessions end before any connection, since several may share one.
+  private synchronized void close(boolean release) {
+    closed = true;
+    List<LinearizableStore> users =
+        opened.values().stream()
+            .filter(LinearizableStore.class::isInstance)
+            .map(LinearizableStore.class::cast)
+            .toList();
+    opened.clear();
+    users.forEach(release ? LinearizableStore::closeForAll : LinearizableStore::abandon);
+    sessions.close(release);
+    users.forEach(each -> each.store().close());
+  }
+}

@@ -1,0 +1,310 @@
+package dev.dcore.node.resources;
+
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.context.Handles;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.node.Messages;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.messaging.MessageBus;
+import dev.dcore.node.context.NodeContext;
+import java.util.Objects;
+import dev.dcore.node.resources.ResourceMessages.Call;
+import dev.dcore.node.resources.ResourceMessages.Answer;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.resources.Host;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Routes requests to resources. A request goes to the owner that this node knows, and is retried
+/// when that says that it has the resource no longer, or not yet.
+public final class ResourceCalls {
+  /// A change that this node has not heard of yet is there by then.
+  private static final long LAG_NANOS = 1_000_000_000L;
+
+  /// Backoff between attempts: an owner learns of its resource within milliseconds, unless it lags.
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(5);
+
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(200);
+
+  private static final long PING_NANOS = 1_000_000_000L;
+
+  /// An owner that has answered so recently is asked at once. Another one may have died, and a
+  /// request that it may have got cannot be sent to the next owner: so it first has to answer a
+  /// ping.
+  private static final long FRESH_NANOS = 1_000_000_000L;
+
+  /// The body of a ping that the next owner answers when it runs the resource.
+  private static final byte[] WHEN_STARTED = {1};
+
+  private final NodeContext context;
+  private final Scheduler scheduler;
+  private final Messages messages;
+  private final Payloads payloads;
+  private final ResourceDirectory directory;
+  private final ResourceRuns runs;
+
+  /// When members answered last, by name.
+  private final Map<String, Long> answered = new ConcurrentHashMap<>();
+
+  /// Names of members that are being pinged because they prepare a resource.
+  private final Set<String> greeted = ConcurrentHashMap.newKeySet();
+
+  ResourceCalls(NodeContext context, Messages messages, Payloads payloads, ResourceHost host) {
+    this.context = context;
+    this.scheduler = context.scheduler();
+    this.messages = messages;
+    this.payloads = payloads;
+    this.directory = host.directory();
+    this.runs = host.runs();
+    messages.onUnordered(ResourceMessages.NAME, (body, _) -> answer(body));
+  }
+
+  public <A> CompletableFuture<A> request(
+      String resource, String name, Object message, Class<A> answer, Duration timeout) {
+    return scheduler.supply(
+        () -> {
+          try {
+            byte[] body = payloads.encode(message);
+            Call call = new Call(resource, name, body);
+            return payloads.decodeAnswer(ask(call, timeout), answer);
+          } catch (KvStoreFailed e) {
+ throw unreachable(name, e);
+ } catch (IOException e) {
+            throw Payloads.unsendable(name, e);
+          }
+        });
+  }
+
+  CompletableFuture<byte[]> request(ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
+    return scheduler.supply(
+        () -> {
+          long end = scheduler.nanoTime() + MessageBus.nanos(timeout);
+          try {
+            String resource = target.resource();
+            if (resource == null) {
+              resource = nameOf(Objects.requireNonNull(target.type()), Objects.requireNonNull(target.key()), end);
+            }
+            return ask(new Call(resource, name, body), Duration.ofNanos(end - scheduler.nanoTime()));
+          } catch (KvStoreFailed e) {
+            throw unreachable(name, e);
+          }
+        });
+  }
+
+  /// Waits for a moment when there is none: another node may have just created it.
+  private String nameOf(String type, String key, long endNanos) throws KvStoreFailed, InterruptedException {
+    var _ = directory.all();
+    Duration lag = Duration.ofNanos(Math.min(LAG_NANOS, endNanos - scheduler.nanoTime()));
+    directory.awaitUntil(() -> directory.nameOf(type, key).isPresent(), lag);
+    return directory.nameOf(type, key).orElseThrow(
+        () -> MessageBus.failed(ErrorCode.NOT_FOUND, "no resource of type " + type + " has the key \"" + key + "\""));
+  }
+
+  private static MessageFailed unreachable(String name, KvStoreFailed why) {
+    return new MessageFailed(ErrorCode.UNAVAILABLE, "\"" + name + "\" cannot be sent: " + why.sentence());
+  }
+
+  private byte[] ask(Call call, Duration timeout)
+      throws KvStoreFailed, InterruptedException {
+    String name = call.resource();
+    long began = scheduler.nanoTime();
+    long end = began + MessageBus.nanos(timeout);
+    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    while (true) {
+      Kept kept = directory.all().get(name);
+      long now = scheduler.nanoTime();
+      if (now - began > LAG_NANOS) {
+        requirePossible(name, kept);
+      }
+      if (now >= end) {
+        throw MessageBus.failed(ErrorCode.TIMEOUT, name + " did not answer in time: it is on its way");
+      }
+      if (kept != null && !kept.resource().target().isEmpty()) {
+        greet(name, Host.nameOf(kept.resource().target()));
+      }
+      if (kept != null && !kept.resource().owner().isEmpty()) {
+        Answer answer = ask(kept.resource().owner(), call, end - now);
+        if (answer != null && answer.away()) {
+          answer = askNext(call, end);
+        }
+        if (answer != null && !answer.away()) {
+          if (!answer.failure().isEmpty()) {
+            throw MessageBus.failed(answer.unhandled() ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE, answer.failure());
+          }
+          return answer.body();
+        }
+      }
+      directory.awaitChange(name, kept, backoff.next());
+      if (ResourceDirectory.revisionOf(directory.get(name)) != ResourceDirectory.revisionOf(kept)) {
+        backoff.reset();
+      }
+    }
+  }
+
+  /// Asks the member that a stopped resource goes to, as soon as that says that it runs it: that is
+  /// sooner than this node hears of it.
+  ///
+  /// @return null when it certainly was not handled
+  private @Nullable Answer askNext(Call call, long endNanos) {
+    Kept kept = directory.get(call.resource());
+    if (kept == null) {
+      return null;
+    }
+    String target = kept.resource().target();
+    String next = target.isEmpty() ? kept.resource().owner() : target;
+    Call ping =
+        new Call(call.resource(), ResourceMessages.PING, WHEN_STARTED);
+    // Half of the time is for the request itself.
+    long wait = Math.min(PING_NANOS, (endNanos - scheduler.nanoTime()) / 2);
+    return wait > 0 && isFresh(Host.nameOf(next)) && answers(next, ping, wait)
+        ? ask(next, call, Math.max(wait, endNanos - scheduler.nanoTime()))
+        : null;
+  }
+
+  /// Pings the next owner while the last one still answers: a connection takes a while, and so does
+  /// the first request of a program that has just started.
+  private void greet(String resource, String next) {
+    if (next.equals(context.name()) || isFresh(next) || !greeted.add(next)) {
+      return;
+    }
+    byte[] ping = Call.CODEC.encode(ping(resource));
+    Duration most = Duration.ofNanos(PING_NANOS);
+    var _ =
+        messages
+            .request(next, ResourceMessages.NAME, ping, byte[].class, most)
+            .whenComplete(
+                (answer, _) -> {
+                  if (answer != null) {
+                    answered.put(next, scheduler.nanoTime());
+                  }
+                  greeted.remove(next);
+                });
+  }
+
+  private boolean isFresh(String member) {
+    Long last = answered.get(member);
+    return last != null && scheduler.nanoTime() - last <= FRESH_NANOS;
+  }
+
+  private static Call ping(String resource) {
+    return new Call(resource, ResourceMessages.PING, new byte[0]);
+  }
+
+  /// Whether the owner runs a resource now.
+  public boolean isRunning(String name, String owner) {
+    return answers(owner, ping(name), PING_NANOS);
+  }
+
+  private boolean answers(String host, Call ping, long nanos) {
+    try {
+      Answer answer = ask(host, ping, nanos);
+      return answer != null && !answer.away();
+    } catch (CompletionException _) {
+      return false;
+    }
+  }
+
+  private static void requirePossible(String name, @Nullable Kept kept) {
+    if (kept == null) {
+      throw MessageBus.failed(ErrorCode.NOT_FOUND, "there is no resource " + name);
+    }
+    if (!kept.resource().owner().isEmpty() && !kept.resource().runs()) {
+      String type = kept.resource().spec().type();
+      throw MessageBus.failed(ErrorCode.FAILED_PRECONDITION, "no program runs resources of type " + type + ", so none answers");
+    }
+  }
+
+  /// @return null when it certainly was not handled
+  private @Nullable Answer ask(String host, Call call, long nanos) {
+    String owner = Host.nameOf(host);
+    if (owner.equals(context.name())) {
+      return answer(call);
+    }
+    boolean isPing = call.name().equals(ResourceMessages.PING);
+    if (!isPing && !isFresh(owner) && !isRunning(call.resource(), host)) {
+      return null;
+    }
+    try {
+      byte[] body = Call.CODEC.encode(call);
+      Duration left = Duration.ofNanos(nanos);
+      byte[] answer =
+          messages.request(owner, ResourceMessages.NAME, body, byte[].class, left).join();
+      answered.put(owner, scheduler.nanoTime());
+      return Payloads.read(Answer.CODEC, answer);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof MessageFailed failed && !failed.indeterminate()) {
+        return null;
+      }
+      throw e;
+    } catch (IOException e) {
+      throw MessageBus.failed(ErrorCode.INDETERMINATE, "the answer of " + owner + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private byte[] answer(byte[] body) throws IOException {
+    return Answer.CODEC.encode(
+        answer(Payloads.read(Call.CODEC, body)));
+  }
+
+  /// @return null when it does not run here
+  private @Nullable Ownership enter(Call call) {
+    try {
+      Ownership resource = runs.owned(call.resource());
+      boolean waits = call.name().equals(ResourceMessages.PING) && call.body().length > 0;
+      if (resource != null && resource.isAwaited() && waits) {
+        boolean _ = resource.enter(); // The one that starts takes its place.
+        resource = runs.owned(call.resource());
+      }
+      return resource != null && !resource.isAwaited() && resource.enter() ? resource : null;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return null;
+    }
+  }
+
+  private Answer answer(Call call) {
+    Ownership resource = enter(call);
+    if (resource == null) {
+      return Answer.AWAY;
+    }
+    Answer answer;
+    boolean counts;
+    try (OrderlyStop.Work _ = context.orderlyStop().track()) {
+      answer = handle(resource, call);
+    } finally {
+      counts = resource.exit();
+    }
+    if (counts || answer.unhandled()) {
+      return answer;
+    }
+    return call.name().equals(ResourceMessages.PING)
+        ? Answer.AWAY
+        : Answer.failed(
+            context.name() + " stopped " + resource.name() + " before the request had ended", false);
+  }
+
+  private Answer handle(Ownership resource, Call call) {
+    if (call.name().equals(ResourceMessages.PING)) {
+      return Answer.of(new byte[0]);
+    }
+    try {
+      Object answer =
+          runs.handlerOf(resource).handle(resource.handle(), Handles.make().resourceRequest(call.name(), call.body(), payloads));
+      return Answer.of(payloads.encode(answer));
+    } catch (Throwable e) {
+      return Answer.failed(
+          Failures.lineOf(e), e instanceof RequestUnhandled);
+    }
+  }
+}

@@ -1,0 +1,254 @@
+package dev.dcore.node.resources;
+import dev.dcore.io.coordinators.LinearizableStore;
+import java.util.List;
+import dev.dcore.kernel.resources.Strategy;
+import dev.dcore.node.context.NodeContext;
+import java.util.Objects;
+import dev.dcore.kernel.store.KvAnswer;
+import org.slf4j.LoggerFactory;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.kernel.cluster.Phase;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import dev.dcore.kernel.store.KvCompare;
+import org.slf4j.Logger;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.node.Resources;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.resources.ResourceDuty;
+import java.time.Duration;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.io.coordinators.Control;
+
+/// This node as an owner of resources: it offers to run types, saves states, and hands everything
+/// over when it stops. Thread-safe.
+public final class ResourceHost {
+  /// For what takes milliseconds, and no change announces.
+  private static final Duration RECHECK_SOON = Duration.ofMillis(5);
+
+  /// A node that stops waits no longer for another to take its next resource.
+  private static final long STALL_NANOS = 3_000_000_000L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Resources.class);
+
+  private final NodeContext context;
+  private final Scheduler scheduler;
+  private final KvStore store;
+  private final Runnable onFirstOffer;
+  private final ResourceRuns runs;
+  private final ResourceDirectory directory;
+
+  ResourceHost(NodeContext context, LinearizableStore session, Runnable onFirstOffer) {
+    this.context = context;
+    this.scheduler = context.scheduler();
+    this.store = session.store();
+    this.onFirstOffer = onFirstOffer;
+    this.runs = new ResourceRuns(context, this, store);
+    this.directory = new ResourceDirectory(session, scheduler, runs::onEffect);
+  }
+
+  public KvStore store() { return store; }
+
+  public ResourceDirectory directory() { return directory; }
+
+  ResourceRuns runs() { return runs; }
+
+  /// Offers to run resources of a type.
+  ///
+  /// @param capacity a sum of weights, or 0 for any
+  public void offer(String type, ResourceHandler handler, long capacity) {
+    runs.handle(type, handler);
+    offer(type, capacity);
+  }
+
+  /// Offers to own resources that no program runs.
+  public void offerAny() {
+    offer("", 0);
+  }
+
+  public void offerAnyWhenUsed() {
+    directory.whenUsed(this::offerAny);
+  }
+
+  private void offer(String type, long capacity) {
+    Metadata tags = tags();
+    boolean _ =
+        directory.run(
+            duty -> {
+              boolean draining = context.phase() == Phase.DRAINING || context.orderlyStop().hasBegun();
+              duty.describe(context.name(), tags, draining);
+              duty.offer(type, capacity);
+            });
+    if (directory.control().takePart()) {
+      onFirstOffer.run();
+    }
+  }
+
+  private Metadata tags() {
+    return context.members().stream().findFirst().orElseThrow(() -> new IllegalStateException("the node is stopped")).metadata();
+  }
+
+  /// A strategy that throws is replaced by the default for that choice.
+  public void strategy(String type, Strategy strategy) {
+    Strategy guarded =
+        question -> {
+          try {
+            return Objects.requireNonNull(strategy.choose(question), "it chose no member");
+          } catch (RuntimeException e) {
+            LOG.warn("the strategy for {} failed for {}", type, question.name(), e);
+            return Strategy.LEAST.choose(question);
+          }
+        };
+    boolean _ = directory.run(duty -> duty.strategy(type, guarded));
+  }
+
+  /// This node's tags or phase have changed.
+  void describe(Metadata tags, boolean draining) {
+    boolean _ = directory.run(duty -> duty.describe(context.name(), tags, draining));
+  }
+
+  /// Whether no other node has what this one got in a session, as far as its clock runs right.
+  ///
+  /// @param owner the id that it had then
+  boolean lasts(String owner) {
+    Control control = directory.control();
+    return control.lasts() && owner.endsWith("~" + Long.toHexString(control.lease()));
+  }
+
+  /// Tells the duty that a handler has returned.
+  void done(String name, String failure, byte @Nullable [] state) {
+    boolean _ = directory.run(duty -> duty.done(name, failure, state));
+  }
+
+  void giveUp(String name, String why) {
+    boolean _ = directory.run(duty -> duty.giveUp(name, why.isBlank() ? "it says no reason" : why));
+  }
+
+  void save(Ownership resource, byte[] state) throws KvStoreFailed, InterruptedException {
+    String name = resource.name();
+    byte[] stateKey = ResourceKeys.state(name);
+    resource.saving.lockInterruptibly();
+    try {
+      while (true) {
+        Kept kept = directory.get(name);
+        if (kept == null || kept.fencingToken() != resource.fencingToken() || !resource.held()) {
+          throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, context.name() + " does not own " + name + " now");
+        }
+        if (resource.savedRevision < 0) {
+          KvItem last = runs.saved(name);
+          resource.savedRevision = last == null ? 0 : last.revision();
+        }
+        List<KvCompare> unchanged =
+            List.of(
+                KvCompare.revisionIs(ResourceKeys.resource(name), kept.revision()),
+                // Else an unanswered save could overtake this one.
+                KvCompare.revisionIs(stateKey, resource.savedRevision));
+        resource.savedRevision = -1;
+        KvOp put = new KvOp.Put(stateKey, state);
+        long saved = execute(new KvMutation.Txn(unchanged, List.of(put), List.of()));
+        if (saved > 0) {
+          resource.savedRevision = saved;
+          resource.unstored = null;
+          return;
+        }
+        directory.awaitChange(name, kept, ResourceDirectory.RECHECK);
+      }
+    } finally {
+      resource.saving.unlock();
+    }
+  }
+
+  /// @return the revision, or 0 when a comparison failed
+  public long execute(KvMutation.Txn change) throws KvStoreFailed, InterruptedException {
+    KvAnswer.Decided decided =
+        StoreCalls.await(store.execute(change), KvAnswer.Decided.class);
+    return decided.succeeded() ? decided.revision() : 0;
+  }
+
+  /// Lets others take over what this node owns, and returns when all its resources have stopped.
+  /// What none takes keeps its state. An interrupt says that the time is over: it is passed on to
+  /// the handlers, and is still set afterwards.
+  void handOver() {
+    describe(tags(), true);
+    boolean late = false;
+    boolean stopping = false;
+    // Before this node knows of any resource it runs none.
+    for (boolean done = !directory.isKnown(); !done; ) {
+      try {
+        if (!stopping && !late) {
+          awaitTakenOver();
+        }
+        stopping = stopping || directory.run(ResourceDuty::close);
+        awaitReleased();
+        keepUnstored();
+        done = true;
+      } catch (InterruptedException _) {
+        LOG.warn("{} has not handed all resources over in time: states may be lost", context.name());
+        late = true;
+        runs.cutShort();
+      } catch (KvStoreFailed | IllegalStateException e) {
+        LOG.debug("the node is gone before it has handed its resources over", e);
+        done = true;
+      }
+    }
+    directory.control().close();
+    if (late) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Whether [#handOver] would wait for the calling thread.
+  boolean awaitsCaller() {
+    return runs.runsCaller();
+  }
+
+  /// Resources answer requests until their next owners are prepared. Half of the time is kept for
+  /// stopping the rest.
+  private void awaitTakenOver() throws KvStoreFailed, InterruptedException {
+    long last = scheduler.nanoTime();
+    long end = last + context.orderlyStop().nanosLeft() / 2;
+    int fewest = Integer.MAX_VALUE;
+    while (true) {
+      int left = directory.query(ResourceDuty::leaving);
+      long now = scheduler.nanoTime();
+      if (left < fewest) {
+        fewest = left;
+        last = now;
+      }
+      if (left == 0 || now - end > 0 || now - last > STALL_NANOS) {
+        return;
+      }
+      scheduler.sleep(ResourceDirectory.RECHECK);
+    }
+  }
+
+  private void awaitReleased() throws KvStoreFailed, InterruptedException {
+    boolean waited = false;
+    while (directory.query(ResourceDuty::held) > 0) {
+      waited = true;
+      scheduler.sleep(RECHECK_SOON);
+    }
+    if (waited && !directory.control().lasts()) {
+      LOG.warn("{} stops without the store: resources resume from their saved states", context.name());
+    }
+  }
+
+  /// This node still owns these resources, so no other has stored a state of them.
+  private void keepUnstored() throws KvStoreFailed, InterruptedException {
+    for (Map.Entry<String, byte[]> state : directory.query(ResourceDuty::unstored).entrySet()) {
+      Kept kept = directory.get(state.getKey());
+      if (kept != null) {
+        runs.keepUnstored(state.getKey(), kept, state.getValue());
+      }
+    }
+  }
+
+}

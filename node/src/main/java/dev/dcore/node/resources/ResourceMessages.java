@@ -1,0 +1,46 @@
+package dev.dcore.node.resources;
+import dev.dcore.kernel.transport.RecordCodec;
+
+/// The messages in which requests to resources travel between members.
+final class ResourceMessages {
+  /// The name of the message that carries a [Call].
+  static final String NAME = "dcore-resource";
+
+  /// The name of a message that asks whether the resource runs, and is no user's.
+  static final String PING = "";
+
+  /// @param name of the message
+  record Call(String resource, String name, byte[] body) {
+    static final RecordCodec<Call> CODEC =
+        RecordCodec.<Call>of("resource call")
+            .text(1, Call::resource)
+            .text(2, Call::name)
+            .bytes(3, Call::body)
+            .build(in -> new Call(in.text(1), in.text(2), in.bytes(3)));
+  }
+
+  /// @param away whether the resource does not run there, and nothing was done
+  /// @param failure why the handler failed, or empty
+  /// @param unhandled whether it failed before any of the user's code had it
+  record Answer(boolean away, String failure, byte[] body, boolean unhandled) {
+    static final RecordCodec<Answer> CODEC =
+        RecordCodec.<Answer>of("resource answer")
+            .flag(1, Answer::away)
+            .text(2, Answer::failure)
+            .bytes(3, Answer::body)
+            .flag(4, Answer::unhandled)
+            .build(in -> new Answer(in.flag(1), in.text(2), in.bytes(3), in.flag(4)));
+
+    static final Answer AWAY = new Answer(true, "", new byte[0], false);
+
+    static Answer of(byte[] body) {
+      return new Answer(false, "", body, false);
+    }
+
+    static Answer failed(String why, boolean unhandled) {
+      return new Answer(false, why, new byte[0], unhandled);
+    }
+  }
+
+  private ResourceMessages() {}
+}

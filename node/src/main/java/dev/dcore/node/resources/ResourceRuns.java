@@ -1,0 +1,257 @@
+package dev.dcore.node.resources;
+
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.kernel.resources.Resource;
+import dev.dcore.kernel.resources.ResourceEffect;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Calls the handlers of resources, each on a thread of its own.
+final class ResourceRuns {
+  private static final Logger LOG = LoggerFactory.getLogger(ResourceRuns.class);
+
+  private final Scheduler scheduler;
+  private final ResourceHost host;
+  private final KvStore store;
+  private final Map<String, ResourceHandler> handlers = new ConcurrentHashMap<>();
+  private final Map<String, Ownership> owned = new ConcurrentHashMap<>();
+
+  /// Threads that are in a handler, other than for a request.
+  private final Set<Thread> working = ConcurrentHashMap.newKeySet();
+
+  private final OrderlyStop times;
+  private final UnstoredStates unstored;
+
+  ResourceRuns(NodeContext context, ResourceHost host, KvStore store) {
+    this.unstored = new UnstoredStates(context.dataDirectory());
+    this.times = context.orderlyStop();
+    this.scheduler = context.scheduler();
+    this.host = host;
+    this.store = store;
+  }
+
+  /// @throws IllegalArgumentException when the type has a handler already
+  void handle(String type, ResourceHandler handler) {
+    if (handlers.putIfAbsent(type, handler) != null) {
+      throw new IllegalArgumentException("there is a handler for \"" + type + "\" already");
+    }
+  }
+
+  /// The resource, if it runs here.
+  @Nullable Ownership owned(String name) {
+    return owned.get(name);
+  }
+
+  /// Whether the calling thread is in a handler, other than for a request.
+  boolean runsCaller() {
+    return working.contains(Thread.currentThread());
+  }
+
+  /// Interrupts the handlers that run now.
+  void cutShort() {
+    working.forEach(Thread::interrupt);
+  }
+
+  ResourceHandler handlerOf(Ownership resource) {
+    ResourceHandler handler = handlers.get(resource.spec().type());
+    if (handler == null) {
+      throw new IllegalStateException("no program here runs " + resource.spec().type());
+    }
+    return handler;
+  }
+
+  private interface Work {
+    byte @Nullable [] run() throws Exception;
+  }
+
+  void onEffect(ResourceEffect effect) {
+    switch (effect) {
+      case ResourceEffect.Changed(String name, Kept kept) -> {
+ if (kept == null) {
+ scheduler.execute(() -> unstored.forget(name));
+}
+}
+      case ResourceEffect.Prepare(String name, var resource) ->
+          run(
+              name,
+              () -> {
+                Ownership fresh = put(name, resource.spec(), "", 0);
+                rehearse(name);
+                handlerOf(fresh).prepare(fresh.handle());
+                return null;
+              });
+      case ResourceEffect.Start(String name, Kept kept, byte[] state) ->
+          run(
+              name,
+              () -> {
+                Ownership before = owned.get(name);
+                boolean comes = before != null && before.isAwaited();
+                Ownership fresh = put(name, kept);
+                handlerOf(fresh).start(fresh.handle(), state == null ? last(fresh, kept, comes) : state);
+                fresh.open();
+                return null;
+              });
+      case ResourceEffect.Stop(String name) -> run(name, () -> stop(name));
+      case ResourceEffect.Release(String name) ->
+          run(
+              name,
+              () -> {
+                Ownership gone = owned.remove(name);
+                if (gone != null) {
+                  gone.end();
+                  gone.stopped();
+                  handlerOf(gone).release(gone.handle());
+                }
+                return null;
+              });
+    }
+  }
+
+  /// The state with which a resource starts: that of the store, or a later one that the store
+  /// refused when this node closed.
+  private byte[] last(Ownership resource, Kept kept, boolean comes)
+      throws KvStoreFailed, IOException, InterruptedException {
+    String name = resource.name();
+    KvItem saved = comes ? brought(name, kept) : saved(name);
+    byte[] own = unstored.find(name, kept.created(), revisionOf(saved));
+    if (own == null) {
+      return saved == null ? new byte[0] : saved.value();
+    }
+    resource.unstored = own.clone();
+    try {
+      resource.save(own.clone());
+      unstored.forget(name);
+    } catch (KvStoreFailed e) {
+      LOG.warn("{} starts with a state that only this node has: {}", name, e.getMessage());
+    }
+    return own;
+  }
+
+  /// Keeps a final state in the data directory, for this node's next start.
+  void keepUnstored(String name, Kept kept, byte[] state) throws InterruptedException {
+    try {
+      unstored.keep(name, kept.created(), revisionOf(saved(name)), state);
+      LOG.warn(
+          "The store refuses the state of {}: it is kept in the data directory for the next start."
+              + " Another node that takes the resource starts from its last saved state",
+          name);
+    } catch (KvStoreFailed | IOException e) {
+      LOG.error("The store refuses the state of {}, and it is lost: {}", name, e.toString());
+    }
+  }
+
+  private static long revisionOf(@Nullable KvItem state) {
+    return state == null ? 0 : state.revision();
+  }
+
+  private Ownership put(String name, Kept kept) {
+    Resource resource = kept.resource();
+    return put(name, resource.spec(), resource.owner(), kept.fencingToken());
+  }
+
+  private Ownership put(String name, ResourceSpec spec, String owner, long token) {
+    Ownership fresh = new Ownership(scheduler, host, name, spec, owner, token);
+    Ownership before = owned.put(name, fresh);
+    if (before != null) {
+      before.end();
+    }
+    return fresh;
+  }
+
+  private byte @Nullable [] stop(String name) throws Exception {
+    Ownership resource = owned.get(name);
+    if (resource == null) {
+      return null;
+    }
+    byte[] state;
+    try {
+      state = resource.drain(times) ? handlerOf(resource).stop(resource.handle()) : null;
+    } finally {
+      resource.stopped();
+    }
+    int most = StoreLimits.DEFAULT.valueBytesMax();
+    if (state != null && state.length > most) {
+      throw new IllegalStateException(
+          "its state has " + state.length + " bytes; the limit is " + most);
+    }
+    return state == null ? resource.unstored : state;
+  }
+
+  /// The state that the store has, or null.
+  @Nullable KvItem saved(String name) throws KvStoreFailed, InterruptedException {
+    return first(read(name, ReadLevel.LINEARIZABLE));
+  }
+
+  /// The state with which a resource has come here, or null. No member has written it since, so
+  /// each replica has it that knows of the move, and the leader need not be asked.
+  private @Nullable KvItem brought(String name, Kept kept)
+      throws KvStoreFailed, InterruptedException {
+    // Other stores do not say exactly how old an answer is.
+    if (store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE) {
+      KvAnswer.Found near = read(name, ReadLevel.LOCAL);
+      if (near.revision() >= kept.revision()) {
+        return first(near);
+      }
+    }
+    return saved(name);
+  }
+
+  private KvAnswer.Found read(String name, ReadLevel level)
+      throws KvStoreFailed, InterruptedException {
+    KvQuery get = new KvQuery.Get(ResourceKeys.state(name), 0);
+    return StoreCalls.await(store.ask(get, level), KvAnswer.Found.class);
+  }
+
+  private static @Nullable KvItem first(KvAnswer.Found found) {
+    return found.items().isEmpty() ? null : found.items().getFirst();
+  }
+
+  /// Reads the state as the start will, while the old owner still answers: the first reading of a
+  /// program that has just started takes a while.
+  private void rehearse(String name) throws InterruptedException {
+    try {
+      var _ = read(name, ReadLevel.LOCAL);
+    } catch (KvStoreFailed _) {
+      // The start reads it again.
+    }
+  }
+
+  private void run(String name, Work work) {
+    scheduler.execute(
+        () -> {
+          String failure = "";
+          byte[] state = null;
+          working.add(Thread.currentThread());
+          try {
+            state = work.run();
+          } catch (Throwable e) {
+            LOG.warn("a handler failed for the resource {}", name, e);
+            failure = Failures.lineOf(e);
+          }
+          working.remove(Thread.currentThread());
+          host.done(name, failure, state);
+        });
+  }
+}

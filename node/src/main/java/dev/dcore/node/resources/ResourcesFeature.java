@@ -1,0 +1,105 @@
+package dev.dcore.node.resources;
+import dev.dcore.node.members.MembersFeature;
+import java.util.concurrent.CompletableFuture;
+import dev.dcore.node.coordination.Sessions;
+import dev.dcore.node.context.Handles;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.Resources;
+import java.time.Duration;
+import dev.dcore.node.store.StoreFeature;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.messaging.MessagingFeature;
+
+/// The [Resources] of a node. They cost nothing before their first use.
+public final class ResourcesFeature implements Feature, Served {
+  private record Opened(ResourceHost host, ResourceCalls calls, Resources resources) {}
+
+  private final NodeContext context;
+  private final StoreFeature store;
+  private final Sessions sessions;
+  private final MessagingFeature messaging;
+  private final MembersFeature members;
+  private final AtomicBoolean handedOver = new AtomicBoolean();
+  private volatile @Nullable Opened opened;
+
+  public ResourcesFeature(NodeContext context, StoreFeature store, MessagingFeature messaging, MembersFeature members, Sessions sessions) {
+    this.context = context;
+    this.store = store;
+    this.messaging = messaging;
+    this.sessions = sessions;
+    this.members = members;
+    members.onSelfChange(this::describe);
+  }
+
+  /// @throws IllegalStateException when the nodes share no store that could decide
+  public Resources resources() {
+    return open().resources;
+  }
+
+  /// Sends bytes to the owner of a resource, as [Resources#request] does.
+  public CompletableFuture<byte[]> request(ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
+    return open().calls.request(target, name, body, timeout);
+  }
+
+  /// The number of resources that this node owns.
+  public long owned() {
+    Opened current = opened;
+    return current == null ? 0 : current.host.directory().countOwnedBy(context.name());
+  }
+
+  private Opened open() {
+    Opened current = opened;
+    return current != null ? current : openOnce();
+  }
+
+  private synchronized Opened openOnce() {
+    Opened current = opened;
+    if (current == null) {
+      if (!store.sharesKeyValues()) {
+        var _ = store.replicated(); // Throws, with the reason.
+      }
+      ResourceHost host = new ResourceHost(context, sessions.get(Sessions.Purpose.INTERNAL), this::report);
+      ResourceCalls calls = new ResourceCalls(context, messaging.messages(), messaging.payloads(), host);
+      current = new Opened(host, calls, Handles.make().resources(context, host, calls));
+      opened = current;
+    }
+    return current;
+  }
+
+  /// From now on the cluster's overview says how many this node owns.
+  private void report() {
+    var _ = members.reports().add("resources", this::owned);
+  }
+
+  private void describe(Metadata tags, boolean draining) {
+    Opened current = opened;
+    if (current != null) {
+      current.host.describe(tags, draining || context.orderlyStop().hasBegun());
+    }
+  }
+
+  @Override
+  public boolean awaitsCaller() {
+    Opened current = opened;
+    return current != null && current.host.awaitsCaller();
+  }
+
+  /// Only the first call does something.
+  @Override
+  public void handOver() {
+    Opened current = opened;
+    if (current != null && handedOver.compareAndSet(false, true)) {
+      current.host.handOver();
+    }
+  }
+
+  @Override
+  public void serve(Server server) {
+    new ResourceRoutes(sessions, this).serve(server);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.dcore.node.resources;
+
+import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.base.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Final states of resources that the store refused when this node closed. Each is a file of one
+/// line in `resource-states`, named by a hash of the resource's name:
+///
+/// ```text
+/// 1 CREATED REPLACED STATE CRC
+///
+/// 1          the version of this format
+/// CREATED    the revision at which the resource was created
+/// REPLACED   the revision of the stored state that this one replaces, or 0
+/// STATE      in Base64
+/// CRC        CRC32C of the text before it
+/// ```
+///
+/// A file is valid while both revisions are those of the store, so it never replaces a state that
+/// another owner has stored since.
+final class UnstoredStates {
+  private static final Logger LOG = LoggerFactory.getLogger(UnstoredStates.class);
+
+  private static final String VERSION = "1";
+
+  private final Path dataDirectory;
+  private final Path directory;
+
+  UnstoredStates(Path dataDirectory) {
+    this.dataDirectory = dataDirectory;
+    this.directory = dataDirectory.resolve("resource-states");
+  }
+
+  /// Returns when the state is durable.
+  void keep(String name, long created, long replaced, byte[] state) throws IOException {
+    String text = header(created, replaced) + Base64.getEncoder().encodeToString(state) + " ";
+    PrivateFiles.createDirectories(directory);
+    PrivateFiles.replace(file(name), text + checksum(text));
+    FileDisk.syncDirectory(directory);
+    FileDisk.syncDirectory(dataDirectory);
+  }
+
+  /// @param replaced the revision of the state that the store has now
+  /// @return null when there is none, or it is outdated
+  /// @throws IOException also when the file is damaged
+  byte @Nullable [] find(String name, long created, long replaced) throws IOException {
+    Path file = file(name);
+    if (!Files.exists(file)) {
+      return null;
+    }
+    String line = Files.readString(file, StandardCharsets.ISO_8859_1);
+    String text = line.substring(0, line.lastIndexOf(' ') + 1);
+    if (!text.startsWith(VERSION + " ") || !line.equals(text + checksum(text))) {
+      throw new IOException(
+          file + " is damaged or of a later release; delete it to start from the stored state");
+    }
+    String header = header(created, replaced);
+    if (!text.startsWith(header)) {
+      LOG.info("The state of {} in {} is dropped: the store has a later one", name, file);
+      forget(name);
+      return null;
+    }
+    return Base64.getDecoder().decode(text.substring(header.length()).strip());
+  }
+
+  /// For a state that is outdated, so a file that stays does no harm.
+  void forget(String name) {
+    try {
+      Files.deleteIfExists(file(name));
+    } catch (IOException e) {
+      LOG.debug("An outdated state of {} stays on the disk", name, e);
+    }
+  }
+
+  private Path file(String name) {
+    return directory.resolve(UUID.nameUUIDFromBytes(Bytes.utf8(name)).toString());
+  }
+
+  private static String header(long created, long replaced) {
+    return VERSION + " " + created + " " + replaced + " ";
+  }
+
+  private static long checksum(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(Bytes.utf8(text));
+    return crc.getValue();
+  }
+}

@@ -1,0 +1,114 @@
+package dev.dcore.node.configuration;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Values as people type them or save them in files.
+class SettingValuesTest {
+  enum Level {
+    INFO,
+    DEBUG
+  }
+
+  record Inner(String name, boolean on) {}
+
+  record Outer(double rate, Inner inner) {}
+
+  private static <T> T read(Class<T> type, T initial, String typed) throws IOException {
+    return new SettingValues<>(type, initial).read(typed.getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void marksCasesAndLineBreaksOfEditorsChangeNothing() throws Exception {
+    assertEquals("a \n b", read(String.class, "", "\uFEFFa \n b\r\n"));
+    assertEquals("", read(String.class, "x", ""));
+    assertEquals(12, read(Integer.class, 1, "\uFEFF 12\r\n"));
+    assertEquals(true, read(Boolean.class, false, "True\n"));
+    assertEquals(Level.DEBUG, read(Level.class, Level.INFO, "debug"));
+    assertEquals(Duration.ofMillis(1500), read(Duration.class, Duration.ZERO, "1.5s"));
+    Outer initial = new Outer(0.5, new Inner("a", true));
+    assertEquals(
+        new Outer(2.5, new Inner("b", true)),
+        read(Outer.class, initial, " { \"Rate\" : 2.5,\r\n \"INNER\": {\"name\": \"b\"}}\r\n"));
+  }
+
+  @Test
+  void whatIsWrittenIsReadAgain() throws Exception {
+    Outer value = new Outer(0.5, new Inner("ä", false));
+    SettingValues<Outer> values =
+        new SettingValues<>(Outer.class, new Outer(1, new Inner("", true)));
+    assertEquals(value, values.read(values.write(value)));
+    SettingValues<Duration> spans = new SettingValues<>(Duration.class, Duration.ZERO);
+    assertEquals(Duration.ofDays(3), spans.read(spans.write(Duration.ofDays(3))));
+  }
+
+  @Test
+  void whatIsNotOfTheTypeIsRefusedInOneSentence() {
+    assertThrows(IOException.class, () -> read(Integer.class, 1, ""));
+    assertThrows(IOException.class, () -> read(Integer.class, 1, "1.5"));
+    assertThrows(IOException.class, () -> read(Integer.class, 1, "twelve"));
+    assertThrows(IOException.class, () -> read(Level.class, Level.INFO, "loud"));
+    assertThrows(
+        IOException.class, () -> read(Inner.class, new Inner("", true), "{\"nmae\": \"b\"}"));
+  }
+
+  record Limits(int rps, Optional<Instant> until, List<Inner> rules) {}
+
+  private static final Limits LIMITS = new Limits(50, Optional.of(Instant.EPOCH), List.of());
+
+  private static String refusal(String typed) {
+    return assertThrows(IOException.class, () -> read(Limits.class, LIMITS, typed)).getMessage();
+  }
+
+  @Test
+  void nullIsTheDefaultOrRefusedAndNeverZero() throws Exception {
+    assertEquals(LIMITS, read(Limits.class, LIMITS, "{\"rps\": null, \"rules\": null}"));
+    assertEquals("it is null: give it a value", refusal("null"));
+    assertEquals("an item of rules is null: give it a value", refusal("{\"rules\": [null]}"));
+    assertEquals("on is null: give it a value", refusal("{\"rules\": [{\"on\": null}]}"));
+    assertThrows(IOException.class, () -> read(Integer.class, 1, "null"));
+  }
+
+  @Test
+  void anEmptyOptionalAndATimeAreValues() throws Exception {
+    SettingValues<Limits> values = new SettingValues<>(Limits.class, LIMITS);
+    Limits open = new Limits(1, Optional.empty(), List.of());
+    assertEquals(open, values.read(values.write(open)));
+    assertEquals(Instant.EPOCH, read(Instant.class, Instant.MAX, "1970-01-01T01:00:00+01:00\n"));
+  }
+
+  @Test
+  void aMistakeInJsonIsNamedWithItsPlace() {
+    String no = "it is no JSON of the type Limits, at line ";
+    assertEquals(
+        no + "4, column 1: a comma or a colon has nothing after it",
+        refusal("\n{\n \"rps\": 1,\n}"));
+    assertEquals(no + "1, column 2: JSON has no comments", refusal("{// more\n}"));
+    assertEquals(no + "1, column 4: something follows the value", refusal("{} {}"));
+    assertEquals(no + "1, column 17: Duplicate field 'rps'", refusal("{\"rps\": 1, \"rps\": 2}"));
+    assertEquals(
+        no + "1, column 10: Unexpected end-of-input: expected close marker for Object",
+        refusal("{\"rps\": 1"));
+    assertEquals("it has the field \"rps\" twice", refusal("{\"rps\": 1, \"RPS\": 2}"));
+  }
+
+  @Test
+  void textIsReadInItsEncodingOrRefused() throws Exception {
+    SettingValues<String> values = new SettingValues<>(String.class, "");
+    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16)));
+    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16LE)));
+    assertEquals("\uFFFD", values.read(values.write("\uFFFD")));
+    byte[] latin = "Bonn\nKöln".getBytes(StandardCharsets.ISO_8859_1);
+    assertEquals(
+        "line 2 is not in UTF-8: save the file as UTF-8",
+        assertThrows(IOException.class, () -> values.read(latin)).getMessage());
+  }
+}
