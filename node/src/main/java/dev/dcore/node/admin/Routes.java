@@ -106,6 +106,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
     private boolean open;
     private boolean openHere;
     private boolean whileLeaving;
+    private boolean bodyStreamed;
 
     private Route(List<String> parameters, int bodyBytesMax, BodyHandler handler, Role role) {
       this.parameters = parameters;
@@ -176,7 +177,31 @@ public final class Routes implements RequestHandler, AutoCloseable {
         (endpoint, handler) -> {
           declared.put(endpoint, subject);
           add(endpoint, handler);
-        });
+        },
+        this::authenticate);
+  }
+
+  private Server.Client authenticate(Request request) throws RequestRefused {
+    Access.Holder holder = access.holder(request);
+    return new Server.Client() {
+      @Override
+      public String refusal(Role needed) {
+        return forbidden(holder, needed);
+      }
+
+      @Override
+      public void audit(int status) {
+        audit.add(request, holder, status);
+      }
+    };
+  }
+
+  /// @return empty when the holder has the role
+  private static String forbidden(Access.Holder holder, Role needed) {
+    return holder.role().compareTo(needed) >= 0
+        ? ""
+        : "this needs a token with the role %s, and %s has the role %s"
+            .formatted(needed, holder.name(), holder.role());
   }
 
   JsonObject openApi() {
@@ -191,6 +216,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
     route.open = endpoint.openTo() == Endpoint.Open.EVERYBODY;
     route.openHere = endpoint.openTo() == Endpoint.Open.THIS_MACHINE;
     route.whileLeaving = endpoint.isServedWhileLeaving();
+    route.bodyStreamed = endpoint.isBodyStreamed();
   }
 
   /// The parameters of each route, by `METHOD PATH`.
@@ -265,18 +291,12 @@ public final class Routes implements RequestHandler, AutoCloseable {
     if (route == null) {
       throw RequestRefused.methodNotAllowed(path, methods.keySet());
     }
-    if (holder.role().compareTo(route.role) < 0) {
-      throw new RequestRefused(
-          FORBIDDEN,
-          "this needs a token with the role "
-              + route.role
-              + ", and "
-              + holder.name()
-              + " has the role "
-              + holder.role());
+    String forbidden = forbidden(holder, route.role);
+    if (!forbidden.isEmpty()) {
+      throw new RequestRefused(FORBIDDEN, forbidden);
     }
     try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"))) {
-      byte[] body = request.body(route.bodyBytesMax);
+      byte[] body = route.bodyStreamed ? new byte[0] : request.body(route.bodyBytesMax);
       return route.whileLeaving
           ? route.handler.answer(request, body)
           : inFlight.answer(request, body, route.handler);

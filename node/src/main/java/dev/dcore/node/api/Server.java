@@ -5,6 +5,7 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.node.Watch;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.Role;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
@@ -24,11 +25,28 @@ public final class Server {
 
   private final Routes routes;
   private final BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table;
+  private final Gate gate;
 
   /// @param table adds a route to these routes
-  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table) {
+  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table, Gate gate) {
+    this.gate = gate;
     this.routes = routes;
     this.table = table;
+  }
+
+  /// Checks the token of a request.
+  @FunctionalInterface
+  public interface Gate {
+    Client authenticate(Request request) throws RequestRefused;
+  }
+
+  /// The holder of a request's token, for a request that carries many calls.
+  public interface Client {
+    /// Why a call that needs this role is refused, or empty.
+    String refusal(Role needed);
+
+    /// Adds a line for the request to the audit log.
+    void audit(int status);
   }
 
   /// Answers a request.
@@ -104,6 +122,11 @@ public final class Server {
       case RuntimeException bug -> throw bug;
       default -> Routes.await(CompletableFuture.<RequestRefused>failedFuture(failure));
     };
+  }
+
+  /// Checks the token again: it may have expired or been revoked since the request began.
+  public Client authenticate(Request request) throws RequestRefused {
+    return gate.authenticate(request);
   }
 
   /// The agent that serves.

@@ -1,14 +1,12 @@
 package dev.dcore.node.monitoring;
 
-import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.founding.Founding;
-import dev.dcore.kernel.store.KvCompare;
-import dev.dcore.kernel.store.KvMutation;
-import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.CoordinatorProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +23,6 @@ public record Health(List<String> reasons) {
 
   /// Any key that can be asked for.
   private static final byte[] ANY_KEY = new byte[1];
-
-  /// Changes nothing, since no version is negative. Yet it needs a majority of the servers, and a
-  /// full etcd refuses it.
-  private static final KvMutation PROBE =
-      new KvMutation.Txn(
-          List.of(
-              new KvCompare(
-                  ANY_KEY, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, new byte[0])),
-          List.of(new KvOp.Put(ANY_KEY, new byte[0])),
-          List.of());
 
   public Health {
     reasons = List.copyOf(reasons);
@@ -101,26 +89,11 @@ public record Health(List<String> reasons) {
 
   /// Whether the servers of the node's coordinator, if it has any, take a write within this time.
   public static Health coordinator(Node node, Duration patience) {
-    if (!node.sharesKeyValues() || node.coordinator().equals("raft")) {
-      return new Health(List.of());
-    }
-    try {
-      var _ =
-          node.sharedKeyValues()
-              .store()
-              .execute(PROBE)
-              .copy()
-              .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-              .join();
-      return new Health(List.of());
-    } catch (CompletionException e) {
-      return no(
-          e.getCause() instanceof TimeoutException
-              ? "%s does not answer %s within %s: look at its servers"
-                  .formatted(node.coordinator(), node.name(), TypedSpan.text(patience.toMillis()))
-              : "%s takes no writes from %s: %s"
-                  .formatted(node.coordinator(), node.name(), reason(e)));
-    }
+    var probe =
+        new CoordinatorProbe(
+            node.name(), node.coordinator(), node.sharesKeyValues(), Scheduler.SYSTEM);
+    return new Health(
+        probe.problem(() -> node.sharedKeyValues().store(), patience).stream().toList());
   }
 
   /// Whether the node knows of no replicated store in its cluster beside its own.

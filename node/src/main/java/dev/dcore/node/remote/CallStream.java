@@ -1,0 +1,329 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Numbered;
+import dev.dcore.node.remote.CallFrames.Reply;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// The agent's end of one client's [RemoteApi#CALLS]. One thread reads calls and submits them in
+/// order, without waiting for any; another writes the replies that have gathered.
+///
+/// While the client has [#CALLS_MAX] calls here, or the agent has no room for a large one, nothing
+/// more is read. The token is checked again for each batch.
+final class CallStream {
+  /// More than our client sends, since a call counts here until its reply is written.
+  static final int CALLS_MAX = 2 * CallPipeline.IN_FLIGHT_MAX;
+
+  /// A call that is expected to take no more, with its answer, needs no share of the agent's room.
+  private static final int SMALL_BYTES = 16 << 10;
+
+  /// Expected of an answer until the stream has seen some: a large value.
+  private static final int FIRST_ANSWER_BYTES = 256 << 10;
+
+  /// A busy client gets one line in the audit log in this time, or it would push all others out.
+  private static final long AUDIT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final int OK = 200;
+  private static final int FORBIDDEN = 403;
+
+  private final NodeContext context;
+  private final StoreCalls calls;
+  private final Server server;
+  private final Request request;
+  private final Semaphore room;
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  // Confined to the reading thread.
+  private Server.Client client;
+  private long writeAuditedNanos;
+  private long refusalAuditedNanos;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition writable = lock.newCondition();
+  private final Condition readable = lock.newCondition();
+
+  // Guarded by the lock.
+  private Replies replies = new Replies();
+
+  /// Calls that the store has and has not answered.
+  private int running;
+
+  /// Those, and the calls whose replies are not written yet.
+  private int held;
+
+  /// Follows the largest recent answer.
+  private int answerBytes = FIRST_ANSWER_BYTES;
+
+  private boolean ending;
+
+  /// Replies that are written together, and what their calls hold.
+  private static final class Replies {
+    final ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    int calls;
+    int roomBytes;
+  }
+
+  /// @param room bytes that the large calls of all streams share
+  CallStream(NodeContext context, StoreCalls calls, Server server, Request request, Semaphore room)
+      throws RequestRefused {
+    this.context = context;
+    this.calls = calls;
+    this.server = server;
+    this.request = request;
+    this.room = room;
+    this.client = server.authenticate(request);
+    this.writeAuditedNanos = context.scheduler().nanoTime() - AUDIT_NANOS;
+    this.refusalAuditedNanos = writeAuditedNanos;
+  }
+
+  /// Writes replies until the stream has ended, or the client is gone.
+  void run(OutputStream out) throws IOException, InterruptedException {
+    try {
+      Thread _ = context.scheduler().start("dcore-calls", this::read);
+      context.scheduler().after(RemoteApi.HEARTBEAT).execute(this::beat);
+      out.flush();
+      while (write(out)) {
+        // One batch at a time.
+      }
+    } finally {
+      lock.lock();
+      try {
+        ending = true;
+        ended.countDown();
+        release(takeReplies());
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// Takes no more calls, and waits until the client has the replies to all that were taken.
+  void finish() throws InterruptedException {
+    end();
+    ended.await();
+  }
+
+  private void end() {
+    lock.lock();
+    try {
+      ending = true;
+      writable.signal();
+      readable.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- reading
+
+  private void read() {
+    DataInputStream in = CallFrames.joined(this::nextBatch);
+    try {
+      while (take(in)) {
+        // One call at a time.
+      }
+    } catch (IOException _) {
+      // The body has ended or is malformed, or the token is no longer valid.
+    } finally {
+      end();
+    }
+  }
+
+  private byte[] nextBatch() throws IOException {
+    try {
+      byte[] batch = request.bodyPart();
+      client = server.authenticate(request);
+      return batch;
+    } catch (RequestRefused e) {
+      throw new IOException(e.sentence(), e);
+    } catch (InterruptedException _) {
+      throw new InterruptedIOException();
+    }
+  }
+
+  /// @return false when the stream takes no more calls
+  private boolean take(DataInputStream in) throws IOException {
+    int length = CallFrames.callLength(in);
+    int roomBytes = awaitRoom(length);
+    Numbered next = null;
+    try {
+      Numbered read = CallFrames.call(in, length);
+      next = admit() ? read : null;
+    } finally {
+      if (next == null) {
+        room.release(roomBytes);
+      }
+    }
+    if (next != null) {
+      submit(next.id(), next.call(), roomBytes);
+    }
+    return next != null;
+  }
+
+  /// @return the bytes of the agent's room that the call holds
+  private int awaitRoom(int length) {
+    int bytes;
+    lock.lock();
+    try {
+      while (held >= CALLS_MAX && !ending) {
+        readable.awaitUninterruptibly();
+      }
+      bytes = length + Math.min(answerBytes, CallFrames.BODY_BYTES_MAX);
+    } finally {
+      lock.unlock();
+    }
+    if (bytes <= SMALL_BYTES) {
+      return 0;
+    }
+    room.acquireUninterruptibly(bytes);
+    return bytes;
+  }
+
+  private boolean admit() {
+    boolean leaving = context.phase() == Phase.LEAVING;
+    lock.lock();
+    try {
+      if (ending || leaving) {
+        return false;
+      }
+      running++;
+      held++;
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void submit(int id, Call call, int roomBytes) {
+    long now = context.scheduler().nanoTime();
+    String refusal = client.refusal(StoreCalls.roleFor(call));
+    if (!refusal.isEmpty()) {
+      refusalAuditedNanos = audit(FORBIDDEN, refusalAuditedNanos, now);
+      onEnded(new Reply(id, ErrorCode.PERMISSION_DENIED, refusal), roomBytes);
+      return;
+    }
+    var _ =
+        calls
+            .submit(call)
+            .whenComplete(
+                (answer, failure) ->
+                    onEnded(
+                        failure == null ? new Reply(id, null, answer) : replyTo(id, failure),
+                        roomBytes));
+    if (call.kind().writes()) {
+      writeAuditedNanos = audit(OK, writeAuditedNanos, now);
+    }
+  }
+
+  /// @return when such a line was last written
+  private long audit(int status, long lastNanos, long nowNanos) {
+    if (nowNanos - lastNanos < AUDIT_NANOS) {
+      return lastNanos;
+    }
+    client.audit(status);
+    return nowNanos;
+  }
+
+  /// @return null when the node has stopped and has not taken the call: another agent may take it
+  private static @Nullable Reply replyTo(int id, Throwable failure) {
+    Throwable cause = Failures.causeOf(failure);
+    return cause instanceof IllegalStateException && !(cause instanceof Coded)
+        ? null
+        : new Reply(id, ErrorCode.of(cause), Failures.lineOf(cause));
+  }
+
+  // -------------------------------------------------------------------------------------- writing
+
+  private void onEnded(@Nullable Reply reply, int roomBytes) {
+    byte[] frame = reply == null ? new byte[0] : CallFrames.encode(reply);
+    lock.lock();
+    try {
+      running--;
+      ending |= reply == null;
+      answerBytes = Math.max(frame.length, answerBytes / 2);
+      replies.frames.writeBytes(frame);
+      replies.calls++;
+      replies.roomBytes += roomBytes;
+      if (ended.getCount() == 0) {
+        release(takeReplies());
+      }
+      writable.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void beat() {
+    lock.lock();
+    try {
+      if (ended.getCount() > 0) {
+        replies.frames.writeBytes(CallFrames.encode(Reply.signal(CallFrames.HEARTBEAT)));
+        writable.signal();
+        context.scheduler().after(RemoteApi.HEARTBEAT).execute(this::beat);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// @return false after the end of the stream
+  private boolean write(OutputStream out) throws IOException, InterruptedException {
+    Replies taken;
+    boolean last;
+    lock.lock();
+    try {
+      while (replies.frames.size() == 0 && !(ending && running == 0)) {
+        writable.await();
+      }
+      last = ending && running == 0;
+      taken = takeReplies();
+    } finally {
+      lock.unlock();
+    }
+    try {
+      taken.frames.writeTo(out);
+      if (last) {
+        out.write(CallFrames.encode(Reply.signal(CallFrames.END)));
+      }
+      out.flush();
+      return !last;
+    } finally {
+      release(taken);
+    }
+  }
+
+  private Replies takeReplies() {
+    Replies taken = replies;
+    replies = new Replies();
+    return taken;
+  }
+
+  private void release(Replies written) {
+    room.release(written.roomBytes);
+    lock.lock();
+    try {
+      held -= written.calls;
+      readable.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.dcore.node.remote;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAddition;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.WatchMessages;
+import dev.dcore.node.KeyWatch;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.remote.RemoteApi.Answered;
+import dev.dcore.node.remote.RemoteApi.Check;
+import dev.dcore.node.remote.RemoteApi.Coordinator;
+import dev.dcore.node.remote.RemoteApi.Executed;
+import dev.dcore.node.remote.RemoteApi.Notice;
+import dev.dcore.node.store.CoordinatorProbe;
+import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+
+/// Serves [RemoteApi]: this node's store and coordinator, for programs that are no member.
+public final class RemoteFeature implements Feature, Served {
+  /// Leaves connections for the clients' watches and keep-alives, and for commands.
+  private static final int STREAMS_MAX = 1_000;
+
+  /// For large calls and their answers, as much as the port has for large requests.
+  private static final int ROOM_BYTES = 32 << 20;
+
+  private static final int BAD_REQUEST = 400;
+  private static final int UNAVAILABLE = 503;
+
+  private final NodeContext context;
+  private final StoreFeature store;
+  private final StoreCalls calls;
+  private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
+  private final Semaphore room = new Semaphore(ROOM_BYTES, true);
+
+  public RemoteFeature(NodeContext context, StoreFeature store) {
+    this.context = context;
+    this.store = store;
+    this.calls = new StoreCalls(store);
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.serve(RemoteApi.COORDINATOR, this::describe);
+    server.serve(RemoteApi.EXECUTE, this::execute);
+    server.serve(RemoteApi.ASK, this::ask);
+    server.serve(
+        RemoteApi.KEEP_ALIVE,
+        asked ->
+            new Answered(KvMessages.ANSWERS.encode(await(calls.keys().keepAlive(asked.lease())))));
+    server.stream(
+        RemoteApi.WATCH,
+        this::watch,
+        begun -> List.of(new Notice(begun.position(), null)),
+        notice -> new Notice(null, WatchMessages.NOTICES.encode(notice)));
+    server.respond(RemoteApi.CALLS, (_, request) -> stream(server, request));
+  }
+
+  private Coordinator describe(RemoteApi.Describe asked) {
+    Guarantees all = calls.keys().guarantees();
+    Duration check = asked.check();
+    return new Coordinator(
+        context.name(),
+        store.coordinator(),
+        store.sharesKeyValues(),
+        all.reads().name(),
+        all.transactionStepsMax(),
+        all.readsInWrites(),
+        all.watches().name(),
+        all.leases().name(),
+        all.durability().name(),
+        check == null ? null : check(check));
+  }
+
+  private Check check(Duration patience) {
+    var probe =
+        new CoordinatorProbe(
+            context.name(), store.coordinator(), store.sharesKeyValues(), context.scheduler());
+    return new Check(probe.problem(calls::keys, patience).orElse(null));
+  }
+
+  private Executed execute(RemoteApi.Command asked) throws RequestRefused {
+    byte[] command = asked.command();
+    if (KvAddition.isIn(command)) {
+      KvAddition addition =
+          KvMessages.ADDITIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
+      OptionalLong sum = await(calls.keys().add(addition.key(), addition.amount()));
+      return new Executed(null, sum.isEmpty() ? null : Long.toString(sum.getAsLong()));
+    }
+    var mutation =
+        KvMessages.MUTATIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
+    return new Executed(KvMessages.ANSWERS.encode(await(calls.keys().execute(mutation))), null);
+  }
+
+  private Answered ask(RemoteApi.Query asked) throws RequestRefused {
+    var query =
+        KvMessages.QUERIES.decodeOrThrow(asked.query(), "the request", RemoteFeature::unreadable);
+    return new Answered(KvMessages.ANSWERS.encode(await(calls.keys().ask(query, asked.read()))));
+  }
+
+  private KeyWatch watch(RemoteApi.Watched asked) throws RequestRefused {
+    KvWatch watch =
+        WatchMessages.WATCHES.decodeOrThrow(asked.watch(), "the watch", RemoteFeature::unreadable);
+    return await(store.sharedKeyValues().watch(watch));
+  }
+
+  private static RequestRefused unreadable(String sentence) {
+    return new RequestRefused(BAD_REQUEST, sentence);
+  }
+
+  /// The node's orderly stop waits until the stream has ended.
+  private Answer stream(Server server, Request request) throws RequestRefused {
+    CallStream stream = new CallStream(context, calls, server, request, room);
+    if (!freeStreams.tryAcquire()) {
+      String sentence = STREAMS_MAX + " clients already use this agent's store; close one of them";
+      throw new RequestRefused(UNAVAILABLE, ErrorCode.OVERLOADED, sentence);
+    }
+    Subscription finishing;
+    try {
+      finishing = context.orderlyStop().add(OrderlyStop.Stage.WORK, stream::finish);
+    } catch (IllegalStateException _) {
+      freeStreams.release();
+      throw new RequestRefused(UNAVAILABLE, context.name() + " is leaving: ask another agent");
+    }
+    return Answer.events(
+        "application/octet-stream",
+        out -> {
+          try (finishing) {
+            stream.run(out);
+          } finally {
+            freeStreams.release();
+          }
+        });
+  }
+}

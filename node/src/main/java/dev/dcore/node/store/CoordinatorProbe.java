@@ -1,0 +1,51 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Finds out whether the servers of a node's coordinator, if it has any, take a write.
+///
+/// @param shared whether the coordinator has the node's keys
+public record CoordinatorProbe(
+    String node, String coordinator, boolean shared, Scheduler scheduler) {
+  private static final byte[] ANY_KEY = new byte[1];
+
+  /// Changes nothing, since no version is negative. Yet it needs a majority of the servers, and a
+  /// full etcd refuses it.
+  private static final KvMutation PROBE =
+      new KvMutation.Txn(
+          List.of(
+              new KvCompare(
+                  ANY_KEY, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, new byte[0])),
+          List.of(new KvOp.Put(ANY_KEY, new byte[0])),
+          List.of());
+
+  /// @return why they took none within this time, in one sentence
+  public Optional<String> problem(Supplier<KvStore> keys, Duration patience) {
+    if (!shared || coordinator.equals("raft")) {
+      return Optional.empty();
+    }
+    try {
+      var _ = scheduler.timeout(keys.get().execute(PROBE).copy(), patience).join();
+      return Optional.empty();
+    } catch (CompletionException e) {
+      Throwable cause = Failures.causeOf(e);
+      return Optional.of(
+          cause instanceof TimeoutException
+              ? "%s does not answer %s within %s: look at its servers"
+                  .formatted(coordinator, node, TypedSpan.text(patience.toMillis()))
+              : "%s takes no writes from %s: %s".formatted(coordinator, node, cause.getMessage()));
+    }
+  }
+}
