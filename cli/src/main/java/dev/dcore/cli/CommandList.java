@@ -1,16 +1,71 @@
 package dev.dcore.cli;
 
+import dev.dcore.cli.applications.AppCommand;
+import dev.dcore.cli.chaos.ChaosCommand;
+import dev.dcore.cli.cluster.AgentCommand;
+import dev.dcore.cli.cluster.DashboardCommand;
+import dev.dcore.cli.cluster.DownCommand;
+import dev.dcore.cli.cluster.IdentityCommand;
+import dev.dcore.cli.cluster.LogsCommand;
+import dev.dcore.cli.cluster.PlanCommand;
+import dev.dcore.cli.cluster.StatusCommand;
+import dev.dcore.cli.cluster.UpCommand;
+import dev.dcore.cli.coordination.CoordinatorCommand;
+import dev.dcore.cli.coordination.ElectCommand;
+import dev.dcore.cli.coordination.LockCommand;
+import dev.dcore.cli.coordination.ServiceCommand;
+import dev.dcore.cli.doctor.DoctorCommand;
+import dev.dcore.cli.members.DrainCommand;
+import dev.dcore.cli.members.EventCommand;
+import dev.dcore.cli.members.ExplainCommand;
+import dev.dcore.cli.members.ForceLeaveCommand;
+import dev.dcore.cli.members.JoinCommand;
+import dev.dcore.cli.members.LeaveCommand;
+import dev.dcore.cli.members.MembersCommand;
+import dev.dcore.cli.members.MonitorCommand;
+import dev.dcore.cli.members.OverviewCommand;
+import dev.dcore.cli.members.ReachabilityCommand;
+import dev.dcore.cli.members.RttCommand;
+import dev.dcore.cli.members.TagsCommand;
+import dev.dcore.cli.members.TopologyCommand;
+import dev.dcore.cli.messages.DeadLettersCommand;
+import dev.dcore.cli.messages.PublishCommand;
+import dev.dcore.cli.messages.QueryCommand;
+import dev.dcore.cli.messages.RequestCommand;
+import dev.dcore.cli.messages.SubscribeCommand;
+import dev.dcore.cli.messages.TopicCommand;
+import dev.dcore.cli.monitoring.MetricsCommand;
+import dev.dcore.cli.queue.QueueCommand;
+import dev.dcore.cli.resources.RebalanceCommand;
+import dev.dcore.cli.resources.ResourceCommand;
+import dev.dcore.cli.security.AccessCommand;
+import dev.dcore.cli.security.CertsCommand;
+import dev.dcore.cli.security.KeysCommand;
+import dev.dcore.cli.security.TokenCommand;
+import dev.dcore.cli.sim.SimCommand;
+import dev.dcore.cli.store.BackupCommand;
+import dev.dcore.cli.store.CheckpointCommand;
+import dev.dcore.cli.store.ConfigCommand;
+import dev.dcore.cli.store.KvCommand;
+import dev.dcore.cli.store.LeaseCommand;
+import dev.dcore.cli.store.QuorumCommand;
+import dev.dcore.cli.store.ReconcileCommand;
+import dev.dcore.cli.store.RestoreCommand;
+import dev.dcore.cli.store.TraceCommand;
+import dev.dcore.cli.store.VotersCommand;
+import dev.dcore.cli.store.WalCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// The list of commands in the help of `dcore`, by subject: each with the first line of its
-/// description.
+/// All commands, by subject: a new one is one line here. The help of `dcore` shows each with the
+/// first line of its description.
 final class CommandList implements IHelpSectionRenderer {
   private static final int NAME_WIDTH = 16;
   private static final int INDENT = 2;
@@ -18,67 +73,123 @@ final class CommandList implements IHelpSectionRenderer {
   /// Commands that no subject names, such as that of another module's [CommandProvider].
   private static final String OTHERS = "More";
 
-  private static final Map<String, List<String>> SUBJECTS = subjects();
+  /// Reading a command's annotations costs more than running it, so its name stands here too.
+  ///
+  /// @param type null for a command of a [CommandProvider]
+  private record Entry(String name, @Nullable Class<?> type) {}
 
-  private static Map<String, List<String>> subjects() {
-    Map<String, List<String>> subjects = new LinkedHashMap<>();
-    subjects.put(
-        "A cluster on this machine",
-        List.of("up", "down", "status", "dashboard", "metrics", "doctor", "logs", "dump"));
-    subjects.put(
-        "Members",
-        List.of(
-            "members",
-            "overview",
-            "explain",
-            "monitor",
-            "topology",
-            "reachability",
-            "rtt",
-            "event",
-            "force-leave"));
-    subjects.put(
-        "The store",
-        List.of(
-            "kv",
-            "reconcile",
-            "lease",
-            "config",
-            "queue",
-            "voters",
-            "quorum",
-            "backup",
-            "restore",
-            "checkpoint",
-            "compact",
-            "trace"));
-    subjects.put("Coordination", List.of("service", "lock", "elect", "coordinator"));
-    subjects.put("Applications", List.of("app", "resource", "rebalance", "drain"));
-    subjects.put(
-        "Messages",
-        List.of("request", "query", "send", "publish", "subscribe", "topic", "dead-letters"));
-    subjects.put("Keys and access", List.of("certs", "token", "keys", "access"));
-    subjects.put("One agent", List.of("agent", "identity", "join", "tags", "leave"));
-    subjects.put("Try and measure", List.of("chaos", "sim", "bench", "plan", "wal"));
-    subjects.put("This command", List.of("version", "completion"));
-    return subjects;
+  private record Subject(String heading, Entry... commands) {}
+
+  private static final List<Subject> SUBJECTS =
+      List.of(
+          new Subject(
+              "A cluster on this machine",
+              new Entry("up", UpCommand.class),
+              new Entry("down", DownCommand.class),
+              new Entry("status", StatusCommand.class),
+              new Entry("dashboard", DashboardCommand.class),
+              new Entry("metrics", MetricsCommand.class),
+              new Entry("doctor", DoctorCommand.class),
+              new Entry("logs", LogsCommand.class),
+              new Entry("dump", DumpCommand.class)),
+          new Subject(
+              "Members",
+              new Entry("members", MembersCommand.class),
+              new Entry("overview", OverviewCommand.class),
+              new Entry("explain", ExplainCommand.class),
+              new Entry("monitor", MonitorCommand.class),
+              new Entry("topology", TopologyCommand.class),
+              new Entry("reachability", ReachabilityCommand.class),
+              new Entry("rtt", RttCommand.class),
+              new Entry("event", EventCommand.class),
+              new Entry("force-leave", ForceLeaveCommand.class)),
+          new Subject(
+              "The store",
+              new Entry("kv", KvCommand.class),
+              new Entry("reconcile", ReconcileCommand.class),
+              new Entry("lease", LeaseCommand.class),
+              new Entry("config", ConfigCommand.class),
+              new Entry("queue", QueueCommand.class),
+              new Entry("voters", VotersCommand.class),
+              new Entry("quorum", QuorumCommand.class),
+              new Entry("backup", BackupCommand.class),
+              new Entry("restore", RestoreCommand.class),
+              new Entry("checkpoint", CheckpointCommand.class),
+              new Entry("compact", CheckpointCommand.Compact.class),
+              new Entry("trace", TraceCommand.class)),
+          new Subject(
+              "Coordination",
+              new Entry("service", ServiceCommand.class),
+              new Entry("lock", LockCommand.class),
+              new Entry("elect", ElectCommand.class),
+              new Entry("coordinator", CoordinatorCommand.class)),
+          new Subject(
+              "Applications",
+              new Entry("app", AppCommand.class),
+              new Entry("resource", ResourceCommand.class),
+              new Entry("rebalance", RebalanceCommand.class),
+              new Entry("drain", DrainCommand.class)),
+          new Subject(
+              "Messages",
+              new Entry("request", RequestCommand.class),
+              new Entry("query", QueryCommand.class),
+              new Entry("send", PublishCommand.Send.class),
+              new Entry("publish", PublishCommand.class),
+              new Entry("subscribe", SubscribeCommand.class),
+              new Entry("topic", TopicCommand.class),
+              new Entry("dead-letters", DeadLettersCommand.class)),
+          new Subject(
+              "Keys and access",
+              new Entry("certs", CertsCommand.class),
+              new Entry("token", TokenCommand.class),
+              new Entry("keys", KeysCommand.class),
+              new Entry("access", AccessCommand.class)),
+          new Subject(
+              "One agent",
+              new Entry("agent", AgentCommand.class),
+              new Entry("identity", IdentityCommand.class),
+              new Entry("join", JoinCommand.class),
+              new Entry("tags", TagsCommand.class),
+              new Entry("leave", LeaveCommand.class)),
+          new Subject(
+              "Try and measure",
+              new Entry("chaos", ChaosCommand.class),
+              new Entry("sim", SimCommand.class),
+              new Entry("bench", null),
+              new Entry("plan", PlanCommand.class),
+              new Entry("wal", WalCommand.class)),
+          new Subject(
+              "This command",
+              new Entry("version", VersionCommand.class),
+              new Entry("completion", CompletionCommand.class)));
+
+  /// The commands of this module by name, in the order of the help.
+  static Map<String, Class<?>> commands() {
+    Map<String, Class<?>> commands = new LinkedHashMap<>();
+    for (Subject subject : SUBJECTS) {
+      for (Entry entry : subject.commands()) {
+        if (entry.type() != null) {
+          commands.put(entry.name(), entry.type());
+        }
+      }
+    }
+    return commands;
   }
 
   @Override
   public String render(Help help) {
     Map<String, Help> left = new LinkedHashMap<>(help.subcommands());
     StringBuilder text = new StringBuilder();
-    SUBJECTS.forEach(
-        (subject, names) -> {
-          Map<String, Help> commands = new LinkedHashMap<>();
-          for (String name : names) {
-            Help command = left.remove(name);
-            if (command != null) {
-              commands.put(name, command);
-            }
-          }
-          text.append(section(help, subject, commands));
-        });
+    for (Subject subject : SUBJECTS) {
+      Map<String, Help> commands = new LinkedHashMap<>();
+      for (Entry entry : subject.commands()) {
+        Help command = left.remove(entry.name());
+        if (command != null) {
+          commands.put(entry.name(), command);
+        }
+      }
+      text.append(section(help, subject.heading(), commands));
+    }
     return text.append(section(help, OTHERS, left)).toString();
   }
 

@@ -3,69 +3,14 @@ package dev.dcore.cli;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 
 import dev.dcore.cli.agents.DataDirectory;
-import dev.dcore.cli.applications.AppCommand;
-import dev.dcore.cli.chaos.ChaosCommand;
-import dev.dcore.cli.cluster.AgentCommand;
-import dev.dcore.cli.cluster.DashboardCommand;
-import dev.dcore.cli.cluster.DownCommand;
-import dev.dcore.cli.cluster.IdentityCommand;
-import dev.dcore.cli.cluster.LogsCommand;
-import dev.dcore.cli.cluster.PlanCommand;
-import dev.dcore.cli.cluster.StatusCommand;
-import dev.dcore.cli.cluster.UpCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.HelpOption;
 import dev.dcore.cli.command.Interrupts;
-import dev.dcore.cli.coordination.CoordinatorCommand;
-import dev.dcore.cli.coordination.ElectCommand;
-import dev.dcore.cli.coordination.LockCommand;
-import dev.dcore.cli.coordination.ServiceCommand;
-import dev.dcore.cli.doctor.DoctorCommand;
-import dev.dcore.cli.members.DrainCommand;
-import dev.dcore.cli.members.EventCommand;
-import dev.dcore.cli.members.ExplainCommand;
-import dev.dcore.cli.members.ForceLeaveCommand;
-import dev.dcore.cli.members.JoinCommand;
-import dev.dcore.cli.members.LeaveCommand;
-import dev.dcore.cli.members.MembersCommand;
-import dev.dcore.cli.members.MonitorCommand;
-import dev.dcore.cli.members.OverviewCommand;
-import dev.dcore.cli.members.ReachabilityCommand;
-import dev.dcore.cli.members.RttCommand;
-import dev.dcore.cli.members.TagsCommand;
-import dev.dcore.cli.members.TopologyCommand;
-import dev.dcore.cli.messages.DeadLettersCommand;
-import dev.dcore.cli.messages.PublishCommand;
-import dev.dcore.cli.messages.QueryCommand;
-import dev.dcore.cli.messages.RequestCommand;
-import dev.dcore.cli.messages.SubscribeCommand;
-import dev.dcore.cli.messages.TopicCommand;
-import dev.dcore.cli.monitoring.MetricsCommand;
-import dev.dcore.cli.queue.QueueCommand;
-import dev.dcore.cli.resources.RebalanceCommand;
-import dev.dcore.cli.resources.ResourceCommand;
-import dev.dcore.cli.security.AccessCommand;
-import dev.dcore.cli.security.CertsCommand;
-import dev.dcore.cli.security.KeysCommand;
-import dev.dcore.cli.security.TokenCommand;
-import dev.dcore.cli.sim.SimCommand;
-import dev.dcore.cli.store.BackupCommand;
-import dev.dcore.cli.store.CheckpointCommand;
-import dev.dcore.cli.store.ConfigCommand;
-import dev.dcore.cli.store.KvCommand;
-import dev.dcore.cli.store.LeaseCommand;
-import dev.dcore.cli.store.QuorumCommand;
-import dev.dcore.cli.store.ReconcileCommand;
-import dev.dcore.cli.store.RestoreCommand;
-import dev.dcore.cli.store.TraceCommand;
-import dev.dcore.cli.store.VotersCommand;
-import dev.dcore.cli.store.WalCommand;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Function;
@@ -86,9 +31,7 @@ import picocli.CommandLine.TypeConversionException;
     commandListHeading = "",
     footer = {"", "`dcore help COMMAND` shows the options of a command."})
 public final class Main extends HelpOption implements Runnable {
-  /// All commands of this module by name: a new one is one line in [#commands]. Reading a command's
-  /// annotations costs more than running it does, so only those are read that are needed.
-  private static final Map<String, Class<?>> COMMANDS = commands();
+  private static final Map<String, Class<?>> COMMANDS = CommandList.commands();
 
   /// That of `--agent=HOST:PORT|NAME`, so that what it says begins on its line.
   private static final int LONG_OPTION_WIDTH = 22;
@@ -156,80 +99,6 @@ public final class Main extends HelpOption implements Runnable {
     return only == null
         ? commandLine()
         : configured(new CommandLine(new Main()).addSubcommand(only));
-  }
-
-  private static Map<String, Class<?>> commands() {
-    Map<String, Class<?>> commands = new LinkedHashMap<>();
-    commands.put("up", UpCommand.class);
-    commands.put("down", DownCommand.class);
-    commands.put("status", StatusCommand.class);
-    commands.put("dashboard", DashboardCommand.class);
-    commands.put("agent", AgentCommand.class);
-    commands.put("identity", IdentityCommand.class);
-    commands.put("plan", PlanCommand.class);
-    commands.put("members", MembersCommand.class);
-    commands.put("overview", OverviewCommand.class);
-    commands.put("explain", ExplainCommand.class);
-    commands.put("monitor", MonitorCommand.class);
-    commands.put("topology", TopologyCommand.class);
-    commands.put("reachability", ReachabilityCommand.class);
-    commands.put("rtt", RttCommand.class);
-    commands.put("event", EventCommand.class);
-    commands.put("tags", TagsCommand.class);
-    commands.put("request", RequestCommand.class);
-    commands.put("query", QueryCommand.class);
-    commands.put("send", PublishCommand.Send.class);
-    commands.put("publish", PublishCommand.class);
-    commands.put("subscribe", SubscribeCommand.class);
-    commands.put("topic", TopicCommand.class);
-    commands.put("dead-letters", DeadLettersCommand.class);
-    addShared(commands);
-    addTools(commands);
-    return commands;
-  }
-
-  /// What members have together.
-  private static void addShared(Map<String, Class<?>> commands) {
-    commands.put("kv", KvCommand.class);
-    commands.put("trace", TraceCommand.class);
-    commands.put("reconcile", ReconcileCommand.class);
-    commands.put("lease", LeaseCommand.class);
-    commands.put("config", ConfigCommand.class);
-    commands.put("lock", LockCommand.class);
-    commands.put("elect", ElectCommand.class);
-    commands.put("coordinator", CoordinatorCommand.class);
-    commands.put("resource", ResourceCommand.class);
-    commands.put("rebalance", RebalanceCommand.class);
-    commands.put("app", AppCommand.class);
-    commands.put("service", ServiceCommand.class);
-    commands.put("queue", QueueCommand.class);
-    commands.put("voters", VotersCommand.class);
-    commands.put("quorum", QuorumCommand.class);
-    commands.put("checkpoint", CheckpointCommand.class);
-    commands.put("compact", CheckpointCommand.Compact.class);
-    commands.put("backup", BackupCommand.class);
-    commands.put("restore", RestoreCommand.class);
-  }
-
-  /// Keys of one agent, and what looks at agents or tries them.
-  private static void addTools(Map<String, Class<?>> commands) {
-    commands.put("certs", CertsCommand.class);
-    commands.put("token", TokenCommand.class);
-    commands.put("keys", KeysCommand.class);
-    commands.put("access", AccessCommand.class);
-    commands.put("join", JoinCommand.class);
-    commands.put("drain", DrainCommand.class);
-    commands.put("leave", LeaveCommand.class);
-    commands.put("force-leave", ForceLeaveCommand.class);
-    commands.put("doctor", DoctorCommand.class);
-    commands.put("metrics", MetricsCommand.class);
-    commands.put("chaos", ChaosCommand.class);
-    commands.put("logs", LogsCommand.class);
-    commands.put("dump", DumpCommand.class);
-    commands.put("wal", WalCommand.class);
-    commands.put("sim", SimCommand.class);
-    commands.put("version", VersionCommand.class);
-    commands.put("completion", CompletionCommand.class);
   }
 
   private static CommandLine configured(CommandLine commandLine) {

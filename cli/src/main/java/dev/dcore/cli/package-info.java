@@ -1,5 +1,5 @@
 /// The `dcore` command: finds the command that is meant, and says what is wrong with its arguments.
-/// Start with [Main], which has the list of commands.
+/// Start with [Main]; [CommandList] has the list of commands.
 ///
 /// Invariant: this package never reaches a node.
 @NullMarked
