@@ -16,6 +16,7 @@ import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
+import dev.dcore.node.remote.RemoteFeature;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.tracing.EntryTimes;
@@ -79,6 +80,7 @@ final class Features implements Feature {
                 configuration,
                 deployment,
                 scope -> new ApplicationContext(node, scope)));
+    var _ = add(new RemoteFeature(context, store));
   }
 
   <F extends Feature> F add(F feature) {

@@ -88,7 +88,7 @@ public record Health(List<String> reasons) {
   }
 
   /// Whether the servers of the node's coordinator, if it has any, take a write within this time.
-  public static Health coordinator(Node node, Duration patience) {
+  private static Health coordinator(Node node, Duration patience) {
     var probe =
         new CoordinatorProbe(
             node.name(), node.coordinator(), node.sharesKeyValues(), Scheduler.SYSTEM);
