@@ -151,7 +151,9 @@ class ForeignTextTest {
     String member =
         "{'name': 'n2', 'id': ~, 'state': 'alive', 'phase': ~, 'address': ~, 'incarnation': 1,"
             + " 'rttMillis': null, 'tags': {'zone': ~}}";
-    String item = "'key': ~, 'value': ~, 'encoding': 'utf-8', 'version': 1";
+    String item =
+        "'key': ~, 'value': ~, 'encoding': 'utf-8', 'version': 1, 'position': 1, 'created': 1,"
+            + " 'lease': 0, 'expires': false";
     answers.put("member", member);
     answers.put(
         "/v1/status",
@@ -174,8 +176,8 @@ class ForeignTextTest {
     answers.put(
         "/v1/topology",
         ("{'observer': ~, 'members': [{'name': ~, 'zone': ~, 'state': ~, 'coordinate': {'x': 1,"
-             + " %s}}, {'name': 'n1', 'zone': 'a', 'state': ~, 'coordinate': {'x': 3, %s}}],"
-             + " 'roundTrips': [{'from': ~, 'to': ~, 'millis': 1.5, 'pairs': 1}]}")
+                + " %s}}, {'name': 'n1', 'zone': 'a', 'state': ~, 'coordinate': {'x': 3, %s}}],"
+                + " 'roundTrips': [{'from': ~, 'to': ~, 'millis': 1.5, 'pairs': 1}]}")
             .formatted(near, near));
     answers.put(
         "/v1/reachability",
@@ -190,11 +192,15 @@ class ForeignTextTest {
     answers.put("/v1/event", "{'origin': ~, 'sent': ~}");
     answers.put(
         "/v1/group",
-        "{'name': ~, 'role': 'leader', 'leader': ~, 'voterIds': [~], 'voters': [~], 'followers':"
-            + " [{'name': ~, 'id': 'n3', 'lag': 1}]}");
-    answers.put("/v1/kv", "{'existed': true, " + item + "}");
-    answers.put("/v1/kv/list", "{'keys': [{" + item + "}], 'more': true}");
-    answers.put("/v1/kv/cas", "{'swapped': false, " + item + "}");
+        "{'name': ~, 'role': 'leader', 'leader': ~, 'voterIds': [~], 'voters': [~], 'term': 1,"
+            + " 'lastIndex': 1, 'durable': 1, 'commit': 1, 'applied': 1, 'boundary': 1, 'state': ~,"
+            + " 'checkpoint': 1, 'bytes': 1, 'heldBytes': 1, 'heldBytesMax': 1, 'followers':"
+            + " [{'name': ~, 'id': 'n3', 'lag': 1, 'votes': false, 'mode': ~, 'match': 1,"
+            + " 'heardMillis': 1}]}");
+    answers.put("/v1/kv", "{'name': ~, 'existed': true, " + item + "}");
+    answers.put(
+        "/v1/kv/list", "{'name': ~, 'keys': [{" + item + "}], 'more': true, 'position': 1}");
+    answers.put("/v1/kv/cas", "{'name': ~, 'swapped': false, " + item + "}");
     answers.put(
         "/v1/queue",
         "{'queues': [{'queue': ~, 'waiting': 1, 'delayed': 1, 'taken': 1, 'dead': 1, 'partial':"
@@ -207,7 +213,10 @@ class ForeignTextTest {
         "/v1/topic",
         "{'topics': [{'topic': ~, 'messages': 1, 'bytes': 1, 'keepMillis': 1, 'keepBytes': 1,"
             + " 'subscribers': [{'subscriber': ~, 'unread': 1, 'lost': 1}]}], 'more': true}");
-    answers.put("/v1/lease", "{'leases': [{'lease': 1, 'ttlMillis': 5, 'keys': 1}], 'more': true}");
+    answers.put(
+        "/v1/lease",
+        "{'name': ~, 'leases': [{'lease': 1, 'ttlMillis': 5, 'granted': 1, 'keys': 1}], 'more':"
+            + " true}");
     return answers;
   }
 }

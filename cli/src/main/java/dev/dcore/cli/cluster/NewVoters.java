@@ -8,6 +8,8 @@ import dev.dcore.cli.store.StoreLeader;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.store.GroupApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,15 +40,14 @@ final class NewVoters {
     List<String> remove = List.of();
     try {
       AdminClient leader = leader(cluster, dataDirectory);
-      List<String> voters = leader.get("/v1/group").texts("voterIds");
+      List<String> voters = Caller.of(leader).call(GroupApi.STATUS).voterIds();
       remove = voters.stream().filter(ids(plan.dropped(), dataDirectory)::contains).toList();
       add = add.stream().limit(Math.max(0, wanted - voters.size())).toList();
       if (!add.isEmpty() || !remove.isEmpty()) {
         List<String> ids =
-            leader
-                .within(CHANGE_TIMEOUT)
-                .post("/v1/group/voters", "add", add, "remove", remove)
-                .texts("voterIds");
+            Caller.of(leader.within(CHANGE_TIMEOUT))
+                .call(GroupApi.CHANGE_VOTERS, new GroupApi.ChangeVoters(add, remove))
+                .voterIds();
         cluster.withVoters(ids).write(dataDirectory);
       }
     } catch (IOException e) {
@@ -76,8 +77,8 @@ final class NewVoters {
     for (RecordedNode node : cluster.nodes()) {
       all.add(node.client(dataDirectory));
     }
-    AdminClient found = StoreLeader.find(all.getFirst(), "/v1/group", all, true);
-    if (found.get("/v1/group").textOrNull("leader") == null) {
+    AdminClient found = StoreLeader.find(all.getFirst(), all, true);
+    if (Caller.of(found).call(GroupApi.STATUS).leader() == null) {
       throw new IOException("the store has no leader");
     }
     return found;

@@ -12,6 +12,9 @@ import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.Group;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.store.StoreApi;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -75,7 +78,7 @@ public final class BackupCommand extends AskingCommand {
         if (home == null) {
           fetch(fresh);
         } else {
-          Group.backupAlone(home, fresh)
+          Group.backupOffline(home, fresh)
               .forEach(note -> System.err.println("dcore: noted by the replica: " + note));
         }
         content = OfflineGroup.read(fresh);
@@ -130,7 +133,7 @@ public final class BackupCommand extends AskingCommand {
       AgentOptions.askStore(
           asked,
           agent -> {
-            agent.copy("/v1/store/backup" + (local ? "?read=local" : ""), out);
+            Caller.of(agent).copy(StoreApi.BACKUP, new StoreApi.Backup(level.read()), out);
             return agent.name();
           });
       channel.force(true);
@@ -140,7 +143,10 @@ public final class BackupCommand extends AskingCommand {
 
   private void noteKeysElsewhere(AdminClient agent) {
     try {
-      String coordinator = agent.within(NOTE_TIMEOUT).get("/v1/coordinator").text("coordinator");
+      String coordinator =
+          Caller.of(agent.within(NOTE_TIMEOUT))
+              .call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED)
+              .coordinator();
       if (ClusterFile.isElsewhere(coordinator)) {
         System.err.println(
             DataDirectory.inCommands(

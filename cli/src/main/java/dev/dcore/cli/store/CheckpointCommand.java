@@ -2,8 +2,8 @@ package dev.dcore.cli.store;
 
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.None;
+import dev.dcore.node.store.StoreApi;
 import picocli.CommandLine.Command;
 
 /// `dcore checkpoint`.
@@ -12,27 +12,26 @@ import picocli.CommandLine.Command;
     description = {
       "Writes a checkpoint of one agent's store.",
       "After a restart the agent loads it and reads only the newer part of its log. "
-          + "Agents also write checkpoints by themselves. Reads and writes go on meanwhile."
+          + "Agents also write checkpoints by themselves. Reads and writes continue meanwhile."
     })
 public final class CheckpointCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return agents.askStore(
-        agent -> output.line(agent.post("/v1/store/checkpoint"), CheckpointCommand::text));
+    return output.line(agents.callStore(StoreApi.CHECKPOINT, None.NONE), CheckpointCommand::text);
   }
 
-  private static String text(JsonObject done) throws IOException {
-    return done.text("name")
+  private static String text(StoreApi.Checkpoint done) {
+    return done.origin().name()
         + " wrote checkpoint "
-        + done.number("checkpoint")
+        + done.checkpoint()
         + ": "
-        + done.number("chunksWritten")
+        + done.chunksWritten()
         + " parts, "
-        + done.number("bytesWritten")
+        + done.bytesWritten()
         + " bytes; "
-        + done.number("chunksKept")
+        + done.chunksKept()
         + " had not changed; the log begins with entry "
-        + done.number("logFirst");
+        + done.logFirst();
   }
 
   /// `dcore compact`.
@@ -46,8 +45,7 @@ public final class CheckpointCommand extends AskingCommand {
   public static final class Compact extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askStore(
-          agent -> output.line(agent.post("/v1/store/compact"), CheckpointCommand::text));
+      return output.line(agents.callStore(StoreApi.COMPACT, None.NONE), CheckpointCommand::text);
     }
   }
 }

@@ -10,6 +10,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -260,9 +261,12 @@ public final class ConfigCommand extends CommandGroup {
 
   /// Without the mark and the line break that an editor adds to a file.
   private static String value(JsonObject version) throws IOException {
-    return version.get("value") == null
-        ? "-"
-        : KvCommand.value(
-            new JsonObject(version).with("value", TypedText.word(version.exact("value"))));
+    if (version.get("value") == null) {
+      return "-";
+    }
+    byte[] value = version.bytes("value", "encoding");
+    String text = Json.textOrNull(value);
+    return KvCommand.value(
+        text == null ? value : TypedText.word(text).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -9,15 +9,22 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.AdminServer;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.store.KvApi;
+import dev.dcore.node.store.KvApi.Expiry;
+import dev.dcore.node.store.KvApi.Notice;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -79,27 +86,26 @@ public final class KvCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      @Nullable Object[] parameters = lifetime.and("key", KvCommand.bytes(key));
-      byte[] bytes = bytes();
-      return agents.askKeys(
-          agent -> output.line(agent.send("PUT", "/v1/kv", bytes, parameters), this::text));
+      Expiry expiry = lifetime.expiry();
+      KvApi.Put put = new KvApi.Put(KvCommand.bytes(key), expiry, bytes());
+      return output.line(agents.callKeys(KvApi.PUT, put), this::text);
     }
 
-    private String text(JsonObject put) throws IOException {
+    private String text(KvApi.Stored put) {
       return "stored "
           + ShownText.of(key)
           + ", version "
-          + put.number("version")
-          + (put.flagOrFalse("replicated") ? "" : ", only in the store of " + put.text("name"));
+          + put.version()
+          + (put.origin().replicated() ? "" : ", only in the store of " + put.origin().name());
     }
 
     private byte[] bytes() throws CommandFailed {
       String given = value;
       byte[] bytes = given == null ? input() : given.getBytes(StandardCharsets.UTF_8);
-      if (bytes.length > AdminServer.VALUE_BYTES_MAX) {
+      if (bytes.length > KvApi.VALUE_BYTES_MAX) {
         throw CommandFailed.usage(
             "the value has more than "
-                + (AdminServer.VALUE_BYTES_MAX >> 10)
+                + (KvApi.VALUE_BYTES_MAX >> 10)
                 + " KiB; nothing was stored");
       }
       return bytes;
@@ -111,7 +117,7 @@ public final class KvCommand extends CommandGroup {
         System.err.println("dcore: type the value, and end it with Ctrl-D on a line of its own");
       }
       try {
-        byte[] bytes = System.in.readNBytes(AdminServer.VALUE_BYTES_MAX + 1);
+        byte[] bytes = System.in.readNBytes(KvApi.VALUE_BYTES_MAX + 1);
         if (bytes.length == 0) {
           throw CommandFailed.usage(
               "there is no value, and the standard input is empty: give '' to store an empty one");
@@ -142,15 +148,11 @@ public final class KvCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askKeys(
-          agent -> print(agent.get("/v1/kv", "key", bytes(key), "read", read.level())));
-    }
-
-    private int print(JsonObject found) throws IOException {
+      KvApi.Found found = agents.callKeys(KvApi.GET, new KvApi.Get(bytes(key), read.level()));
       if (output.json()) {
         System.out.println(Output.json(found));
       } else {
-        byte[] value = found.bytes("value", "encoding");
+        byte[] value = found.item().value();
         System.out.writeBytes(Terminal.OUTPUT.isOne() ? shown(value) : value);
       }
       return 0;
@@ -171,6 +173,8 @@ public final class KvCommand extends CommandGroup {
   static final class Delete extends AskingCommand {
     @ArgGroup(multiplicity = "1")
     private Which which = new Which();
+
+    record Total(String prefix, long deleted) {}
 
     private static final class Which {
       @Parameters(
@@ -194,11 +198,8 @@ public final class KvCommand extends CommandGroup {
       if (key == null) {
         return deleteAll(which.prefix == null ? "" : which.prefix);
       }
-      return agents.askKeys(agent -> print(key, agent.delete("/v1/kv", "key", bytes(key))));
-    }
-
-    private int print(String key, JsonObject deleted) throws IOException, CommandFailed {
-      boolean existed = deleted.flag("existed");
+      KvApi.Deleted deleted = agents.callKeys(KvApi.DELETE, new KvApi.Delete(bytes(key)));
+      boolean existed = deleted.existed();
       if (output.json()) {
         System.out.println(Output.json(deleted));
       } else if (existed) {
@@ -209,36 +210,36 @@ public final class KvCommand extends CommandGroup {
       return existed ? 0 : 1;
     }
 
-    /// @param before how many keys are deleted: when this fails, not all is as it was
-    private JsonObject deletePart(String prefix, long before)
+    /// @param before how many keys are deleted: a failure after that has had an effect
+    private KvApi.DeletedAll deletePart(String prefix, long before)
         throws CommandFailed, InterruptedException {
       try {
-        return agents.askKeys(agent -> agent.delete("/v1/kv/list", "prefix", bytes(prefix)));
+        return agents.callKeys(KvApi.DELETE_ALL, new KvApi.DeleteAll(bytes(prefix)));
       } catch (CommandFailed e) {
-        String why = String.valueOf(e.getMessage());
-        throw before == 0 || why.startsWith(AgentOptions.NOT_KNOWN)
-            ? e
-            : new CommandFailed(
-                AgentOptions.NOT_KNOWN + before + " keys were deleted, and then: " + why, e);
+        if (before == 0 || isIndeterminate(e.getCause())) {
+          throw e;
+        }
+        String why =
+            AgentOptions.NOT_KNOWN + before + " keys were deleted, and then: " + e.getMessage();
+        throw new CommandFailed(why, new DcoreException(ErrorCode.INDETERMINATE, why, e));
       }
+    }
+
+    private static boolean isIndeterminate(@Nullable Throwable failure) {
+      return failure instanceof AdminClient.Unanswered
+          || (failure instanceof Coded coded && coded.code().indeterminate());
     }
 
     /// An agent deletes some at a time, so that no request takes long.
     private int deleteAll(String prefix) throws CommandFailed, InterruptedException {
       long deleted = 0;
-      boolean more = true;
-      while (more) {
-        JsonObject part = deletePart(prefix, deleted);
-        try {
-          deleted += part.number("deleted");
-          more = part.flag("more");
-        } catch (IOException e) {
-          throw new CommandFailed("the answer cannot be read: " + e.getMessage(), e);
-        }
-      }
+      KvApi.DeletedAll part;
+      do {
+        part = deletePart(prefix, deleted);
+        deleted += part.deleted();
+      } while (part.more());
       if (output.json()) {
-        JsonObject json = new JsonObject().with("prefix", prefix).with("deleted", deleted);
-        System.out.println(Output.json(json));
+        System.out.println(Output.json(new Total(prefix, deleted)));
       } else if (deleted > 0) {
         System.out.println("deleted " + deleted + (deleted == 1 ? " key" : " keys"));
       } else {
@@ -289,30 +290,22 @@ public final class KvCommand extends CommandGroup {
       Integer expectedBytes = create ? null : values[0].getBytes(StandardCharsets.UTF_8).length;
       // Both values go in the body, where they may be large.
       byte[] both = String.join("", values).getBytes(StandardCharsets.UTF_8);
-      @Nullable Object[] parameters =
-          lifetime.and("key", bytes(key), "expectedBytes", expectedBytes);
-      return agents.askKeys(agent -> print(agent.send("PUT", "/v1/kv/cas", both, parameters)));
-    }
-
-    private int print(JsonObject answer) throws IOException, CommandFailed {
-      boolean swapped = answer.flag("swapped");
+      KvApi.Compared answer =
+          agents.callKeys(
+              KvApi.COMPARE_AND_SET,
+              new KvApi.CompareAndSet(bytes(key), null, expectedBytes, lifetime.expiry(), both));
+      byte[] held = answer.value();
       if (output.json()) {
         System.out.println(Output.json(answer));
-      } else if (swapped) {
-        System.out.println("stored " + ShownText.of(key) + ", version " + answer.number("version"));
+      } else if (answer.swapped()) {
+        System.out.println("stored " + ShownText.of(key) + ", version " + answer.version());
+      } else if (held == null) {
+        throw new CommandFailed("there is no key \"" + key + "\"");
       } else {
-        String held = answer.textOrNull("value");
-        boolean text = "utf-8".equals(answer.textOrNull("encoding"));
-        throw new CommandFailed(
-            held == null
-                ? "there is no key \"" + key + "\""
-                : "\""
-                    + key
-                    + "\" holds "
-                    + (text ? "\"" + value(answer) + "\"" : value(answer))
-                    + "; nothing was stored");
+        String shown = Json.textOrNull(held) == null ? value(held) : "\"" + value(held) + "\"";
+        throw new CommandFailed("\"" + key + "\" holds " + shown + "; nothing was stored");
       }
-      return swapped ? 0 : 1;
+      return answer.swapped() ? 0 : 1;
     }
   }
 
@@ -347,25 +340,25 @@ public final class KvCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       byte[] last = after.isEmpty() ? null : bytes(after);
-      @Nullable Object[] parameters = {
-        "prefix", bytes(prefix), "after", last, "limit", limit, "read", read.level()
-      };
-      return agents.askKeys(
-          agent -> output.lines(agent.get("/v1/kv/list", parameters), ListKeys::text));
+      KvApi.ListKeys list = new KvApi.ListKeys(bytes(prefix), last, limit, read.level());
+      return output.lines(agents.callKeys(KvApi.LIST, list), ListKeys::text);
     }
 
-    private static String text(JsonObject listed) throws IOException {
-      List<JsonObject> keys = listed.list("keys");
+    private static String text(KvApi.Page listed) {
+      List<KvApi.Item> keys = listed.keys();
       if (keys.isEmpty()) {
         return "no keys found\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("KEY", "VERSION", "VALUE"));
-      for (JsonObject key : keys) {
-        rows.add(List.of(key(key), Long.toString(key.number("version")), value(key)));
+      for (KvApi.Item item : keys) {
+        rows.add(List.of(key(item.key()), Integer.toString(item.version()), value(item.value())));
       }
-      String more = "there are more: continue with --after " + quotedKey(keys.getLast()) + "\n";
-      return Output.table(rows) + (listed.flag("more") ? more : "");
+      String more =
+          "there are more: continue with --after "
+              + Output.quoted(key(keys.getLast().key()))
+              + "\n";
+      return Output.table(rows) + (listed.more() ? more : "");
     }
   }
 
@@ -413,20 +406,19 @@ public final class KvCommand extends CommandGroup {
     ///
     /// @return why, in a few words
     private String watch(AdminClient agent) throws CommandFailed {
-      try (AdminClient.Events lines =
-          agent.stream("/v1/kv/watch", "prefix", bytes(prefix), "from", from)) {
+      try (Events<Notice> notices =
+          Caller.of(agent).stream(KvApi.WATCH, new KvApi.WatchKeys(bytes(prefix), from))) {
         while (true) {
-          String line = lines.next(Long.MAX_VALUE);
-          if (line == null) {
+          Notice notice = notices.next(Long.MAX_VALUE);
+          if (notice == null) {
             return "it has ended";
           }
-          JsonObject said = JsonObject.parse(line);
           // An agent begins at its own position, which may be ahead of the changes that were shown:
           // only these are skipped at the next agent.
-          if (from == 0 || !said.text("type").equals("begin")) {
-            from = Math.max(from, said.number("position") + 1);
+          if (from == 0 || notice.type() != Notice.Type.BEGIN) {
+            from = Math.max(from, notice.position() + 1);
           }
-          System.out.print(output.json() ? ShownText.json(line) + "\n" : text(said, prefix, from));
+          System.out.print(output.json() ? Output.json(notice) + "\n" : text(notice, prefix, from));
           System.out.flush();
         }
       } catch (AdminClient.Refused e) {
@@ -437,24 +429,25 @@ public final class KvCommand extends CommandGroup {
     }
 
     /// @param from the first position whose changes follow
-    static String text(JsonObject said, String prefix, long from) throws IOException {
-      long position = said.number("position");
-      return switch (said.text("type")) {
-        case "begin" ->
-            said.text("name")
+    static String text(Notice notice, String prefix, long from) {
+      long position = notice.position();
+      return switch (notice.type()) {
+        case BEGIN ->
+            ShownText.of(notice.name())
                 + " reports changes of "
                 + (prefix.isEmpty() ? "all keys" : "keys with the prefix \"" + prefix + "\"")
                 + " from "
                 + from
                 + " on\n";
-        case "resync" -> position + " resync\n";
-        default -> {
+        case RESYNC -> position + " resync\n";
+        case CHANGE -> {
           StringBuilder lines = new StringBuilder();
-          for (JsonObject event : said.list("events")) {
-            lines.append(position).append(' ').append(event.text("type"));
-            lines.append(' ').append(key(event));
-            if (event.text("type").equals("put")) {
-              lines.append(' ').append(value(event));
+          for (KvApi.Event event : notice.events()) {
+            lines.append(position).append(' ').append(ShownText.of(event.type()));
+            lines.append(' ').append(key(event.key()));
+            byte[] value = event.value();
+            if (value != null) {
+              lines.append(' ').append(value(value));
             }
             lines.append('\n');
           }
@@ -481,8 +474,7 @@ public final class KvCommand extends CommandGroup {
         description = "Deletes the key when this lease ends; see `dcore lease`.")
     private @Nullable Long lease;
 
-    /// These parameters of the admin API, and those of the options.
-    @Nullable Object[] and(@Nullable Object... parameters) throws CommandFailed {
+    Expiry expiry() throws CommandFailed {
       Duration time = ttl;
       Long number = lease;
       if (time != null && number != null) {
@@ -492,12 +484,7 @@ public final class KvCommand extends CommandGroup {
         throw CommandFailed.usage(
             "no lease has the number " + number + ": use the one that `dcore lease grant` printed");
       }
-      @Nullable Object[] all = Arrays.copyOf(parameters, parameters.length + 4);
-      all[parameters.length] = "ttl";
-      all[parameters.length + 1] = time == null ? null : time.toMillis();
-      all[parameters.length + 2] = "lease";
-      all[parameters.length + 3] = number;
-      return all;
+      return new Expiry(time, number);
     }
   }
 
@@ -514,6 +501,10 @@ public final class KvCommand extends CommandGroup {
       public String toString() {
         return name().toLowerCase(Locale.ROOT);
       }
+
+      ReadLevel read() {
+        return ReadLevel.valueOf(name());
+      }
     }
 
     @Option(
@@ -526,39 +517,31 @@ public final class KvCommand extends CommandGroup {
                 + "what that agent has, possibly old (default: ${DEFAULT-VALUE}).")
     private Level level = Level.LINEARIZABLE;
 
-    String level() {
-      return level.toString();
+    ReadLevel level() {
+      return level.read();
     }
   }
 
   private static final String PREFIX = "base64:";
   private static final int VALUE_CHARACTERS = 60;
 
-  /// @param item of the admin API
-  static String key(JsonObject item) throws IOException {
-    String key = item.exact("key");
-    if (isBase64(item.textOrNull("keyEncoding"))) {
-      return PREFIX + key;
-    }
-    boolean plain = !key.startsWith(PREFIX) && ShownText.isHarmless(key);
-    return plain ? key : PREFIX + base64(key);
-  }
-
-  /// As an argument for a shell.
-  static String quotedKey(JsonObject item) throws IOException {
-    return Output.quoted(key(item));
+  /// A key as it is written in an argument.
+  static String key(byte[] key) {
+    String text = Json.textOrNull(key);
+    return text != null && !text.startsWith(PREFIX) && ShownText.isHarmless(text)
+        ? text
+        : PREFIX + Base64.getEncoder().encodeToString(key);
   }
 
   /// The part of a value that fits a line; `kv get` prints all of it.
-  ///
-  /// @param item of the admin API
-  static String value(JsonObject item) throws IOException {
-    String value = item.exact("value");
+  static String value(byte[] bytes) {
+    String text = Json.textOrNull(bytes);
+    String value = text == null ? Base64.getEncoder().encodeToString(bytes) : text;
     String line = value.lines().findFirst().orElse("");
     String shown = line.substring(0, Math.min(VALUE_CHARACTERS, line.length()));
     return ShownText.of(shown)
         + (shown.length() < value.length() ? "…" : "")
-        + (isBase64(item.textOrNull("encoding")) ? " (base64)" : "");
+        + (text == null ? " (base64)" : "");
   }
 
   /// The bytes of a key as it is written in an argument.
@@ -568,14 +551,6 @@ public final class KvCommand extends CommandGroup {
     return key.startsWith(PREFIX)
         ? Base64.getDecoder().decode(key.substring(PREFIX.length()))
         : key.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static boolean isBase64(@Nullable String encoding) {
-    return "base64".equals(encoding);
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// An argument that is a key, or the beginning of some.

@@ -5,8 +5,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.store.KvApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,11 +48,9 @@ public final class LeaseCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askKeys(
-          agent ->
-              output.line(
-                  agent.post("/v1/lease", "ttl", ttl.toMillis()),
-                  granted -> Long.toString(granted.number("lease"))));
+      return output.line(
+          agents.callKeys(KvApi.GRANT_LEASE, new KvApi.Grant(ttl)),
+          granted -> Long.toString(granted.lease().number()));
     }
   }
 
@@ -67,12 +64,11 @@ public final class LeaseCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askKeys(
-          agent -> output.line(agent.post("/v1/lease/keep-alive", "lease", lease), this::text));
+      return output.line(agents.callKeys(KvApi.KEEP_ALIVE, new KvApi.OfLease(lease)), this::text);
     }
 
-    private String text(JsonObject kept) throws IOException {
-      String time = SpanConverter.text(kept.number("ttlMillis"));
+    private String text(KvApi.Granted kept) {
+      String time = SpanConverter.text(kept.ttlMillis());
       return "lease " + lease + " lasts " + time + " from now";
     }
   }
@@ -85,12 +81,11 @@ public final class LeaseCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askKeys(
-          agent -> output.line(agent.post("/v1/lease/revoke", "lease", lease), this::text));
+      return output.line(agents.callKeys(KvApi.REVOKE_LEASE, new KvApi.OfLease(lease)), this::text);
     }
 
-    private String text(JsonObject revoked) throws IOException {
-      return "revoked lease " + lease + " with " + Output.count(revoked.number("keys"), "key");
+    private String text(KvApi.Revoked revoked) {
+      return "revoked lease " + lease + " with " + Output.count(revoked.keys(), "key");
     }
   }
 
@@ -112,30 +107,27 @@ public final class LeaseCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      Long last = after == 0 ? null : after;
-      return agents.askKeys(
-          agent ->
-              output.lines(
-                  agent.get("/v1/lease", "after", last, "limit", limit), ListLeases::text));
+      return output.lines(
+          agents.callKeys(KvApi.LEASES, new KvApi.ListLeases(after, limit)), ListLeases::text);
     }
 
-    private static String text(JsonObject listed) throws IOException {
-      List<JsonObject> leases = listed.list("leases");
+    private static String text(KvApi.Leases listed) {
+      List<KvApi.LeaseInfo> leases = listed.leases();
       if (leases.isEmpty()) {
         return "no leases found\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("LEASE", "LASTS", "KEYS"));
-      for (JsonObject lease : leases) {
+      for (KvApi.LeaseInfo lease : leases) {
         rows.add(
             List.of(
-                Long.toString(lease.number("lease")),
-                SpanConverter.text(lease.number("ttlMillis")),
-                Long.toString(lease.number("keys"))));
+                Long.toString(lease.lease().number()),
+                SpanConverter.text(lease.ttlMillis()),
+                Long.toString(lease.keys())));
       }
       String more =
-          "there may be more: continue with --after " + leases.getLast().number("lease") + "\n";
-      return Output.table(rows) + (listed.flag("more") ? more : "");
+          "there may be more: continue with --after " + leases.getLast().lease().number() + "\n";
+      return Output.table(rows) + (listed.more() ? more : "");
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.dcore.cli.store;
 
+import static dev.dcore.node.store.GroupApi.WhatIf.NOTHING_LOST;
+
 import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
@@ -7,8 +9,10 @@ import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.QuorumStatus;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -29,7 +33,6 @@ import picocli.CommandLine.Parameters;
       QuorumCommand.SetPolicy.class
     })
 public final class QuorumCommand extends CommandGroup {
-  private static final String ROUTE = "/v1/quorum";
   private static final int BAD_REQUEST = 400;
 
   QuorumCommand() {
@@ -37,12 +40,16 @@ public final class QuorumCommand extends CommandGroup {
   }
 
   /// Asks the leader when it is one of the recorded agents: it hears which voters answer.
-  private static JsonObject ask(
-      AgentOptions agents, boolean changes, AgentOptions.Question<JsonObject> question)
+  private static <Q> QuorumStatus ask(
+      AgentOptions agents, Endpoint<Q, QuorumStatus> endpoint, Q request)
       throws CommandFailed, InterruptedException {
-    return answer(
-        answer(agents.any(), any -> StoreLeader.find(any, ROUTE, agents.beside(any), changes)),
-        question);
+    boolean changes = !endpoint.isIdempotent();
+    AdminClient leader =
+        answer(
+            agents.any(),
+            any ->
+                StoreLeader.find(any, GroupApi.QUORUM, NOTHING_LOST, agents.beside(any), changes));
+    return answer(leader, agent -> Caller.of(agent).call(endpoint, request));
   }
 
   private static <T> T answer(AdminClient agent, AgentOptions.Question<T> question)
@@ -56,30 +63,30 @@ public final class QuorumCommand extends CommandGroup {
                 : AgentOptions.refused(refused));
   }
 
-  private static String text(JsonObject quorum) throws IOException {
-    String leader = quorum.textOrNull("leader");
+  private static String text(QuorumStatus quorum) {
+    String leader = quorum.leader();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("VOTER", "ZONE", "ROLE", "WEIGHT", "STATE"));
-    for (JsonObject voter : quorum.list("voters")) {
-      String alive = voter.text("name").equals(leader) ? "leads" : "alive";
+    for (GroupApi.Voter voter : quorum.voters()) {
+      String alive = voter.name().equals(leader) ? "leads" : "alive";
       rows.add(
           List.of(
-              voter.text("name"),
-              Output.orDash(voter.textOrNull("zone")),
-              Output.orDash(voter.textOrNull("role")),
-              String.valueOf(voter.number("weight")),
-              voter.flag("alive") ? alive : "gone"));
+              voter.name(),
+              Output.orDash(voter.zone()),
+              Output.orDash(voter.role()),
+              String.valueOf(voter.weight()),
+              voter.alive() ? alive : "gone"));
     }
-    String now = Output.table(rows) + "policy: " + quorum.text("policy") + "\n";
-    if (!quorum.flag("writes")) {
-      return now + "writes wait: " + quorum.text("why") + "\n";
+    String now = Output.table(rows) + "policy: " + quorum.policy() + "\n";
+    if (!quorum.writes()) {
+      return now + "writes wait: " + quorum.why() + "\n";
     }
     return now
         + "writes go on: "
-        + quorum.text("why")
+        + quorum.why()
         + "\n"
-        + losses("writes go on after the loss of one of: ", quorum.texts("survives"))
-        + losses("writes stop with the loss of one of: ", quorum.texts("stopsWithout"));
+        + losses("writes go on after the loss of one of: ", quorum.survives())
+        + losses("writes stop with the loss of one of: ", quorum.stopsWithout());
   }
 
   private static String losses(String what, List<String> losses) {
@@ -93,7 +100,7 @@ public final class QuorumCommand extends CommandGroup {
   static final class Show extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return print(output, ask(agents, false, agent -> agent.get(ROUTE)));
+      return output.lines(ask(agents, GroupApi.QUORUM, NOTHING_LOST), QuorumCommand::text);
     }
   }
 
@@ -117,21 +124,16 @@ public final class QuorumCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      JsonObject then = ask(agents, false, agent -> agent.get(ROUTE, "lose", lose));
-      try {
-        boolean writes = then.flag("writes");
-        List<String> lost = then.texts("lost");
-        output.line(
-            then,
-            _ ->
-                (writes ? "writes go on" : "writes stop")
-                    + (lost.isEmpty() ? "" : " without " + String.join(", ", lost))
-                    + ": "
-                    + then.text("why"));
-        return writes ? 0 : 1;
-      } catch (IOException e) {
-        throw unreadable(e);
-      }
+      QuorumStatus then = ask(agents, GroupApi.QUORUM, new GroupApi.WhatIf(lose));
+      output.line(then, WhatIf::text);
+      return then.writes() ? 0 : 1;
+    }
+
+    private static String text(QuorumStatus then) {
+      return (then.writes() ? "writes go on" : "writes stop")
+          + (then.lost().isEmpty() ? "" : " without " + String.join(", ", then.lost()))
+          + ": "
+          + then.why();
     }
   }
 
@@ -159,28 +161,8 @@ public final class QuorumCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String policy = String.join(" ", conditions);
-      return print(
-          output,
-          ask(
-              agents,
-              true,
-              agent ->
-                  force
-                      ? agent.post(ROUTE, "policy", policy, "force", "true")
-                      : agent.post(ROUTE, "policy", policy)));
+      GroupApi.SetPolicy set = new GroupApi.SetPolicy(String.join(" ", conditions), force);
+      return output.lines(ask(agents, GroupApi.SET_POLICY, set), QuorumCommand::text);
     }
-  }
-
-  private static int print(Output output, JsonObject quorum) throws CommandFailed {
-    try {
-      return output.lines(quorum, QuorumCommand::text);
-    } catch (IOException e) {
-      throw unreadable(e);
-    }
-  }
-
-  private static CommandFailed unreadable(IOException e) {
-    return new CommandFailed("the agent's answer cannot be read: " + e.getMessage(), e);
   }
 }

@@ -5,11 +5,18 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.reconciliation.StandardRule;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.reconciliation.ReconciliationApi;
+import dev.dcore.node.reconciliation.ReconciliationApi.Comparison;
+import dev.dcore.node.reconciliation.ReconciliationApi.Difference;
+import dev.dcore.node.reconciliation.ReconciliationApi.KeyCopy;
+import dev.dcore.node.reconciliation.ReconciliationApi.Merged;
+import dev.dcore.node.reconciliation.ReconciliationApi.Step;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -68,62 +74,64 @@ public final class ReconcileCommand extends AskingCommand {
   }
 
   private int reconcile(AdminClient agent) throws IOException {
-    List<JsonObject> keys = new ArrayList<>();
-    JsonObject silent = new JsonObject();
+    List<Difference> keys = new ArrayList<>();
+    Map<String, String> silent = new LinkedHashMap<>();
     long agreed = 0;
     byte[] after = {};
     do {
-      JsonObject step = step(agent, after);
-      if (step.flagOrFalse("replicated")) {
+      Step step =
+          Caller.of(agent)
+              .call(
+                  preview ? ReconciliationApi.PREVIEW : ReconciliationApi.MERGE,
+                  new ReconciliationApi.Reconcile(KvCommand.bytes(prefix), after, rule));
+      Comparison compared = step.compared();
+      if (compared == null) {
+        if (!step.origin().replicated()) {
+          throw new IOException("its answer has no keys");
+        }
         return output.line(step, _ -> "all agents share one store, so no keys can diverge");
       }
-      keys.addAll(step.list("keys"));
-      silent.putAll(step.object("silent"));
-      agreed += step.number("agreed");
-      after = step.bytes("next", "nextEncoding");
+      keys.addAll(compared.keys());
+      silent.putAll(compared.silent());
+      agreed += compared.agreed();
+      after = compared.next();
     } while (after.length > 0);
-    JsonObject all =
-        new JsonObject().with("keys", keys).with("agreed", agreed).with("silent", silent);
-    output.lines(all, answer -> text(answer, preview));
-    return silent.isEmpty() && keys.stream().noneMatch(ReconcileCommand::isIncomplete) ? 0 : 1;
+    output.lines(new Total(keys, agreed, silent), this::text);
+    return silent.isEmpty() && keys.stream().allMatch(ReconcileCommand::isComplete) ? 0 : 1;
   }
 
-  private JsonObject step(AdminClient agent, byte[] after) throws IOException {
-    @Nullable Object[] parameters = {
-      "prefix", KvCommand.bytes(prefix), "after", after, "rule", rule
-    };
-    return preview
-        ? agent.get("/v1/reconcile", parameters)
-        : agent.post("/v1/reconcile", parameters);
+  /// All steps together.
+  record Total(List<Difference> keys, long agreed, Map<String, String> silent) {}
+
+  private static boolean isComplete(Difference key) {
+    Merged merged = key.merged();
+    return merged != null && merged.failures().isEmpty();
   }
 
-  private static boolean isIncomplete(JsonObject key) {
-    return key.get("refusal") != null
-        || !(key.get("failures") instanceof Map<?, ?> failures && failures.isEmpty());
-  }
-
-  static String text(JsonObject answer, boolean preview) throws IOException {
+  private String text(Total answer) {
     StringBuilder text = new StringBuilder();
     Map<String, Integer> edits = new TreeMap<>(NaturalOrder.BY_NAME);
     Map<String, Integer> deletions = new TreeMap<>(NaturalOrder.BY_NAME);
-    for (JsonObject key : answer.list("keys")) {
-      text.append(KvCommand.key(key)).append(": ").append(copies(key));
-      String refusal = key.textOrNull("refusal");
-      if (refusal != null) {
-        text.append("; not merged: ").append(refusal).append('\n');
+    for (Difference key : answer.keys()) {
+      text.append(KvCommand.key(key.key())).append(": ").append(copies(key));
+      Merged merged = key.merged();
+      if (merged == null) {
+        text.append("; not merged: ").append(key.refusal()).append('\n');
         continue;
       }
-      boolean deleted = key.flagOrFalse("deleted");
-      text.append(deleted ? "; deleted later on another agent" : " => " + value(key)).append('\n');
-      key.texts("members")
-          .forEach(member -> (deleted ? deletions : edits).merge(member, 1, Integer::sum));
-      JsonObject failures = key.object("failures");
-      for (String member : failures.keySet()) {
-        text.append("  not written to ").append(ShownText.of(member)).append(": ");
-        text.append(failures.text(member)).append('\n');
-      }
+      text.append(
+              merged.deleted()
+                  ? "; deleted later on another agent"
+                  : " => " + value(merged.value()))
+          .append('\n');
+      merged
+          .members()
+          .forEach(member -> (merged.deleted() ? deletions : edits).merge(member, 1, Integer::sum));
+      merged
+          .failures()
+          .forEach((member, why) -> text.append("  not written to " + member + ": " + why + "\n"));
     }
-    text.append("the same on all agents: ").append(Output.count(answer.number("agreed"), "key"));
+    text.append("the same on all agents: ").append(Output.count(answer.agreed(), "key"));
     text.append(preview ? "; values to write: " : "; values written: ");
     text.append(edits.isEmpty() ? "none" : counts(edits, " to "));
     if (!deletions.isEmpty()) {
@@ -131,26 +139,24 @@ public final class ReconcileCommand extends AskingCommand {
           .append(counts(deletions, " at "));
     }
     text.append('\n');
-    JsonObject silent = answer.object("silent");
-    for (String member : silent.keySet()) {
-      text.append(ShownText.of(member)).append(" was not reached: ");
-      text.append(silent.text(member)).append('\n');
-    }
+    answer
+        .silent()
+        .forEach((member, why) -> text.append(member + " was not reached: " + why + "\n"));
     return text.toString();
   }
 
   /// `1 to n1, 2 to n3`.
   private static String counts(Map<String, Integer> byMember, String preposition) {
     return byMember.entrySet().stream()
-        .map(each -> each.getValue() + preposition + ShownText.of(each.getKey()))
+        .map(each -> each.getValue() + preposition + each.getKey())
         .collect(Collectors.joining(", "));
   }
 
   /// `10 at n1, n2; 20 at n3`.
-  private static String copies(JsonObject key) throws IOException {
+  private static String copies(Difference key) {
     Map<String, List<String>> members = new LinkedHashMap<>();
-    for (JsonObject copy : key.list("copies")) {
-      members.computeIfAbsent(value(copy), _ -> new ArrayList<>()).add(copy.text("member"));
+    for (KeyCopy copy : key.copies()) {
+      members.computeIfAbsent(value(copy.value()), _ -> new ArrayList<>()).add(copy.member());
     }
     return members.entrySet().stream()
         .map(each -> each.getKey() + " at " + names(each.getValue()))
@@ -158,9 +164,12 @@ public final class ReconcileCommand extends AskingCommand {
   }
 
   /// On one line.
-  private static String value(JsonObject item) throws IOException {
-    String lines = item.exact("value").strip().replaceAll("\\R", ", ");
-    return KvCommand.value(new JsonObject(item).with("value", lines));
+  private static String value(byte[] value) {
+    String text = Json.textOrNull(value);
+    return KvCommand.value(
+        text == null
+            ? value
+            : text.strip().replaceAll("\\R", ", ").getBytes(StandardCharsets.UTF_8));
   }
 
   private static String names(List<String> names) {

@@ -1,48 +1,63 @@
 package dev.dcore.cli.store;
 
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.node.Group;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.None;
+import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.Led;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the agent that leads the replicated store. Only that one knows how the other replicas
-/// stand.
+/// Finds the agent that leads the replicated store. Only that one knows the state of the other
+/// replicas.
 public final class StoreLeader {
-  private static final Duration POLL = Duration.ofMillis(100);
-
   /// A leader that is silent for so long is being replaced.
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
   private StoreLeader() {}
 
-  /// @param route answers with the name of the `leader`
   /// @param others the agents that can be asked beside `asked`
   /// @param waits whether to wait through an election, as long as a write would
   /// @return `asked` when there is no leader, or the leader is none of the others
-  public static AdminClient find(
-      AdminClient asked, String route, List<AdminClient> others, boolean waits)
+  public static AdminClient find(AdminClient asked, List<AdminClient> others, boolean waits)
+      throws IOException, InterruptedException {
+    return find(asked, GroupApi.STATUS, None.NONE, others, waits);
+  }
+
+  /// As [#find(AdminClient, List, boolean)], by another operation that names the leader.
+  static <Q> AdminClient find(
+      AdminClient asked,
+      Endpoint<Q, ? extends Led> status,
+      Q request,
+      List<AdminClient> others,
+      boolean waits)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + (waits ? Group.TIMEOUT.toNanos() : 0);
+    Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofMillis(400));
     while (true) {
-      String name = asked.get(route).textOrNull("leader");
+      String name = Caller.of(asked).call(status, request).leader();
       Optional<AdminClient> named =
           others.stream().filter(each -> each.name().equals(name)).findFirst();
       // Among the agents of one directory, a leader that does not run has just ended.
       boolean elsewhere = name != null && named.isEmpty() && others.size() < 2;
       if (elsewhere
           || System.nanoTime() >= deadline
-          || (named.isPresent() && leads(named.get(), route))) {
+          || (named.isPresent() && leads(named.get(), status, request))) {
         return named.orElse(asked);
       }
-      Thread.sleep(POLL);
+      Thread.sleep(backoff.next(deadline - System.nanoTime()));
     }
   }
 
-  private static boolean leads(AdminClient agent, String route) {
+  private static <Q> boolean leads(
+      AdminClient agent, Endpoint<Q, ? extends Led> status, Q request) {
     try {
-      return agent.name().equals(agent.within(ANSWER).get(route).textOrNull("leader"));
+      return agent.name().equals(Caller.of(agent.within(ANSWER)).call(status, request).leader());
     } catch (IOException _) {
       return false; // The others will elect another one.
     }

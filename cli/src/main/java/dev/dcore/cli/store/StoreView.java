@@ -5,6 +5,11 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.Follower;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated store at a glance: what its leader says, and how each replica stands.
+/// The replicated store at a glance: what its leader says, and the state of each replica.
 ///
 /// @param leader its name, or null when none of those that answer leads or follows one
 /// @param keys of its users, or null when the leader does not answer
@@ -81,17 +86,6 @@ public record StoreView(
       String all = notes == null ? note : note + "; " + notes;
       return new Replica(name, lag, durable, checkpoint, state, all, stopped);
     }
-
-    public JsonObject json() {
-      return new JsonObject()
-          .with("name", name)
-          .with("lag", lag)
-          .with("durable", durable)
-          .with("checkpoint", checkpoint)
-          .with("state", state)
-          .with("notes", notes)
-          .with("stopped", stopped);
-    }
   }
 
   public StoreView {
@@ -100,73 +94,69 @@ public record StoreView(
 
   /// @return null when none of them has a replica
   public static @Nullable StoreView look(List<AdminClient> running) {
-    List<JsonObject> groups = new ArrayList<>();
+    List<GroupStatus> groups = new ArrayList<>();
     for (AdminClient agent : running) {
       try {
-        groups.add(agent.within(TIMEOUT).get("/v1/group"));
+        groups.add(Output.shown(Caller.of(agent.within(TIMEOUT)).call(GroupApi.STATUS)));
       } catch (IOException _) {
         // It has no replica, or does not answer, which is said elsewhere.
       }
     }
-    try {
-      return groups.isEmpty() ? null : of(groups);
-    } catch (IOException _) {
-      return null; // An agent of another version.
-    }
+    return groups.isEmpty() ? null : of(groups);
   }
 
-  /// @param groups what each agent's `/v1/group` says
-  public static StoreView of(List<JsonObject> groups) throws IOException {
-    JsonObject leader = null;
+  /// @param groups the status of each agent's replica
+  public static StoreView of(List<GroupStatus> groups) {
+    GroupStatus leader = null;
     String followed = null;
     long term = 0;
     long commit = 0;
     List<String> stopped = new ArrayList<>();
-    for (JsonObject group : groups) {
-      if (group.textOrNull("stopped") != null) {
-        stopped.add(group.text("name"));
+    for (GroupStatus group : groups) {
+      if (group.stopped() != null) {
+        stopped.add(group.name());
       }
-      boolean leads = group.text("role").equals("leader") && group.textOrNull("stopped") == null;
-      if (leads && (leader == null || group.number("term") > leader.number("term"))) {
+      boolean leads = group.leads() && group.stopped() == null;
+      if (leads && (leader == null || group.term() > leader.term())) {
         leader = group;
       }
-      if (group.number("term") > term || (followed == null && group.number("term") == term)) {
-        followed = group.textOrNull("leader");
+      if (group.term() > term || (followed == null && group.term() == term)) {
+        followed = group.leader();
       }
-      term = Math.max(term, group.number("term"));
-      commit = Math.max(commit, group.number("commit"));
+      term = Math.max(term, group.term());
+      commit = Math.max(commit, group.commit());
     }
     Map<String, @Nullable Long> lags = new LinkedHashMap<>();
     Map<String, String> transfers = new LinkedHashMap<>();
     Votes votes = null;
     if (leader != null) {
-      long heard = leader.texts("voters").contains(leader.text("name")) ? 1 : 0;
-      term = leader.number("term");
-      commit = leader.number("commit");
-      lags.put(leader.text("name"), 0L);
-      for (JsonObject follower : leader.list("followers")) {
-        boolean silent = follower.number("heardMillis") > HEARD_MILLIS;
-        lags.put(follower.text("name"), silent ? null : follower.numberOrNull("lag"));
-        if (!silent && "snapshot".equals(follower.textOrNull("mode"))) {
-          transfers.put(follower.text("name"), transfer(follower, leader));
+      long heard = leader.voters().contains(leader.name()) ? 1 : 0;
+      term = leader.term();
+      commit = leader.commit();
+      lags.put(leader.name(), 0L);
+      for (Follower follower : leader.followers()) {
+        boolean silent = follower.heardMillis() > HEARD_MILLIS;
+        lags.put(follower.name(), silent ? null : follower.lag());
+        if (!silent && follower.receivesSnapshot()) {
+          transfers.put(follower.name(), transfer(follower, leader));
         }
         // A lost replica may have been heard until just now: one that has stopped, or one without
         // its directory, so that its agent has another id.
-        String name = follower.text("name");
+        String name = follower.name();
         boolean there = !silent && !stopped.contains(name) && NodeId.parse(name) == null;
-        heard += there && follower.flag("votes") ? 1 : 0;
+        heard += there && follower.votes() ? 1 : 0;
       }
-      votes = new Votes(leader.texts("voters").size(), heard);
+      votes = new Votes(leader.voters().size(), heard);
     }
     Map<String, Replica> replicas = replicas(groups, lags);
     transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.noting(note)));
     return new StoreView(
-        leader == null ? followed : leader.text("name"),
+        leader == null ? followed : leader.name(),
         term,
         commit,
-        leader == null ? null : leader.numberOrNull("keys"),
-        leader == null ? null : leader.numberOrNull("heldBytes"),
-        leader == null ? null : leader.numberOrNull("heldBytesMax"),
+        leader == null ? null : leader.keys(),
+        leader == null ? null : leader.heldBytes(),
+        leader == null ? null : leader.heldBytesMax(),
         List.copyOf(replicas.values()),
         votes,
         conflict(groups));
@@ -174,28 +164,28 @@ public record StoreView(
 
   /// Those that answered, and those that only the leader knows of.
   private static Map<String, Replica> replicas(
-      List<JsonObject> groups, Map<String, @Nullable Long> lags) throws IOException {
+      List<GroupStatus> groups, Map<String, @Nullable Long> lags) {
     Map<String, Replica> replicas = new TreeMap<>(NaturalOrder.BY_NAME);
     lags.forEach((name, lag) -> replicas.put(name, Replica.silent(name, lag)));
-    for (JsonObject group : groups) {
-      String name = group.text("name");
+    for (GroupStatus group : groups) {
+      String name = group.name();
       replicas.put(
           name,
           new Replica(
               name,
               lags.get(name),
-              group.numberOrNull("durable"),
-              group.numberOrNull("checkpoint"),
-              group.textOrNull("state"),
-              group.textOrNull("notes"),
-              group.textOrNull("stopped")));
+              group.durable(),
+              group.checkpoint(),
+              group.state(),
+              group.notes(),
+              group.stopped()));
     }
     return replicas;
   }
 
   /// How far a follower has received the leader's state.
-  static String transfer(JsonObject follower, JsonObject leader) throws IOException {
-    Long sent = follower.numberOrNull("sentBytes");
+  static String transfer(Follower follower, GroupStatus leader) {
+    Long sent = follower.sentBytes();
     String receives = "it receives the leader's state";
     return sent == null
         ? receives
@@ -204,13 +194,13 @@ public record StoreView(
             "%s: %d of about %d MiB",
             receives,
             sent >> 20,
-            Math.max(sent, leader.number("bytes")) >> 20);
+            Math.max(sent, leader.bytes()) >> 20);
   }
 
-  private static @Nullable String conflict(List<JsonObject> groups) throws IOException {
-    for (JsonObject group : groups) {
-      if (group.textOrNull("conflict") != null) {
-        return group.text("name") + " sees that " + group.text("conflict");
+  private static @Nullable String conflict(List<GroupStatus> groups) {
+    for (GroupStatus group : groups) {
+      if (group.conflict() != null) {
+        return group.name() + " sees that " + group.conflict();
       }
     }
     return null;
@@ -268,29 +258,43 @@ public record StoreView(
     return Output.table(rows) + troubles;
   }
 
-  /// `{leader, term, commit, keys, heldBytes, heldBytesMax, voters, survives, conflict, lag: {NAME:
-  /// entries}, replicas: [{name, lag, durable, checkpoint, state, notes, stopped}]}`; `lag` has
-  /// those that follow the leader.
+  /// The form for `--json`.
+  ///
+  /// @param lag of those that follow the leader, by name
+  record Summary(
+      @Nullable String leader,
+      long term,
+      long commit,
+      @Nullable Long keys,
+      @Nullable Long heldBytes,
+      @Nullable Long heldBytesMax,
+      @Nullable Long voters,
+      @Nullable Long survives,
+      @Nullable String conflict,
+      Map<String, Long> lag,
+      List<Replica> replicas) {}
+
   public JsonObject json() {
-    JsonObject json =
-        new JsonObject()
-            .with("leader", leader)
-            .with("term", term)
-            .with("commit", commit)
-            .with("keys", keys)
-            .with("heldBytes", heldBytes)
-            .with("heldBytesMax", heldBytesMax)
-            .with("voters", votes == null ? null : votes.voters())
-            .with("survives", votes == null ? null : votes.spare())
-            .with("conflict", conflict);
-    Map<String, @Nullable Object> lags = new LinkedHashMap<>();
+    Map<String, Long> lags = new LinkedHashMap<>();
     for (Replica each : replicas) {
       if (each.lag() != null && !each.name().equals(leader)) {
         lags.put(each.name(), each.lag());
       }
     }
-    json.put("lag", lags);
-    json.put("replicas", replicas.stream().map(Replica::json).toList());
-    return json;
+    Long voters = votes == null ? null : votes.voters();
+    Long survives = votes == null ? null : votes.spare();
+    return Json.object(
+        new Summary(
+            leader,
+            term,
+            commit,
+            keys,
+            heldBytes,
+            heldBytesMax,
+            voters,
+            survives,
+            conflict,
+            lags,
+            replicas));
   }
 }

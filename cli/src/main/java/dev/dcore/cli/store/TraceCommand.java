@@ -4,7 +4,9 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.tracing.TracingApi;
+import dev.dcore.node.tracing.TracingApi.Trace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,53 +40,45 @@ public final class TraceCommand extends AskingCommand {
     if (limit < 1) {
       throw CommandFailed.usage("--limit must be 1 or more, not " + limit);
     }
-    List<JsonObject> all = new ArrayList<>();
+    List<Trace> all = new ArrayList<>();
     for (AdminClient agent : agents.meanOne() ? List.of(agents.any()) : agents.recorded()) {
       try {
-        all.addAll(agent.get("/v1/traces").list("traces"));
+        all.addAll(Caller.of(agent).call(TracingApi.TRACES).traces());
       } catch (IOException e) {
         System.err.println(agent.name() + " does not say its traces: " + e.getMessage());
       }
     }
-    Comparator<JsonObject> order =
-        slow
-            ? Comparator.comparingDouble(each -> millis(each, "tookMillis"))
-            : Comparator.comparing(each -> String.valueOf(each.get("at")));
-    all.sort(order.reversed());
-    JsonObject shown = new JsonObject().with("traces", all.stream().limit(limit).toList());
-    try {
-      return output.line(shown, TraceCommand::text);
-    } catch (IOException e) {
-      throw new CommandFailed("an agent answered with no traces: " + e.getMessage(), e);
-    }
+    Comparator<Trace> order =
+        slow ? Comparator.comparingDouble(Trace::tookMillis) : Comparator.comparing(Trace::at);
+    return output.line(
+        new Shown(all.stream().sorted(order.reversed()).limit(limit).toList()), TraceCommand::text);
   }
 
-  static String text(JsonObject shown) throws IOException {
-    List<JsonObject> traces = shown.list("traces");
+  /// The traces of all agents.
+  record Shown(List<Trace> traces) {}
+
+  private static String text(Shown shown) {
+    List<Trace> traces = shown.traces();
     StringBuilder text = new StringBuilder();
-    for (JsonObject trace : traces) {
-      double all = millis(trace, "tookMillis");
+    for (Trace trace : traces) {
+      double all = trace.tookMillis();
       text.append(
           String.format(
               Locale.ROOT,
               "%.1f ms: write %d, asked of %s at %s%n",
               all,
-              trace.number("position"),
-              trace.text("node"),
-              trace.text("at")));
+              trace.position(),
+              trace.node(),
+              trace.at()));
       List<List<String>> rows = new ArrayList<>();
-      for (JsonObject part : trace.list("parts")) {
-        double from = millis(part, "fromMillis");
-        double took = millis(part, "tookMillis");
-        boolean leads = Boolean.TRUE.equals(part.get("leads"));
+      for (TracingApi.TracePart part : trace.parts()) {
+        double from = part.fromMillis();
+        double took = part.tookMillis();
         rows.add(
             List.of(
-                "  " + part.text("node") + (leads ? " leads" : ""),
-                part.text("work"),
-                String.format(
-                    Locale.ROOT,
-                    Boolean.FALSE.equals(part.get("ended")) ? "> %.1f ms" : "%.1f ms",
-                    took),
+                "  " + part.node() + (part.leads() ? " leads" : ""),
+                part.work(),
+                String.format(Locale.ROOT, part.ended() ? "%.1f ms" : "> %.1f ms", took),
                 bar(from / all, (from + took) / all)));
       }
       text.append(rows.isEmpty() ? "  no replica has its times any more\n" : Output.table(rows));
@@ -99,9 +93,5 @@ public final class TraceCommand extends AskingCommand {
     int begin = (int) Math.clamp(from * BAR_CHARS, 0, BAR_CHARS - 1);
     int end = (int) Math.clamp(Math.ceil(to * BAR_CHARS), begin + 1, BAR_CHARS);
     return "·".repeat(begin) + "━".repeat(end - begin) + "·".repeat(BAR_CHARS - end);
-  }
-
-  private static double millis(JsonObject timed, String field) {
-    return timed.get(field) instanceof Number number ? number.doubleValue() : 0;
   }
 }

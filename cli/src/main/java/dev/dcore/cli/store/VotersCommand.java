@@ -7,8 +7,12 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.Follower;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,15 +69,10 @@ public final class VotersCommand extends AskingCommand {
   ///
   /// @param name null when no member has this id any more
   /// @param lag how many entries it lacks that the leader has, or null when that is not known
-  record Replica(@Nullable String name, String id, boolean votes, @Nullable Long lag) {
-    JsonObject json() {
-      return new JsonObject()
-          .with("name", name)
-          .with("id", id)
-          .with("votes", votes)
-          .with("lag", lag);
-    }
-  }
+  record Replica(@Nullable String name, String id, boolean votes, @Nullable Long lag) {}
+
+  /// The form for `--json`.
+  record Replicas(@Nullable String leader, List<Replica> replicas) {}
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
@@ -81,21 +80,21 @@ public final class VotersCommand extends AskingCommand {
     try {
       boolean changes = !add.isEmpty() || !remove.isEmpty();
       List<AdminClient> here = agents.beside(agent);
-      agent = StoreLeader.find(agent, "/v1/group", here, changes);
-      JsonObject group = agent.get("/v1/group");
-      String leader = group.textOrNull("leader");
+      agent = StoreLeader.find(agent, here, changes);
+      GroupStatus group = status(agent);
+      String leader = group.leader();
       if (changes) {
         List<String> ids = change(agent, leader);
         if (!here.isEmpty()) {
           remember(ids);
         }
-        group = agent.get("/v1/group");
+        group = status(agent);
       }
       List<Replica> replicas = replicas(group);
-      boolean leads = group.text("role").equals("leader");
+      boolean leads = group.leads();
       System.out.print(
           output.json()
-              ? json(leader, replicas)
+              ? Output.prettyJson(new Replicas(leader, replicas)) + "\n"
               : DataDirectory.inCommands(agents.directory(), text(leader, leads, replicas)));
       return 0;
     } catch (AdminClient.Refused e) {
@@ -103,6 +102,10 @@ public final class VotersCommand extends AskingCommand {
     } catch (IOException e) {
       throw new CommandFailed("the agent " + agent.name() + " failed: " + e.getMessage(), e);
     }
+  }
+
+  private static GroupStatus status(AdminClient agent) throws IOException {
+    return Output.shown(Caller.of(agent).call(GroupApi.STATUS));
   }
 
   /// @return the ids of the current voters
@@ -115,9 +118,9 @@ public final class VotersCommand extends AskingCommand {
     }
     while (true) {
       try {
-        return post(agent).texts("voterIds");
+        return post(agent).voterIds();
       } catch (AdminClient.Refused e) {
-        List<String> receivers = receivers(e, agent.get("/v1/group"), add);
+        List<String> receivers = receivers(e, status(agent), add);
         if (receivers.isEmpty()) {
           throw e;
         }
@@ -128,20 +131,19 @@ public final class VotersCommand extends AskingCommand {
   }
 
   /// Asks the agent for its status meanwhile, which also ends the wait when it hangs.
-  private JsonObject post(AdminClient agent) throws IOException, InterruptedException {
-    FutureTask<JsonObject> answer =
+  private GroupApi.Voters post(AdminClient agent) throws IOException, InterruptedException {
+    FutureTask<GroupApi.Voters> answer =
         new FutureTask<>(
             () ->
-                agent
-                    .within(CHANGE_TIMEOUT)
-                    .post("/v1/group/voters", "add", add, "remove", remove));
+                Caller.of(agent.within(CHANGE_TIMEOUT))
+                    .call(GroupApi.CHANGE_VOTERS, new GroupApi.ChangeVoters(add, remove)));
     Thread.ofVirtual().start(answer);
     try {
       while (true) {
         try {
           return answer.get(REPORT_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-          report(agent.get("/v1/group"));
+          report(status(agent));
         }
       }
     } catch (ExecutionException e) {
@@ -151,35 +153,35 @@ public final class VotersCommand extends AskingCommand {
     }
   }
 
-  private static void report(JsonObject group) throws IOException {
-    for (JsonObject each : group.list("followers")) {
-      if (each.text("mode").equals("snapshot")) {
-        System.err.println("dcore: " + each.text("name") + ": " + StoreView.transfer(each, group));
+  private static void report(GroupStatus group) {
+    for (Follower each : group.followers()) {
+      if (each.receivesSnapshot()) {
+        System.err.println("dcore: " + each.name() + ": " + StoreView.transfer(each, group));
       }
     }
   }
 
-  /// A leader of release 0.2 gives up after 20 seconds, also while a state is on its way.
+  /// A leader of release 0.2 gives up after 20 seconds, also while a snapshot is in flight.
   ///
   /// @param group what the leader says of its replica after that refusal
   /// @return names of the agents for which the change is worth another attempt
-  static List<String> receivers(IOException refusal, JsonObject group, List<String> added)
-      throws IOException {
-    if (!String.valueOf(refusal.getMessage()).contains("did not catch up")) {
+  static List<String> receivers(
+      AdminClient.Refused refusal, GroupStatus group, List<String> added) {
+    if (refusal.code() != ErrorCode.TIMEOUT) {
       return List.of();
     }
     List<String> names = new ArrayList<>();
-    for (JsonObject each : group.list("followers")) {
-      if ((added.contains(each.text("name")) || added.contains(each.text("id")))
-          && each.text("mode").equals("snapshot")
-          && each.number("heardMillis") < SILENCE_MAX.toMillis()) {
-        names.add(each.text("name"));
+    for (Follower each : group.followers()) {
+      if ((added.contains(each.name()) || added.contains(each.id()))
+          && each.receivesSnapshot()
+          && each.heardMillis() < SILENCE_MAX.toMillis()) {
+        names.add(each.name());
       }
     }
     return names;
   }
 
-  /// Records the voters, so that agents that begin anew know which nodes to ask.
+  /// Records the voters, so that agents with an empty directory know which nodes to ask.
   private void remember(List<String> ids) throws CommandFailed, InterruptedException {
     if (ClusterFile.read(agents.directory()).isPresent()) {
       try (ClusterLock _ = ClusterLock.take(agents.directory())) {
@@ -192,43 +194,34 @@ public final class VotersCommand extends AskingCommand {
   /// Voters first.
   ///
   /// @param group what an agent says of its replica
-  static List<Replica> replicas(JsonObject group) throws IOException {
-    Map<String, JsonObject> followers = new LinkedHashMap<>();
-    for (JsonObject follower : group.list("followers")) {
-      followers.put(follower.text("id"), follower);
+  static List<Replica> replicas(GroupStatus group) {
+    Map<String, Follower> followers = new LinkedHashMap<>();
+    for (Follower follower : group.followers()) {
+      followers.put(follower.id(), follower);
     }
-    List<String> ids = group.texts("voterIds");
-    List<String> names = group.texts("voters");
-    boolean leads = group.text("role").equals("leader");
+    List<String> ids = group.voterIds();
+    List<String> names = group.voters();
+    boolean leads = group.leads();
     List<Replica> replicas = new ArrayList<>();
     for (int i = 0; i < ids.size(); i++) {
       String id = ids.get(i);
       String name = names.get(i).equals(id) ? null : names.get(i);
-      JsonObject follower = followers.remove(id);
-      Long lag = leads && group.text("name").equals(name) ? 0L : null;
+      Follower follower = followers.remove(id);
+      Long lag = leads && group.name().equals(name) ? 0L : null;
       if (follower != null) {
-        lag = follower.numberOrNull("lag");
+        lag = follower.lag();
       }
       replicas.add(new Replica(name, id, true, lag));
     }
-    for (JsonObject learner : followers.values()) {
-      String name = learner.text("name");
-      String id = learner.text("id");
+    for (Follower learner : followers.values()) {
+      String name = learner.name();
+      String id = learner.id();
       // The leader remembers voters that are gone for a while.
       if (!name.equals(id)) {
-        replicas.add(new Replica(name, id, false, learner.numberOrNull("lag")));
+        replicas.add(new Replica(name, id, false, learner.lag()));
       }
     }
     return replicas;
-  }
-
-  /// `{leader, replicas: [{name, id, votes, lag}]}`.
-  private static String json(@Nullable String leader, List<Replica> replicas) {
-    JsonObject json =
-        new JsonObject()
-            .with("leader", leader)
-            .with("replicas", replicas.stream().map(Replica::json).toList());
-    return Output.prettyJson(json) + "\n";
   }
 
   /// @param leads whether the agent that was asked leads: only then it knows all replicas

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.cli.store.GroupStatuses;
 import dev.dcore.cli.store.StoreView;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -71,9 +72,9 @@ class StatusTest {
   @Test
   void aFollowerNamesTheLeader() throws Exception {
     String replica = "{\"name\": \"n%d\", \"role\": \"follower\", \"term\": %d, \"commit\": 9, %s}";
-    JsonObject late = JsonObject.parse(replica.formatted(1, 2, "\"leader\": \"n4\""));
-    JsonObject newer = JsonObject.parse(replica.formatted(2, 3, "\"leader\": \"n5\""));
-    JsonObject newest = JsonObject.parse(replica.formatted(3, 4, "\"leader\": null"));
+    GroupStatus late = GroupStatuses.of(replica.formatted(1, 2, "\"leader\": \"n4\""));
+    GroupStatus newer = GroupStatuses.of(replica.formatted(2, 3, "\"leader\": \"n5\""));
+    GroupStatus newest = GroupStatuses.of(replica.formatted(3, 4, "\"leader\": null"));
     assertEquals("n5", StoreView.of(List.of(late, newer)).leader());
     assertEquals("n5", StoreView.of(List.of(newer, late)).leader());
     assertNull(StoreView.of(List.of(late, newer, newest)).leader());
@@ -115,9 +116,9 @@ class StatusTest {
         n2       -    -        -           -
         n3       -    -        -           -
         """,
-        StoreView.of(List.of(JsonObject.parse(leader))).table());
+        StoreView.of(List.of(GroupStatuses.of(leader))).table());
     assertEquals(
-        new StoreView.Votes(3, 2), StoreView.of(List.of(JsonObject.parse(leader))).votes());
+        new StoreView.Votes(3, 2), StoreView.of(List.of(GroupStatuses.of(leader))).votes());
   }
 
   /// It was heard until it was killed, and its name has another id by now.
@@ -132,7 +133,7 @@ class StatusTest {
             "lag": null},
            {"name": "n3", "votes": false, "heardMillis": 10, "lag": 0}]}
         """;
-    StoreView view = StoreView.of(List.of(JsonObject.parse(leader)));
+    StoreView view = StoreView.of(List.of(GroupStatuses.of(leader)));
     assertTrue(
         view.text().endsWith("2 of 3 voters answer, so the store survives no loss\n"), view.text());
   }

@@ -3,7 +3,9 @@ package dev.dcore.cli.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.store.KvApi;
+import dev.dcore.node.store.KvApi.Notice;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,13 +17,11 @@ class KvTextTest {
   @Test
   void eachKeyIsPrintedSoThatItIsTheSameAsAnArgument() throws Exception {
     for (String key : List.of("a b", "it's", "grün", "two\nlines", "base64:YQ==", "base64:?")) {
-      Map<String, Object> item = Map.of("key", key, "keyEncoding", "utf-8");
-      String printed = KvCommand.key(new JsonObject(new LinkedHashMap<>(item)));
+      String printed = KvCommand.key(key.getBytes(StandardCharsets.UTF_8));
       assertEquals(key, new String(KvCommand.bytes(printed), StandardCharsets.UTF_8));
       assertEquals(1, printed.lines().count());
     }
-    JsonObject bytes = JsonObject.parse("{\"key\": \"/w==\", \"keyEncoding\": \"base64\"}");
-    assertArrayEquals(new byte[] {-1}, KvCommand.bytes(KvCommand.key(bytes)));
+    assertArrayEquals(new byte[] {-1}, KvCommand.bytes(KvCommand.key(new byte[] {-1})));
   }
 
   @Test
@@ -34,15 +34,19 @@ class KvTextTest {
     printed.put(long60, long60);
     printed.put(long60 + "x", long60 + "…");
     for (Map.Entry<String, String> each : printed.entrySet()) {
-      Map<String, Object> item = Map.of("value", each.getKey(), "encoding", "utf-8");
-      assertEquals(each.getValue(), KvCommand.value(new JsonObject(new LinkedHashMap<>(item))));
+      assertEquals(
+          each.getValue(), KvCommand.value(each.getKey().getBytes(StandardCharsets.UTF_8)));
     }
   }
 
   @Test
+  void theApiTakesTheLargestValueOfAStore() {
+    assertEquals(StoreLimits.DEFAULT.valueBytesMax(), KvApi.VALUE_BYTES_MAX);
+  }
+
+  @Test
   void aWatchNamesItsFirstPositionAndNotThatOfTheAgent() throws Exception {
-    JsonObject begin =
-        new JsonObject().with("type", "begin").with("name", "n1").with("position", 5011);
+    Notice begin = new Notice(Notice.Type.BEGIN, "n1", true, 5011, List.of());
     assertEquals(
         "n1 reports changes of all keys from 5009 on\n", KvCommand.Watch.text(begin, "", 5009));
   }
