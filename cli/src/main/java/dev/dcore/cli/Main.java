@@ -6,8 +6,10 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.HelpOption;
 import dev.dcore.cli.command.Interrupts;
+import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -166,14 +168,26 @@ public final class Main extends HelpOption implements Runnable {
     if (failure instanceof CommandFailed known) {
       Path directory = command.getParseResult().matchedOptionValue("--data-dir", null);
       String sentence = settings.located(String.valueOf(known.getMessage()));
-      return onFailure(
-          known, directory == null ? sentence : DataDirectory.inCommands(directory, sentence));
+      if (directory != null) {
+        sentence = DataDirectory.inCommands(directory, sentence);
+      }
+      printForPrograms(command, known.code(), sentence);
+      return onFailure(known, sentence);
     }
     System.err.println(
         "dcore: "
             + command.getCommandSpec().name()
             + ": internal error; please report the trace below");
     failure.printStackTrace();
+    printForPrograms(command, ErrorCode.INDETERMINATE, "internal error: " + failure);
     return 1;
+  }
+
+  private static void printForPrograms(CommandLine command, ErrorCode code, String sentence) {
+    for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
+      if (mixin.userObject() instanceof Output output) {
+        output.failure(code, sentence);
+      }
+    }
   }
 }

@@ -14,7 +14,9 @@ import dev.dcore.io.persistence.WriteAheadLog;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -77,6 +79,16 @@ public final class CommandLineTest {
   void aWordLikeNoOtherHasNoSuggestion() {
     run("frobnicate").is(2, "unknown command 'frobnicate'; see dcore --help");
     run("members", "-x").is(2, "unknown option '-x'; see dcore members --help");
+  }
+
+  @Test
+  void withJsonAFailureHasItsCodeOnStandardOutput() throws IOException {
+    Dcore.Ended ended = run("kv", "get", "a", "--json", "--data-dir", directory.toString());
+
+    JsonObject error = JsonObject.parse(ended.out());
+    ended.is(1, error.text("error"));
+    assertEquals("UNAVAILABLE", error.text("code"));
+    assertEquals("", run("kv", "get", "a", "--data-dir", directory.toString()).out());
   }
 
   @Test

@@ -10,8 +10,4 @@ public final class EventRefused extends DcoreException {
   public EventRefused(ErrorCode code, String sentence) {
     super(code, sentence);
   }
-
-  EventRefused(String sentence) {
-    this(ErrorCode.LIMIT_EXCEEDED, sentence);
-  }
 }

@@ -5,7 +5,10 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Word;
 import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
@@ -51,7 +54,9 @@ public final class AgentOptions {
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
   /// Time between two tries of a command that goes on until it is stopped.
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(200);
+
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
   private static final int BAD_REQUEST = 400;
   private static final int TOO_LARGE = 413;
@@ -142,7 +147,8 @@ public final class AgentOptions {
   }
 
   private static CommandFailed failed(AdminClient agent, IOException e) {
-    return new CommandFailed("the agent " + agent.name() + " failed: " + e.getMessage(), e);
+    ErrorCode code = e instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE;
+    return new CommandFailed(code, "the agent " + agent.name() + " failed: " + e.getMessage(), e);
   }
 
   /// The agent's own sentence is enough.
@@ -167,6 +173,7 @@ public final class AgentOptions {
       throws CommandFailed, InterruptedException {
     boolean said = false;
     long failed = 0;
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       try {
         return askStore(question);
@@ -180,7 +187,7 @@ public final class AgentOptions {
           System.err.println("dcore: " + e.getMessage() + "; trying again");
           said = true;
         }
-        Thread.sleep(PAUSE);
+        Thread.sleep(backoff.next());
       }
     }
   }
@@ -199,7 +206,7 @@ public final class AgentOptions {
         refused -> {
           boolean usage = refused.status() == BAD_REQUEST || refused.status() == TOO_LARGE;
           return usage
-              ? CommandFailed.usage(String.valueOf(refused.getMessage()))
+              ? CommandFailed.usage(refused.code(), String.valueOf(refused.getMessage()))
               : refused(refused);
         });
   }
@@ -285,6 +292,7 @@ public final class AgentOptions {
         .orElseThrow(
             () ->
                 new CommandFailed(
+                    ErrorCode.UNAVAILABLE,
                     "no agent of "
                         + directory.path()
                         + " answers: start one with "
@@ -425,6 +433,7 @@ public final class AgentOptions {
       throw new CommandFailed("the agent " + named + " refuses: " + e.getMessage(), e);
     } catch (IOException e) {
       throw new CommandFailed(
+          ErrorCode.UNAVAILABLE,
           "the agent " + named + " does not answer at " + client.address() + ": " + e.getMessage(),
           e);
     }
@@ -547,6 +556,7 @@ public final class AgentOptions {
             .orElseThrow(
                 () ->
                     new CommandFailed(
+                        ErrorCode.UNAVAILABLE,
                         "the agent "
                             + named
                             + " is not running: start it with "

@@ -2,6 +2,7 @@ package dev.dcore.cli.agents;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -28,7 +29,8 @@ public final class DataDirectory {
   ///
   /// @throws CommandFailed when there is none
   public ClusterFile cluster() throws CommandFailed {
-    return ClusterFile.read(path).orElseThrow(() -> new CommandFailed(whyNoCluster()));
+    return ClusterFile.read(path)
+        .orElseThrow(() -> new CommandFailed(ErrorCode.UNAVAILABLE, whyNoCluster()));
   }
 
   private String whyNoCluster() {

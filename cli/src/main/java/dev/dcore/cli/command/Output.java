@@ -2,6 +2,7 @@ package dev.dcore.cli.command;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.api.Json;
 import java.io.IOException;
@@ -20,6 +21,9 @@ public final class Output extends HelpOption {
 
   @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
+
+  /// Whether the command has printed its answer, which a failure then leaves as the only JSON.
+  private boolean answered;
 
   /// An answer as text for people.
   @FunctionalInterface
@@ -41,6 +45,7 @@ public final class Output extends HelpOption {
   ///
   /// @return the exit code 0
   public <E extends Exception> int line(JsonObject answer, Text<E> text) throws E {
+    answered = true;
     System.out.println(json ? json(answer) : text.of(answer));
     return 0;
   }
@@ -50,6 +55,7 @@ public final class Output extends HelpOption {
   /// @param text with its last line break
   /// @return the exit code 0
   public <E extends Exception> int lines(JsonObject answer, Text<E> text) throws E {
+    answered = true;
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(answer));
     return 0;
   }
@@ -59,6 +65,7 @@ public final class Output extends HelpOption {
   /// @param text gets the answer as [#shown] makes it
   /// @return the exit code 0
   public <A extends Record, E extends Exception> int line(A answer, TextOf<A, E> text) throws E {
+    answered = true;
     System.out.println(json ? json(answer) : text.of(shown(answer)));
     return 0;
   }
@@ -68,8 +75,16 @@ public final class Output extends HelpOption {
   /// @param text gets the answer as [#shown] makes it, and ends with a line break
   /// @return the exit code 0
   public <A extends Record, E extends Exception> int lines(A answer, TextOf<A, E> text) throws E {
+    answered = true;
     System.out.print(json ? prettyJson(answer) + "\n" : text.of(shown(answer)));
     return 0;
+  }
+
+  /// With `--json`, prints a failure as the admin API answers one.
+  public void failure(ErrorCode code, String sentence) {
+    if (json && !answered) {
+      System.out.println(json(new JsonObject().with("error", sentence).with("code", code.name())));
+    }
   }
 
   /// A copy of a text, record, list or map for people: no text in it does anything to a terminal.

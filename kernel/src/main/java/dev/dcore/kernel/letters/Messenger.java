@@ -98,7 +98,7 @@ public final class Messenger implements Service {
     /// @param refusal why it is not sent, in one sentence, or empty
     void told(int members, String refusal);
 
-    /// As [#told], of a message that is not sent, with the code.
+    /// Called for a message that is not sent. Unless overridden, it passes the sentence to [#told].
     default void refused(Refusal why) {
       told(0, why.sentence());
     }

@@ -270,7 +270,8 @@ final class GroupPart implements Part, GroupReplica.Outputs {
 
   void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
     if (replica == null) {
-      answer.accept(new GroupAnswer.Replied(new ClientReply.NotLeader(absent(), server)));
+      ErrorCode code = isAwaited() ? ErrorCode.UNAVAILABLE : ErrorCode.FAILED_PRECONDITION;
+      answer.accept(new GroupAnswer.Replied(new ClientReply.NotLeader(code, absent(), server)));
     } else {
       replica.request(now(), request, answer);
     }

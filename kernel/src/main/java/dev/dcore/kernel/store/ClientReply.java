@@ -25,8 +25,8 @@ public sealed interface ClientReply {
   /// @param position of the state that answered
   record Answered(long position, byte[] result) implements ClientReply {}
 
-  /// Nothing was done there. With the code [ErrorCode#UNAVAILABLE] that node leads, but the quorum
-  /// policy lets it commit nothing.
+  /// Nothing was done there. With the code [ErrorCode#UNAVAILABLE] no other node would do it now
+  /// either: the store has not bootstrapped, or the quorum policy lets the leader commit nothing.
   ///
   /// @param leader the node that may do it, or [NodeId#NONE]
   record NotLeader(String reason, NodeId leader) implements ClientReply {

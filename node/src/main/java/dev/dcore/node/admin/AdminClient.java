@@ -131,11 +131,16 @@ public record AdminClient(
   }
 
   /// The agent got a request that changes something, or a part of it, and its answer did not come.
-  public static final class Unanswered extends IOException {
+  public static final class Unanswered extends IOException implements Coded {
     private static final long serialVersionUID = 1L;
 
     Unanswered(IOException cause) {
       super(cause.getMessage(), cause);
+    }
+
+    @Override
+    public ErrorCode code() {
+      return ErrorCode.INDETERMINATE;
     }
   }
 

@@ -360,7 +360,10 @@ public final class Routes implements RequestHandler, AutoCloseable {
       Opening<W> opening, Function<W, List<JsonObject>> begin, Function<T, JsonObject> json)
       throws RequestRefused {
     if (!freeStreams.tryAcquire()) {
-      throw new RequestRefused(503, STREAMS_MAX + " clients are already watching; end one of them");
+      throw new RequestRefused(
+          503,
+          ErrorCode.OVERLOADED,
+          STREAMS_MAX + " clients are already watching; end one of them");
     }
     W opened = null;
     try {
@@ -428,12 +431,6 @@ public final class Routes implements RequestHandler, AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new RequestRefused(400, String.valueOf(e.getMessage()));
     }
-  }
-
-  static RequestRefused failed(Exception why, boolean indeterminate) {
-    return indeterminate
-        ? new RequestRefused(500, "it is not known whether it was done: " + why.getMessage())
-        : new RequestRefused(409, String.valueOf(why.getMessage()));
   }
 
   /// So much of a text that a sentence with it can still be read.

@@ -158,7 +158,10 @@ public final class MembersFeature implements Feature, Served {
             answer -> {
               String refused = ((Delivery.EventSent) answer).refused();
               if (!refused.isEmpty()) {
-                throw new CompletionException(new EventRefused(ErrorCode.LIMIT_EXCEEDED, refused));
+                // A node that is up refuses only while too many events are in flight.
+                ErrorCode code =
+                    context.phase() == Phase.UP ? ErrorCode.OVERLOADED : ErrorCode.UNAVAILABLE;
+                throw new CompletionException(new EventRefused(code, refused));
               }
             });
   }

@@ -1,6 +1,7 @@
 package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class AnswerSources {
       AnswerBatch.Next next = Payloads.read(AnswerBatch.Next.CODEC, request);
       AnswerSource source = open.get(next.stream());
       if (source == null || !source.isFor(from.id())) {
-        return new Outcome.Rejected("the stream has ended there");
+        return new Outcome.Rejected(ErrorCode.NOT_FOUND, "the stream has ended there");
       }
       if (next.turn() == 0) {
         source.close("");
@@ -100,10 +101,10 @@ final class AnswerSources {
       }
       return new Outcome.Ok(AnswerBatch.CODEC.encode(source.next(next.turn(), next.waitNanos())));
     } catch (IOException e) {
-      return new Outcome.Rejected(String.valueOf(e.getMessage()));
+      return new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      return new Outcome.Rejected("the node stops");
+      return new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the node stops");
     }
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
@@ -26,7 +27,6 @@ public final class InboundDispatcher implements Messenger.Application {
   private static final Logger LOG = LoggerFactory.getLogger(InboundDispatcher.class);
 
   /// Begins the refusal of an unknown name, in all releases.
-  public static final String NO_HANDLER = "it has no handler for \"";
 
   private static final byte[] NOTHING = {};
 
@@ -143,7 +143,9 @@ public final class InboundDispatcher implements Messenger.Application {
           Letter inner = new Letter(begin.name(), false, begin.message(), timeout);
           receive(from, inner, answerTo, true);
         } catch (IOException | IllegalArgumentException e) {
-          answer(answerTo, new Outcome.Rejected(String.valueOf(e.getMessage())));
+          answer(
+              answerTo,
+              new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage())));
         }
       }
       default -> receive(from, letter, answerTo, false);
@@ -168,7 +170,10 @@ public final class InboundDispatcher implements Messenger.Application {
     if (unordered.contains(name)) {
       bus.scheduler().execute(task);
     } else if (!mailboxes.add(from.id(), letter.body().length, false, task)) {
-      answer(answerTo, new Outcome.Rejected("too many messages of this member wait there"));
+      answer(
+          answerTo,
+          new Outcome.Rejected(
+              ErrorCode.OVERLOADED, "too many messages of this member wait there"));
     }
   }
 
@@ -217,7 +222,8 @@ public final class InboundDispatcher implements Messenger.Application {
     } else {
       try (OrderlyStop.Work work = bus.context().orderlyStop().admit()) {
         if (work == null) {
-          refuse(from, letter, new Outcome.Rejected(MessageBus.STOPPING), then);
+          refuse(
+              from, letter, new Outcome.Rejected(ErrorCode.UNAVAILABLE, MessageBus.STOPPING), then);
         } else {
           then.accept(handle(handling, from, letter, encoder));
         }
@@ -233,7 +239,7 @@ public final class InboundDispatcher implements Messenger.Application {
   }
 
   private static Outcome unknown(String name) {
-    return new Outcome.Rejected(NO_HANDLER + name + "\"");
+    return new Outcome.Rejected(ErrorCode.UNSUPPORTED, "it has no handler for \"" + name + "\"");
   }
 
   /// Lets the sender go on. Called for one letter of a lane at a time.
@@ -254,6 +260,7 @@ public final class InboundDispatcher implements Messenger.Application {
       message = bus.payloads().decode(LargeMessage.body(bus, from, letter), handling.type());
     } catch (Throwable e) {
       return new Outcome.Rejected(
+          ErrorCode.INVALID_ARGUMENT,
           "what was sent is no " + handling.type().getSimpleName() + Payloads.why(e));
     }
     try {

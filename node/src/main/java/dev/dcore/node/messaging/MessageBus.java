@@ -181,7 +181,7 @@ public final class MessageBus {
   private <A> A read(Outcome outcome, Class<A> type) {
     return switch (outcome) {
       case Outcome.Ok(byte[] body) -> payloads.decodeAnswer(body, type);
-      case Outcome.Rejected(String reason) -> throw failed(ErrorCode.FAILED_PRECONDITION, reason);
+      case Outcome.Rejected why -> throw failed(why.code(), why.reason());
       case Outcome.Indeterminate(String reason) -> throw failed(ErrorCode.INDETERMINATE, reason);
     };
   }

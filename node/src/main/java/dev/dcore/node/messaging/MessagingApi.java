@@ -105,7 +105,8 @@ public final class MessagingApi {
   public record Reply(
       String from,
       @Field(flat = true) @Nullable Body body,
-      @Field(value = "Why the member has not answered.", optional = true) @Nullable String error) {}
+      @Field(value = "Why the member has not answered.", optional = true) @Nullable String error,
+      @Field(value = "The code of the error.", optional = true) @Nullable String code) {}
 
   public record Body(byte[] answer) {}
 

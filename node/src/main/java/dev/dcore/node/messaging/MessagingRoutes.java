@@ -4,6 +4,7 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.delivery.DeadLetter;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.Messages;
 import dev.dcore.node.ReliableChannel;
@@ -108,9 +109,10 @@ final class MessagingRoutes {
 
   private static Reply reply(String member, CompletableFuture<byte[]> answer) {
     try {
-      return new Reply(member, new Body(answer.join()), null);
+      return new Reply(member, new Body(answer.join()), null, null);
     } catch (CompletionException e) {
-      return new Reply(member, null, String.valueOf(Failures.causeOf(e).getMessage()));
+      return new Reply(
+          member, null, String.valueOf(Failures.causeOf(e).getMessage()), ErrorCode.of(e).name());
     }
   }
 

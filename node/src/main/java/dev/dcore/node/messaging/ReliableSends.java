@@ -2,7 +2,6 @@ package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.context.Failures;
@@ -78,7 +77,7 @@ final class ReliableSends {
                           ? Failures.causeOf(failure)
                           : sent.refusal().isEmpty()
                               ? null
-                              : new MessageFailed(ErrorCode.FAILED_PRECONDITION, sent.refusal());
+                              : new MessageFailed(sent.code(), sent.refusal());
                   long first = refusal == null ? sent.number() : 0;
                   int count = take(member, together).size();
                   for (int i = 0; i < count; i++) {

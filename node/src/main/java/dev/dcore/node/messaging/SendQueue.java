@@ -2,6 +2,7 @@ package dev.dcore.node.messaging;
 
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.letters.Messenger.Outgoing;
@@ -177,13 +178,15 @@ final class SendQueue {
     @Override
     public void told(int members, String refusal) {
       open.remove(this);
-      if (refusal.isEmpty()) {
-        known.put(to, members);
-        bus.scheduler().execute(() -> future.complete(answer.apply(members)));
-      } else {
-        taken = null;
-        fail(new MessageFailed(ErrorCode.FAILED_PRECONDITION, refusal));
-      }
+      known.put(to, members);
+      bus.scheduler().execute(() -> future.complete(answer.apply(members)));
+    }
+
+    @Override
+    public void refused(Refusal why) {
+      open.remove(this);
+      taken = null;
+      fail(new MessageFailed(why.code(), why.sentence()));
     }
 
     /// On the loop.

@@ -4,6 +4,7 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.reconciliation.Copies;
 import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
@@ -18,7 +19,6 @@ import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
-import dev.dcore.node.messaging.InboundDispatcher;
 import dev.dcore.node.reconciliation.ReconciliationApi.Comparison;
 import dev.dcore.node.reconciliation.ReconciliationApi.Reconcile;
 import dev.dcore.node.reconciliation.ReconciliationApi.Step;
@@ -169,8 +169,7 @@ public final class ReconciliationFeature implements Feature, Served {
                 for (int i = 0; i < keys.size(); i++) {
                   times.put(keys.get(i), found.millis().get(i));
                 }
-              } else if (!Failures.lineOf(Failures.causeOf(failure))
-                  .contains(InboundDispatcher.NO_HANDLER)) {
+              } else if (ErrorCode.of(failure) != ErrorCode.UNSUPPORTED) {
                 throw new CompletionException(Failures.causeOf(failure));
               }
               return times;
