@@ -7,12 +7,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// A request's body on its way from the loop to a handler that reads it as it arrives. Thread-safe.
-final class BodyParts {
+public final class BodyParts {
   /// With more than this waiting, the socket is not read.
   private static final int WAITING_BYTES_MAX = 32 << 10;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
+  private final Duration timeout;
   private final Runnable onRoom;
   private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
   private boolean complete;
@@ -20,7 +21,8 @@ final class BodyParts {
   private volatile boolean full;
 
   /// @param onRoom runs when this is no longer full
-  BodyParts(Runnable onRoom) {
+  BodyParts(Duration timeout, Runnable onRoom) {
+    this.timeout = timeout;
     this.onRoom = onRoom;
   }
 
@@ -51,8 +53,11 @@ final class BodyParts {
     return full;
   }
 
-  /// All that has arrived, as soon as there is something; empty at the end of the body.
-  byte[] take(Duration timeout) throws IOException, InterruptedException {
+  /// All that has arrived, as soon as there is something. One thread calls it at a time.
+  ///
+  /// @return empty at the end of the body
+  /// @throws IOException when the client went away, or has sent nothing for too long
+  public byte[] take() throws IOException, InterruptedException {
     lock.lock();
     try {
       for (long left = timeout.toNanos(); waiting.size() == 0 && !complete; ) {

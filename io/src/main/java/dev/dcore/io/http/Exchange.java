@@ -53,9 +53,6 @@ final class Exchange implements Runnable {
   private final AnswerRoom.Holder answerRoom;
   private boolean bodyRead;
 
-  /// Confined to the thread that reads the body in parts.
-  private @Nullable BodyParts parts;
-
   /// The header `Allow` of a refusal, or empty.
   private String allowed = "";
 
@@ -205,13 +202,11 @@ final class Exchange implements Runnable {
     }
   }
 
-  byte[] bodyPart() throws IOException, InterruptedException {
-    if (parts == null) {
-      BodyParts begun = new BodyParts(() -> port.later(connection::advance));
-      port.later(() -> connection.read(begun));
-      parts = begun;
-    }
-    return parts.take(port.limits().stallWait());
+  BodyParts bodyParts() {
+    BodyParts parts =
+        new BodyParts(port.limits().stallWait(), () -> port.later(connection::advance));
+    port.later(() -> connection.read(parts));
+    return parts;
   }
 
   void onAbandoned(boolean waits, Runnable action) {

@@ -56,13 +56,10 @@ public final class Request {
     return exchange.body(bytesMax);
   }
 
-  /// The part of the body that has arrived since the last call, as soon as there is one. Unlike the
-  /// rest of this class, it may be used by another thread while the answer is being written.
-  ///
-  /// @return empty at the end of the body
-  /// @throws IOException when the client went away, or has sent nothing for too long
-  public byte[] bodyPart() throws IOException, InterruptedException {
-    return exchange.bodyPart();
+  /// The body as it arrives, also while the answer is being written. Call it once, before the
+  /// handler returns, and in place of [#body].
+  public BodyParts bodyParts() {
+    return exchange.bodyParts();
   }
 
   /// Waits until this much memory may be used to make the answer; for a request without a body.

@@ -147,7 +147,7 @@ public final class Endpoint<Q, A> {
     return this;
   }
 
-  /// The handler reads the body as it arrives, by `Request.bodyPart`.
+  /// The handler reads the body as it arrives, by [dev.dcore.io.http.Request#bodyParts].
   public Endpoint<Q, A> streamsBody() {
     bodyStreamed = true;
     return this;

@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.http.BodyParts;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Phase;
@@ -48,6 +49,7 @@ final class CallStream {
   private final StoreCalls calls;
   private final Server server;
   private final Request request;
+  private final BodyParts body;
   private final Semaphore room;
   private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -88,6 +90,7 @@ final class CallStream {
     this.calls = calls;
     this.server = server;
     this.request = request;
+    this.body = request.bodyParts();
     this.room = room;
     this.client = server.authenticate(request);
     this.writeAuditedNanos = context.scheduler().nanoTime() - AUDIT_NANOS;
@@ -149,7 +152,7 @@ final class CallStream {
 
   private byte[] nextBatch() throws IOException {
     try {
-      byte[] batch = request.bodyPart();
+      byte[] batch = body.take();
       client = server.authenticate(request);
       return batch;
     } catch (RequestRefused e) {
