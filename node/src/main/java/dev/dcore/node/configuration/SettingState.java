@@ -99,7 +99,7 @@ public final class SettingState<T> {
   }
 
   /// @param bytes null when the key has no value
-  /// @return whether it has taken the value
+  /// @return whether listeners are to be called
   boolean apply(byte @Nullable [] bytes) {
     String refusal = bytes == null ? "" : refusal(bytes);
     if (!refusal.isEmpty()) {
@@ -117,9 +117,11 @@ public final class SettingState<T> {
     } catch (IOException e) {
       throw new IllegalStateException("a value that was just read cannot be read", e);
     }
+    // Until the store answers, listeners have the default already.
+    boolean changed = known || bytes != null;
     problem = "";
     known = true;
-    return true;
+    return changed;
   }
 
   /// Calls the listeners with the value.

@@ -10,7 +10,9 @@ import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.Codec;
 import dev.dcore.node.context.JsonRecords;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +69,7 @@ record SettingValues<T>(Class<T> type, T initial) {
     }
     Object json = JsonRecords.isText(type) && !word.startsWith("\"") ? word : parse(text, word);
     if (initial instanceof Record record && json instanceof Map<?, ?> fields) {
-      json = completed(fields, record);
+      json = completed(fields, record.getClass(), record);
     }
     return JsonRecords.withoutNulls(json, type);
   }
@@ -142,8 +145,10 @@ record SettingValues<T>(Class<T> type, T initial) {
   }
 
   /// The fields under their own names, and those that are missing as in the default.
-  private static Map<String, @Nullable Object> completed(Map<?, ?> fields, Record initial)
-      throws IOException {
+  ///
+  /// @param initial null for a record in an `Optional` whose default is empty
+  private static Map<String, @Nullable Object> completed(
+      Map<?, ?> fields, Class<?> type, @Nullable Record initial) throws IOException {
     Map<String, @Nullable Object> all = new LinkedHashMap<>();
     byte[] json = Codec.JSON_RECORDS.encode(initial);
     if (JsonRecords.EXACT.anyFrom(json) instanceof Map<?, ?> defaults) {
@@ -151,27 +156,44 @@ record SettingValues<T>(Class<T> type, T initial) {
     }
     Set<String> given = new HashSet<>();
     for (Map.Entry<?, ?> field : fields.entrySet()) {
-      RecordComponent component = component(String.valueOf(field.getKey()), initial);
+      RecordComponent component = component(String.valueOf(field.getKey()), type);
       if (!given.add(component.getName())) {
         throw new IOException("it has the field \"" + component.getName() + "\" twice");
       }
       if (field.getValue() == null && !JsonRecords.isOptional(component.getType())) {
         continue;
       }
-      all.put(
-          component.getName(),
-          field.getValue() instanceof Map<?, ?> inner
-                  && value(component, initial) instanceof Record record
-              ? completed(inner, record)
-              : field.getValue());
+      all.put(component.getName(), nested(field.getValue(), component, initial));
     }
     return all;
   }
 
-  private static RecordComponent component(String typed, Record record) throws IOException {
+  /// Completes the value of a field that is a record, also inside an `Optional`.
+  private static @Nullable Object nested(
+      @Nullable Object json, RecordComponent component, @Nullable Record outer) throws IOException {
+    if (!(json instanceof Map<?, ?> fields)) {
+      return json;
+    }
+    Object initial = outer == null ? null : value(component, outer);
+    Type declared = component.getGenericType();
+    if (declared instanceof ParameterizedType of && of.getRawType() == Optional.class) {
+      declared = of.getActualTypeArguments()[0];
+      initial = initial instanceof Optional<?> optional ? optional.orElse(null) : null;
+    } else if (outer != null && initial == null) {
+      return json;
+    }
+    if (initial instanceof Record record) {
+      return completed(fields, record.getClass(), record);
+    }
+    return declared instanceof Class<?> type && type.isRecord()
+        ? completed(fields, type, null)
+        : json;
+  }
+
+  private static RecordComponent component(String typed, Class<?> type) throws IOException {
     List<String> names = new ArrayList<>();
     RecordComponent alike = null;
-    for (RecordComponent component : record.getClass().getRecordComponents()) {
+    for (RecordComponent component : type.getRecordComponents()) {
       if (component.getName().equals(typed)) {
         return component;
       }

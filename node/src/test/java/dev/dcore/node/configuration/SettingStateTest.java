@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +21,28 @@ class SettingStateTest {
     assertFalse(limit.known());
     assertTrue(limit.problem().startsWith("its value is not known yet"), limit.problem());
 
-    assertTrue(limit.apply(null));
+    boolean _ = limit.apply(null);
 
     assertTrue(limit.known());
     assertEquals("", limit.problem());
+  }
+
+  @Test
+  void theDefaultIsNotAnnouncedAgainWhenTheStoreAnswersLateThatThereIsNoValue() throws Exception {
+    SettingGroup group = new SettingGroup("k", Scheduler.SYSTEM);
+    SettingState<Integer> limit =
+        new SettingState<>(group::run, "k", new SettingValues<>(Integer.class, 9), _ -> "");
+    group.add(limit);
+    List<Integer> heard = new CopyOnWriteArrayList<>();
+    var _ = limit.onChange(heard::add);
+
+    group.apply(0, null);
+    group.apply(1, limit.encode(5));
+    group.apply(2, null);
+
+    CompletableFuture<List<Integer>> all = new CompletableFuture<>();
+    group.run(() -> all.complete(heard));
+    assertEquals(List.of(9, 5, 9), all.get(1, TimeUnit.MINUTES));
   }
 
   @Test

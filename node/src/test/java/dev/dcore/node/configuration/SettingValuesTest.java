@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// Values as people type them or save them in files.
@@ -83,6 +86,47 @@ class SettingValuesTest {
     Limits open = new Limits(1, Optional.empty(), List.of());
     assertEquals(open, values.read(values.write(open)));
     assertEquals(Instant.EPOCH, read(Instant.class, Instant.MAX, "1970-01-01T01:00:00+01:00\n"));
+  }
+
+  record Offer(UUID id, Instant from, BigDecimal price, Optional<Inner> rule) {}
+
+  private static <T> void assertSurvives(Class<T> type, T value) throws IOException {
+    SettingValues<T> values = new SettingValues<>(type, value);
+    assertEquals(value, values.read(values.write(value)));
+  }
+
+  @Test
+  void timesIdsAndDecimalsAreExactAloneAndInRecords() throws Exception {
+    UUID id = new UUID(0xabcL, 7);
+    Instant from = Instant.parse("2026-01-02T03:04:05.123456789Z");
+    BigDecimal price = new BigDecimal("12345678901234567890.10");
+    assertSurvives(UUID.class, id);
+    assertSurvives(Instant.class, from);
+    assertSurvives(BigDecimal.class, price);
+    assertSurvives(Offer.class, new Offer(id, from, price, Optional.empty()));
+
+    assertEquals(
+        id, read(UUID.class, new UUID(0, 0), id.toString().toUpperCase(Locale.ROOT) + "\n"));
+    assertEquals(price, read(BigDecimal.class, BigDecimal.ONE, price + "\n"));
+    assertEquals(BigDecimal.TEN, read(BigDecimal.class, BigDecimal.ONE, "10"));
+    assertThrows(IOException.class, () -> read(UUID.class, id, "abc"));
+    assertThrows(IOException.class, () -> read(Instant.class, from, "tomorrow"));
+  }
+
+  @Test
+  void aRecordInAnOptionalIsReadLikeAnyOther() throws Exception {
+    Offer without = new Offer(new UUID(1, 2), Instant.EPOCH, BigDecimal.ONE, Optional.empty());
+    Offer with =
+        new Offer(without.id, without.from, without.price, Optional.of(new Inner("a", true)));
+    String renamed = "{\"rule\": {\"NAME\": \"b\"}}";
+    assertEquals(Optional.of(new Inner("b", true)), read(Offer.class, with, renamed).rule);
+    assertEquals(Optional.of(new Inner("b", false)), read(Offer.class, without, renamed).rule);
+    assertEquals(
+        "it has a field \"nmae\", and there are only: name, on",
+        assertThrows(
+                IOException.class,
+                () -> read(Offer.class, without, "{\"rule\": {\"nmae\": \"b\"}}"))
+            .getMessage());
   }
 
   @Test
