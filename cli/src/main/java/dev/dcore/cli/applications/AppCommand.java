@@ -6,11 +6,15 @@ import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.ApplicationReport;
+import dev.dcore.node.MemberReport;
+import dev.dcore.node.Overview;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.members.MembersApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 /// `dcore app`.
@@ -33,50 +37,53 @@ public final class AppCommand extends CommandGroup {
   static final class ListCommand extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent -> output.lines(applications(agent.get("/v1/overview")), ListCommand::table));
+      return output.lines(listing(agents.call(MembersApi.OVERVIEW)), ListCommand::table);
     }
 
-    private static JsonObject applications(JsonObject overview) throws IOException {
-      List<JsonObject> all = new ArrayList<>();
-      for (JsonObject member : overview.list("members")) {
-        for (JsonObject each : member.list("applications")) {
-          all.add(each.with("node", member.text("name")));
-        }
+    record NodeRun(@Field(flat = true) ApplicationReport run, String node) {}
+
+    /// @param silent why members did not answer, by name
+    record Listing(List<NodeRun> applications, Map<String, String> silent) {}
+
+    private static Listing listing(Overview overview) {
+      List<NodeRun> all = new ArrayList<>();
+      for (MemberReport member : overview.members()) {
+        member.applications().forEach(run -> all.add(new NodeRun(run, member.name())));
       }
       all.sort(
-          Comparator.<JsonObject, String>comparing(each -> String.valueOf(each.get("name")))
-              .thenComparing(each -> String.valueOf(each.get("share")), NaturalOrder.BY_NAME)
-              .thenComparing(each -> String.valueOf(each.get("node")), NaturalOrder.BY_NAME));
-      return new JsonObject().with("applications", all).with("silent", overview.get("silent"));
+          Comparator.comparing((NodeRun each) -> each.run.name())
+              .thenComparingInt(each -> each.run.share())
+              .thenComparing(NodeRun::node, NaturalOrder.BY_NAME));
+      return new Listing(all, overview.silent());
     }
 
-    private static String table(JsonObject answer) throws IOException {
+    private static String table(Listing answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("APPLICATION", "VERSION", "NODE", "STATE", "SINCE", "ADDRESS", "NOTE"));
-      for (JsonObject each : answer.list("applications")) {
-        long share = each.number("share");
+      for (NodeRun row : answer.applications()) {
+        ApplicationReport each = row.run();
+        long share = each.share();
         rows.add(
             List.of(
-                each.text("name") + (share < 0 ? "" : " share " + share),
-                each.text("version"),
-                each.text("node"),
-                each.text("state"),
-                SpanConverter.text(each.number("seconds") * 1_000),
-                Output.orDash(each.text("address")),
+                each.name() + (share < 0 ? "" : " share " + share),
+                each.version(),
+                row.node(),
+                each.state(),
+                SpanConverter.text(each.seconds() * 1_000),
+                Output.orDash(each.address()),
                 note(each)));
       }
       StringBuilder silent = new StringBuilder();
-      for (String name : answer.object("silent").keySet()) {
+      for (String name : answer.silent().keySet()) {
         silent.append(name).append(" does not answer\n");
       }
       return (rows.size() == 1 ? "no application runs at the moment\n" : Output.table(rows))
           + silent;
     }
 
-    private static String note(JsonObject each) throws IOException {
-      long failures = each.number("failures");
-      String note = each.text("note");
+    private static String note(ApplicationReport each) {
+      long failures = each.failures();
+      String note = each.note();
       return failures == 0 ? note : "failed " + Output.count(failures, "time") + ": " + note;
     }
   }

@@ -2,11 +2,14 @@ package dev.dcore.cli.applications;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.applications.ApplicationSpec;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.ApplicationReport;
+import dev.dcore.node.Overview;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// Waits until the agents of a cluster run their applications.
@@ -30,7 +33,7 @@ public final class ApplicationStart {
   /// Asks an agent for the overview of its cluster.
   @FunctionalInterface
   public interface Overviews {
-    JsonObject next() throws IOException;
+    Overview next() throws IOException;
   }
 
   private ApplicationStart() {}
@@ -47,7 +50,7 @@ public final class ApplicationStart {
     while (true) {
       Missing missing;
       try {
-        missing = missing(overviews.next(), specs, agents);
+        missing = missing(runs(overviews.next()), specs, agents);
       } catch (IOException e) {
         missing =
             new Missing("the agents do not say what they run: " + e.getMessage(), false, false);
@@ -66,11 +69,17 @@ public final class ApplicationStart {
     }
   }
 
-  static Missing missing(JsonObject overview, List<ApplicationSpec> specs, int agents)
-      throws IOException {
+  private static Map<String, List<ApplicationReport>> runs(Overview overview) {
+    Map<String, List<ApplicationReport>> byMember = new LinkedHashMap<>();
+    overview.members().forEach(member -> byMember.put(member.name(), member.applications()));
+    return byMember;
+  }
+
+  static Missing missing(
+      Map<String, List<ApplicationReport>> byMember, List<ApplicationSpec> specs, int agents) {
     Missing first = new Missing("", false, false);
     for (ApplicationSpec spec : specs) {
-      Missing missing = missing(overview, spec, spec.isPlaced() ? spec.shares() : agents);
+      Missing missing = missing(byMember, spec, spec.isPlaced() ? spec.shares() : agents);
       if (missing.hopeless) {
         return missing;
       }
@@ -79,23 +88,23 @@ public final class ApplicationStart {
     return first;
   }
 
-  private static Missing missing(JsonObject overview, ApplicationSpec spec, int runs)
-      throws IOException {
+  private static Missing missing(
+      Map<String, List<ApplicationReport>> byMember, ApplicationSpec spec, int runs) {
     int running = 0;
     String reason = "the application " + spec.name() + " does not run";
     String why = " yet";
     boolean failed = false;
-    for (JsonObject member : overview.list("members")) {
-      for (JsonObject run : member.list("applications")) {
-        if (!run.text("name").equals(spec.name())) {
+    for (Map.Entry<String, List<ApplicationReport>> member : byMember.entrySet()) {
+      for (ApplicationReport run : member.getValue()) {
+        if (!run.name().equals(spec.name())) {
           continue;
         }
-        if (run.text("state").equals("running")) {
+        if (run.state().equals("running")) {
           running++;
-        } else if (!run.text("note").isEmpty()) {
-          why = " on " + member.text("name") + ": " + run.text("note");
-          failed |= run.number("failures") > 0;
-          if (!spec.isPlaced() && run.number("failures") >= FAILURES_MAX) {
+        } else if (!run.note().isEmpty()) {
+          why = " on " + member.getKey() + ": " + run.note();
+          failed |= run.failures() > 0;
+          if (!spec.isPlaced() && run.failures() >= FAILURES_MAX) {
             return new Missing(reason + why, true, true);
           }
         }

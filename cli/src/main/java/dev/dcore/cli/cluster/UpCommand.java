@@ -14,6 +14,8 @@ import dev.dcore.cli.command.Word;
 import dev.dcore.cli.members.LiveView;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.planning.Requirements;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -273,7 +275,9 @@ public final class UpCommand extends AskingCommand {
     }
     ApplicationStart.Missing missing =
         ApplicationStart.await(
-            () -> cluster.nodes().getFirst().client(dataDirectory).get("/v1/overview"),
+            () ->
+                Caller.of(cluster.nodes().getFirst().client(dataDirectory))
+                    .call(MembersApi.OVERVIEW),
             copies(dataDirectory),
             cluster.applications(),
             cluster.nodes().size(),

@@ -5,6 +5,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.remote.RemoteApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +16,7 @@ import java.util.List;
 final class CoordinationOptions {
   private CoordinationOptions() {}
 
-  /// Goes on with another agent when one is gone.
+  /// Fails over to another agent when one is gone.
   ///
   /// @throws CommandFailed also when each agent has a store of its own
   static LinearizableStore open(AgentOptions agents) throws CommandFailed, InterruptedException {
@@ -32,7 +34,7 @@ final class CoordinationOptions {
     if (isShared(agents)) {
       return connect(agents);
     }
-    if (AgentOptions.ask(agents.any(), agent -> agent.list("/v1/members").size() > 1)) {
+    if (agents.call(MembersApi.MEMBERS).size() > 1) {
       throw new CommandFailed(
           "the agents are coordinated by gossip, which has no locks: begin a cluster with"
               + " --coordinator raft, etcd or zookeeper");
@@ -41,7 +43,7 @@ final class CoordinationOptions {
   }
 
   private static boolean isShared(AgentOptions agents) throws CommandFailed, InterruptedException {
-    return AgentOptions.ask(agents.any(), agent -> agent.get("/v1/coordinator").flag("shared"));
+    return agents.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED).shared();
   }
 
   private static LinearizableStore connect(AgentOptions agents) throws CommandFailed {

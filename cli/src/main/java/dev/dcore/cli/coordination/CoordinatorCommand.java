@@ -1,14 +1,13 @@
 package dev.dcore.cli.coordination;
 
-import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
-import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.remote.RemoteApi;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -40,15 +39,14 @@ public final class CoordinatorCommand extends CommandGroup {
   static final class Show extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      AdminClient agent = agents.any();
-      return AgentOptions.ask(
-          agent, asked -> output.lines(asked.get("/v1/coordinator"), Show::text));
+      return output.lines(
+          agents.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED), Show::text);
     }
 
-    private static String text(JsonObject said) throws IOException {
+    private static String text(RemoteApi.Coordinator said) {
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("coordinator", said.text("coordinator")));
-      if (!said.flag("shared")) {
+      rows.add(List.of("coordinator", said.coordinator()));
+      if (!said.shared()) {
         rows.add(List.of("keys and values", "each agent's own, and lost with its disk"));
         rows.add(List.of("locks and elections", "none among several agents"));
         return Output.table(rows);
@@ -57,36 +55,36 @@ public final class CoordinatorCommand extends CommandGroup {
       rows.add(
           List.of(
               "reads",
-              switch (said.text("reads")) {
+              switch (said.reads()) {
                 case "LINEARIZABLE" -> "have every acknowledged write";
                 case "LINEARIZABLE_AFTER_SYNC" ->
                     "have every acknowledged write, after the server has caught up";
-                default -> said.text("reads");
+                default -> said.reads();
               }));
-      rows.add(List.of("transactions", "up to " + said.number("transactionSteps") + " steps"));
+      rows.add(List.of("transactions", "up to " + said.transactionSteps() + " steps"));
       rows.add(
           List.of(
               "watches",
-              switch (said.text("watches")) {
+              switch (said.watches()) {
                 case "EVERY_CHANGE" -> "tell of every change";
                 case "LATEST_CHANGE" -> "tell of the last of several changes";
-                default -> said.text("watches");
+                default -> said.watches();
               }));
       rows.add(
           List.of(
               "leases",
-              switch (said.text("leases")) {
+              switch (said.leases()) {
                 case "SHARED" -> "can be kept alive through any agent";
                 case "OWN" -> "belong to the agent that was asked for them";
-                default -> said.text("leases");
+                default -> said.leases();
               }));
       rows.add(
           List.of(
               "acknowledged writes",
-              switch (said.text("durability")) {
+              switch (said.durability()) {
                 case "MAJORITY" -> "survive the loss of a minority of the servers";
                 case "MEMORY" -> "are gone with the program";
-                default -> said.text("durability");
+                default -> said.durability();
               }));
       return Output.table(rows);
     }

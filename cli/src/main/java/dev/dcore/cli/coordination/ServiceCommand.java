@@ -7,8 +7,9 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
 import dev.dcore.kernel.catalogue.Registration;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.None;
+import dev.dcore.node.catalogue.CatalogueApi;
+import dev.dcore.node.catalogue.CatalogueApi.InstanceInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,20 +35,18 @@ public final class ServiceCommand extends CommandGroup {
     super("choose a command: register, list or remove");
   }
 
-  /// The path of a service; a name that is not legal is refused here.
-  private static String path(String service) throws CommandFailed {
+  /// A name that is not legal is refused here.
+  private static String service(String service) throws CommandFailed {
     try {
-      return "/v1/services/" + Registration.service(service);
+      return Registration.service(service);
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     }
   }
 
-  private static String health(JsonObject instance) throws IOException {
-    String detail = instance.textOrNull("detail");
-    return instance.flag("healthy")
-        ? "healthy"
-        : "not healthy" + (detail == null ? "" : ": " + detail);
+  private static String health(InstanceInfo instance) {
+    String detail = instance.detail();
+    return instance.healthy() ? "healthy" : "not healthy" + (detail == null ? "" : ": " + detail);
   }
 
   /// `dcore service register`.
@@ -106,32 +105,18 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String path = path(name);
-      return agents.askKeys(
-          agent ->
-              output.line(
-                  agent.post(
-                      path,
-                      "port",
-                      port,
-                      "address",
-                      address,
-                      "check",
-                      check,
-                      "interval",
-                      interval.toMillis(),
-                      "tag",
-                      tags),
-                  Register::text));
+      CatalogueApi.Register register =
+          new CatalogueApi.Register(service(name), port, address, check, interval, tags);
+      return output.line(agents.callKeys(CatalogueApi.REGISTER, register), Register::text);
     }
 
-    private static String text(JsonObject registered) throws IOException {
+    private static String text(CatalogueApi.Registered registered) {
       return "registered "
-          + registered.text("service")
+          + registered.service()
           + " at "
-          + registered.text("id")
+          + registered.instance().id()
           + ", "
-          + health(registered);
+          + health(registered.instance());
     }
   }
 
@@ -153,49 +138,48 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String one = name;
-      String path = one == null ? "/v1/services" : path(one);
-      return agents.askKeys(
-          agent ->
-              output.lines(
-                  agent.get(path), one == null ? ListServices::services : ListServices::instances));
+      if (name == null) {
+        return output.lines(
+            agents.callKeys(CatalogueApi.SERVICES, None.NONE), ListServices::services);
+      }
+      CatalogueApi.Find find = new CatalogueApi.Find(service(name), null);
+      return output.lines(agents.callKeys(CatalogueApi.INSTANCES, find), ListServices::instances);
     }
 
-    private static String services(JsonObject listed) throws IOException {
-      List<JsonObject> services = listed.list("services");
+    private static String services(CatalogueApi.Services listed) {
+      List<CatalogueApi.Summary> services = listed.services();
       if (services.isEmpty()) {
         return "no services\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("SERVICE", "INSTANCES", "HEALTHY", "TAGS"));
-      for (JsonObject each : services) {
+      for (CatalogueApi.Summary each : services) {
         rows.add(
             List.of(
-                each.text("service"),
-                String.valueOf(each.number("instances")),
-                String.valueOf(each.number("healthy")),
-                tags(each)));
+                each.service(),
+                String.valueOf(each.instances()),
+                String.valueOf(each.healthy()),
+                tags(each.tags())));
       }
       return Output.table(rows);
     }
 
-    private static String instances(JsonObject listed) throws IOException {
+    private static String instances(CatalogueApi.Instances listed) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("ADDRESS", "TAGS", "AGENT", "CHECK", "HEALTH"));
-      for (JsonObject each : listed.list("instances")) {
+      for (InstanceInfo each : listed.instances()) {
         rows.add(
             List.of(
-                each.text("id"),
-                tags(each),
-                each.text("agent"),
-                Output.orDash(each.textOrNull("check")),
+                each.id(),
+                tags(each.tags()),
+                each.agent(),
+                Output.orDash(each.check()),
                 health(each)));
       }
       return Output.table(rows);
     }
 
-    private static String tags(JsonObject of) throws IOException {
-      List<String> tags = of.texts("tags");
+    private static String tags(List<String> tags) {
       return tags.isEmpty() ? "-" : String.join(",", tags);
     }
   }
@@ -224,15 +208,10 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      String path = path(name);
-      return agents.askKeys(
-          agent ->
-              output.line(
-                  agent.delete(path, "id", id),
-                  removed ->
-                      "removed "
-                          + removed.text("service")
-                          + (id == null ? "" : " at " + removed.text("id"))));
+      CatalogueApi.Remove remove = new CatalogueApi.Remove(service(name), id);
+      return output.line(
+          agents.callKeys(CatalogueApi.REMOVE, remove),
+          removed -> "removed " + removed.service() + (id == null ? "" : " at " + removed.id()));
     }
   }
 }

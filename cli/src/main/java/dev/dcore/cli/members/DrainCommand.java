@@ -6,11 +6,11 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.Drain;
 import dev.dcore.node.members.MembersApi.Drained;
+import dev.dcore.node.resources.ResourcesApi;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +77,10 @@ public final class DrainCommand extends AskingCommand {
     long end = System.nanoTime() + timeout.toNanos();
     long shown = -1;
     while (true) {
-      long left = 0;
-      for (JsonObject each : agent.get("/v1/resources").list("resources")) {
-        left += drained.equals(each.textOrNull("owner")) ? 1 : 0;
-      }
+      long left =
+          Caller.of(agent).call(ResourcesApi.LIST, new ResourcesApi.Find(null)).resources().stream()
+              .filter(each -> drained.equals(each.owner()))
+              .count();
       if (left == 0) {
         return;
       }

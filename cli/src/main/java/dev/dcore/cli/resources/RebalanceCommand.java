@@ -1,5 +1,6 @@
 package dev.dcore.cli.resources;
 
+import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
@@ -23,23 +24,19 @@ public final class RebalanceCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return agents.askAny(
-        agent ->
-            output.lines(
-                dryRun ? agent.get("/v1/resources/balance") : agent.post("/v1/resources/balance"),
-                RebalanceCommand::table));
+    return output.lines(agents.call(dryRun ? ResourcesApi.PLAN : ResourcesApi.REBALANCE), RebalanceCommand::table);
   }
 
-  private static String table(JsonObject answer) throws IOException {
+  private static String table(ResourcesApi.Moves answer) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("RESOURCE", "FROM", "TO", "REASON"));
-    for (JsonObject each : answer.list("moves")) {
+    for (ResourcesApi.PlannedMove each : answer.moves()) {
       rows.add(
           List.of(
-              each.text("name"),
-              Output.orDash(each.textOrNull("from")),
-              Output.orDash(each.textOrNull("to")),
-              each.text("reason")));
+              each.name(),
+              Output.orDash(each.from()),
+              Output.orDash(each.to()),
+              each.reason()));
     }
     return rows.size() == 1 ? "nothing has to move\n" : Output.table(rows);
   }

@@ -1,5 +1,7 @@
 package dev.dcore.cli.resources;
 
+import dev.dcore.node.resources.ResourcesApi;
+import dev.dcore.node.resources.ResourcesApi.ResourceInfo;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
@@ -90,28 +92,8 @@ public final class ResourceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent ->
-              output.line(
-                  agent.post(
-                      "/v1/resources/create",
-                      "name",
-                      name,
-                      "type",
-                      type,
-                      "weight",
-                      weight,
-                      "spread",
-                      spread,
-                      "needs",
-                      pairs(needs),
-                      "tags",
-                      pairs(tags),
-                      "from",
-                      from,
-                      "to",
-                      to),
-                  ResourceCommand::place));
+      ResourcesApi.Create create = new ResourcesApi.Create(name, type, weight, spread, pairs(needs), pairs(tags), from, to);
+return output.line(agents.call(ResourcesApi.CREATE, create), ResourceCommand::place);
     }
 
     private static List<String> pairs(Map<String, String> tags) {
@@ -119,11 +101,11 @@ public final class ResourceCommand extends CommandGroup {
     }
   }
 
-  private static String place(JsonObject resource) throws IOException {
-    String owner = resource.textOrNull("owner");
+  private static String place(ResourceInfo resource) {
+    String owner = resource.owner();
     return owner == null
-        ? resource.text("name") + " has no node yet: " + resource.text("reason")
-        : resource.text("name") + " is on " + owner;
+        ? resource.name() + " has no node yet: " + resource.reason()
+        : resource.name() + " is on " + owner;
   }
 
   /// `dcore resource list`.
@@ -134,22 +116,21 @@ public final class ResourceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent -> output.lines(agent.get("/v1/resources", "type", type), ListAll::table));
+      return output.lines(agents.call(ResourcesApi.LIST, new ResourcesApi.Find(type)), ListAll::table);
     }
 
-    private static String table(JsonObject answer) throws IOException {
+    private static String table(ResourcesApi.Found answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NAME", "TYPE", "NODE", "MOVES TO", "WEIGHT", "WHY IT IS THERE"));
-      for (JsonObject each : answer.list("resources")) {
+      for (ResourceInfo each : answer.resources()) {
         rows.add(
             List.of(
-                each.text("name"),
-                each.text("type"),
-                Output.orDash(each.textOrNull("owner")),
-                Output.orDash(each.textOrNull("movesTo")),
-                String.valueOf(each.number("weight")),
-                each.text("reason")));
+                each.name(),
+                each.type(),
+                Output.orDash(each.owner()),
+                Output.orDash(each.movesTo()),
+                String.valueOf(each.weight()),
+                each.reason()));
       }
       return rows.size() == 1 ? "there are no resources\n" : Output.table(rows);
     }
@@ -162,32 +143,32 @@ public final class ResourceCommand extends CommandGroup {
   static final class Explain extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent -> output.lines(agent.get("/v1/resources/explain", "name", name), Explain::text));
+      return output.lines(agents.call(ResourcesApi.EXPLAIN, new ResourcesApi.Named(name)), Explain::text);
     }
 
-    private static String text(JsonObject answer) throws IOException {
-      StringBuilder text = new StringBuilder(place(answer));
-      String owner = answer.textOrNull("owner");
-      text.append(owner == null ? "\n" : ": " + answer.text("reason") + "\n");
+    private static String text(ResourcesApi.Explained answer) {
+ResourceInfo resource = answer.resource();
+      StringBuilder text = new StringBuilder(place(resource));
+      String owner = resource.owner();
+      text.append(owner == null ? "\n" : ": " + resource.reason() + "\n");
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NODE", "HAS", "OF", "COULD IT BE THERE?"));
       boolean next = true;
       boolean misplaced = false;
-      for (JsonObject each : answer.list("nodes")) {
-        String refusal = each.textOrNull("refusal");
-        boolean here = each.text("name").equals(owner);
+      for (ResourcesApi.Candidate each : answer.nodes()) {
+        String refusal = each.refusal();
+        boolean here = each.name().equals(owner);
         String could =
             here
                 ? refusal == null ? "it is" : "it is, against a rule: " + refusal
                 : refusal != null ? "no: " + refusal : next ? "yes, the next one" : "yes";
-        misplaced |= here && refusal != null && answer.textOrNull("movesTo") == null;
+        misplaced |= here && refusal != null && resource.movesTo() == null;
         next &= here || refusal != null;
-        long capacity = each.number("capacity");
+        long capacity = each.capacity();
         rows.add(
             List.of(
-                each.text("name"),
-                String.valueOf(each.number("weight")),
+                each.name(),
+                String.valueOf(each.weight()),
                 capacity == 0 ? "any" : String.valueOf(capacity),
                 could));
       }
@@ -211,11 +192,7 @@ public final class ResourceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent ->
-              output.line(
-                  agent.post("/v1/resources/move", "name", name, "to", to),
-                  ResourceCommand::place));
+      return output.line(agents.call(ResourcesApi.MOVE, new ResourcesApi.Move(name, to)), ResourceCommand::place);
     }
   }
 
@@ -224,11 +201,7 @@ public final class ResourceCommand extends CommandGroup {
   static final class Delete extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent ->
-              output.line(
-                  agent.post("/v1/resources/delete", "name", name),
-                  answer -> answer.text("deleted") + " is deleted"));
+      return output.line(agents.call(ResourcesApi.DELETE, new ResourcesApi.Named(name)), answer -> answer.deleted() + " is deleted");
     }
   }
 
@@ -254,19 +227,14 @@ public final class ResourceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askAny(
-          agent ->
-              output.line(
-                  agent.post(
-                      "/v1/resources/type", "type", type, "strategy", strategy, "quota", quota),
-                  Type::text));
+      return output.line(agents.call(ResourcesApi.CONFIGURE, new ResourcesApi.Configure(type, strategy, quota)), Type::text);
     }
 
-    private static String text(JsonObject set) throws IOException {
-      long most = set.number("quota");
-      return set.text("type")
+    private static String text(ResourcesApi.TypeInfo set) {
+      long most = set.quota();
+      return set.type()
           + ": strategy "
-          + set.text("strategy")
+          + set.strategy()
           + ", "
           + (most == 0 ? "any number" : "at most " + most);
     }

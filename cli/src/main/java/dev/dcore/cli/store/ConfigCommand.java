@@ -8,17 +8,22 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
-import dev.dcore.node.admin.AdminServer;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.api.Json;
+import dev.dcore.node.api.None;
+import dev.dcore.node.configuration.ConfigurationApi;
+import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
+import dev.dcore.node.configuration.ConfigurationApi.Listed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,8 +52,9 @@ public final class ConfigCommand extends CommandGroup {
 
   /// A command that any agent answers.
   abstract static class Asking extends AskingCommand {
-    final <T> T ask(AgentOptions.Question<T> question) throws CommandFailed, InterruptedException {
-      return AgentOptions.askStore(agents.any(), question);
+    final <Q, A> A ask(Endpoint<Q, A> endpoint, Q request)
+        throws CommandFailed, InterruptedException {
+      return AgentOptions.callStore(agents.any(), endpoint, request);
     }
   }
 
@@ -82,17 +88,15 @@ public final class ConfigCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       byte[] bytes = bytes();
-      if (bytes.length > AdminServer.VALUE_BYTES_MAX) {
+      if (bytes.length > ConfigurationApi.VALUE_BYTES_MAX) {
         throw CommandFailed.usage(
             "the value has more than "
-                + (AdminServer.VALUE_BYTES_MAX >> 10)
+                + (ConfigurationApi.VALUE_BYTES_MAX >> 10)
                 + " KiB; nothing was changed");
       }
-      return ask(
-          agent ->
-              output.line(
-                  agent.send("PUT", "/v1/config", bytes, "key", key, "by", user()),
-                  set -> "set " + ShownText.of(key) + ", change " + set.number("number")));
+      return output.line(
+          ask(ConfigurationApi.PUT, new ConfigurationApi.Put(key, user(), bytes)),
+          set -> "set " + ShownText.of(key) + ", change " + set.change().number());
     }
 
     private byte[] bytes() throws CommandFailed {
@@ -108,7 +112,7 @@ public final class ConfigCommand extends CommandGroup {
         System.err.println("dcore: type the value, and end it with Ctrl-D on a line of its own");
       }
       try (InputStream in = from == null ? System.in : Files.newInputStream(from)) {
-        byte[] bytes = in.readNBytes(AdminServer.VALUE_BYTES_MAX + 1);
+        byte[] bytes = in.readNBytes(ConfigurationApi.VALUE_BYTES_MAX + 1);
         if (bytes.length == 0 && from == null) {
           throw CommandFailed.usage(
               "there is no value, and the standard input is empty: give '' to set an empty one");
@@ -132,14 +136,14 @@ public final class ConfigCommand extends CommandGroup {
   static final class Get extends OfKey {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(agent -> print(agent.get("/v1/config", "key", key)));
+      return print(ask(ConfigurationApi.GET, new ConfigurationApi.Key(key)));
     }
 
-    private int print(JsonObject found) throws IOException {
+    private int print(ConfigurationApi.Version found) {
       if (output.json()) {
         System.out.println(Output.json(found));
       } else {
-        byte[] bytes = found.bytes("value", "encoding");
+        byte[] bytes = Objects.requireNonNullElse(found.value(), new byte[0]);
         System.out.writeBytes(Terminal.OUTPUT.isOne() ? KvCommand.Get.shown(bytes) : bytes);
       }
       return 0;
@@ -151,18 +155,19 @@ public final class ConfigCommand extends CommandGroup {
   static final class ListKeys extends Asking {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(agent -> output.lines(agent.get("/v1/config/list"), ListKeys::text));
+      return output.lines(ask(ConfigurationApi.LIST, None.NONE), ListKeys::text);
     }
 
-    private static String text(JsonObject listed) throws IOException {
-      List<JsonObject> keys = listed.list("keys");
+    private static String text(ConfigurationApi.Keys listed) {
+      List<Listed> keys = listed.keys();
       if (keys.isEmpty()) {
         return "the configuration is empty\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("KEY", "CHANGE", "BY", "TIME", "VALUE"));
-      for (JsonObject key : keys) {
-        rows.add(List.of(key.exact("key"), change(key), key.exact("by"), time(key), value(key)));
+      for (Listed each : keys) {
+        ChangeInfo change = each.version().change();
+        rows.add(List.of(change.key(), number(change), change.by(), time(change), value(each)));
       }
       return Output.table(rows);
     }
@@ -175,25 +180,25 @@ public final class ConfigCommand extends CommandGroup {
   static final class History extends OfKey {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(agent -> output.lines(agent.get("/v1/config/history", "key", key), History::text));
+      return output.lines(
+          ask(ConfigurationApi.HISTORY, new ConfigurationApi.Key(key)), History::text);
     }
 
-    private static String text(JsonObject history) throws IOException {
+    private static String text(ConfigurationApi.History history) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("CHANGE", "TIME", "BY", "RESULT", "VALUE"));
-      for (JsonObject change : history.list("changes")) {
-        rows.add(
-            List.of(
-                change(change), time(change), change.exact("by"), result(change), value(change)));
+      for (Listed each : history.changes()) {
+        ChangeInfo change = each.version().change();
+        rows.add(List.of(number(change), time(change), change.by(), result(change), value(each)));
       }
       return Output.table(rows);
     }
 
-    private static String result(JsonObject change) throws IOException {
-      Long restored = change.numberOrNull("restored");
-      return change.textOrNull("refusedBy") != null
-          ? "refused by " + change.text("refusedBy") + ": " + change.text("reason")
-          : change.flag("deleted") ? "deleted" : restored == null ? "set" : "as change " + restored;
+    private static String result(ChangeInfo change) {
+      Long restored = change.restored();
+      return change.refusedBy() != null
+          ? "refused by " + change.refusedBy() + ": " + change.reason()
+          : change.deleted() ? "deleted" : restored == null ? "set" : "as change " + restored;
     }
   }
 
@@ -213,16 +218,14 @@ public final class ConfigCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(
-          agent ->
-              output.line(
-                  agent.post("/v1/config/rollback", "key", key, "to", to, "by", user()),
-                  done ->
-                      ShownText.of(key)
-                          + " is as after change "
-                          + done.number("restored")
-                          + ", change "
-                          + done.number("number")));
+      return output.line(
+          ask(ConfigurationApi.ROLLBACK, new ConfigurationApi.Rollback(key, to, user())),
+          done ->
+              ShownText.of(key)
+                  + " is as after change "
+                  + done.change().restored()
+                  + ", change "
+                  + done.change().number());
     }
   }
 
@@ -236,11 +239,9 @@ public final class ConfigCommand extends CommandGroup {
   static final class Delete extends OfKey {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(
-          agent ->
-              output.line(
-                  agent.delete("/v1/config", "key", key, "by", user()),
-                  _ -> "deleted " + ShownText.of(key)));
+      return output.line(
+          ask(ConfigurationApi.DELETE, new ConfigurationApi.Delete(key, user())),
+          _ -> "deleted " + ShownText.of(key));
     }
   }
 
@@ -250,21 +251,20 @@ public final class ConfigCommand extends CommandGroup {
     return name == null || name.isBlank() || name.equals("?") ? null : name;
   }
 
-  private static String change(JsonObject version) throws IOException {
-    return Long.toString(version.number("number"));
+  private static String number(ChangeInfo change) {
+    return Long.toString(change.number());
   }
 
-  /// To the second.
-  private static String time(JsonObject version) throws IOException {
-    return version.exact("at").replaceFirst("\\.\\d+", "");
+  private static String time(ChangeInfo change) {
+    return change.at().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   /// Without the mark and the line break that an editor adds to a file.
-  private static String value(JsonObject version) throws IOException {
-    if (version.get("value") == null) {
+  private static String value(Listed listed) {
+    byte[] value = listed.version().value();
+    if (value == null) {
       return "-";
     }
-    byte[] value = version.bytes("value", "encoding");
     String text = Json.textOrNull(value);
     return KvCommand.value(
         text == null ? value : TypedText.word(text).getBytes(StandardCharsets.UTF_8));

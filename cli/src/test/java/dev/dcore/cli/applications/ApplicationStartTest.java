@@ -4,30 +4,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.applications.ApplicationStart.Missing;
 import dev.dcore.kernel.applications.ApplicationSpec;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.ApplicationReport;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ApplicationStartTest {
   private static final ApplicationSpec WEB = ApplicationSpec.of("web");
 
-  private static String run(String state, int failures, String note) {
-    return "{\"name\": \"web\", \"state\": \"%s\", \"failures\": %d, \"note\": \"%s\"}"
-        .formatted(state, failures, note);
+  private static ApplicationReport run(String state, int failures, String note) {
+    return new ApplicationReport("web", "1", -1, state, 0, "", failures, note);
   }
 
-  private static Missing missing(ApplicationSpec spec, String... runs) throws IOException {
-    String overview =
-        "{\"members\": [{\"name\": \"n1\", \"applications\": [%s]}]}"
-            .formatted(String.join(",", runs));
-    return ApplicationStart.missing(JsonObject.parse(overview), List.of(spec), 1);
+  private static Missing missing(ApplicationSpec spec, ApplicationReport... runs) {
+    return ApplicationStart.missing(Map.of("n1", List.of(runs)), List.of(spec), 1);
   }
 
   @Test
-  void allRunsAndAllSharesAreWaitedFor() throws Exception {
+  void allRunsAndAllSharesAreWaitedFor() {
     Missing notYet = new Missing("the application web does not run yet", false, false);
-    String running = run("running", 0, "");
+    ApplicationReport running = run("running", 0, "");
     assertEquals(notYet, missing(WEB, run("starting", 0, "")));
     assertEquals(notYet, missing(WEB.onOneNode()));
     assertEquals(notYet, missing(WEB.byKey(2), running));
@@ -36,14 +32,14 @@ class ApplicationStartTest {
   }
 
   @Test
-  void oneThatWaitsForAnotherHasNotFailed() throws Exception {
+  void oneThatWaitsForAnotherHasNotFailed() {
     assertEquals(
         new Missing("the application web does not run on n1: needs db", false, false),
         missing(WEB, run("waiting", 0, "needs db")));
   }
 
   @Test
-  void oneThatKeepsFailingEndsTheWaitUnlessAnotherNodeGetsIt() throws Exception {
+  void oneThatKeepsFailingEndsTheWaitUnlessAnotherNodeGetsIt() {
     String reason = "the application web does not run on n1: no luck";
     assertEquals(new Missing(reason, true, false), missing(WEB, run("waiting", 1, "no luck")));
     assertEquals(new Missing(reason, true, true), missing(WEB, run("waiting", 3, "no luck")));
