@@ -1,3 +1,4 @@
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.NamedMachine;
@@ -70,7 +71,8 @@ final class Batcher {
     private void failed(List<Sent> taken, Throwable failure) {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       String why = String.valueOf(cause.getMessage());
-      if (why.startsWith(RedisMachine.FULL) && taken.size() > 1) {
+      boolean full = ErrorCode.of(cause) == ErrorCode.STORE_FULL;
+      if (full && taken.size() > 1) {
         // Some may take no memory.
         for (Sent each : taken) {
           Reply batch = begin(0);
@@ -81,8 +83,8 @@ final class Batcher {
       }
       boolean unknown = writes && (!(cause instanceof GroupFailed group) || group.indeterminate());
       String error =
-          why.startsWith(RedisMachine.FULL)
-              ? why
+          full
+              ? RedisMachine.FULL
               : unknown
                   ? "UNKNOWN it is not known whether the command was executed: " + why
                   : "TRYAGAIN the command was not executed: " + why;

@@ -1,3 +1,5 @@
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.Companion;
 import java.util.Arrays;
 import dev.dcore.kernel.store.StateHistory;
@@ -20,7 +22,7 @@ final class RedisMachine implements StateMachine {
   /// so that clients that never watch do not pay for it.
   static final byte[] RECORD_REMOVALS = {3};
 
-  /// Begins the refusal of a batch for which there is no memory.
+  /// Redis's error for a batch for which there is no memory.
   static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
 
   /// So much of an answer lets the runs that follow wait for the next batch.
@@ -102,14 +104,19 @@ final class RedisMachine implements StateMachine {
 
   @Override
   public String refusal(byte[] command, StateReader state) {
+    return codedRefusal(command, state).sentence();
+  }
+
+  @Override
+  public Refusal codedRefusal(byte[] command, StateReader state) {
     if (command.length == 0 || Arrays.equals(command, RECORD_REMOVALS)) {
-      return "";
+      return Refusal.NONE;
     }
     Batch batch;
     try {
       batch = Batch.read(command);
     } catch (IllegalArgumentException e) {
-      return e.getMessage();
+      return new Refusal(ErrorCode.INVALID_ARGUMENT, e.getMessage());
     }
     long calls =
         batch.runs().stream()
@@ -119,7 +126,9 @@ final class RedisMachine implements StateMachine {
     long growth = command.length + calls * StoreLimits.KEY_OVERHEAD_BYTES;
     // The rest is for the other users of the store.
     long most = state.heldBytesMax() / 4 * 3;
-    return calls > 0 && state.heldBytes() + growth > most ? FULL : "";
+    return calls > 0 && state.heldBytes() + growth > most
+        ? new Refusal(ErrorCode.STORE_FULL, FULL)
+        : Refusal.NONE;
   }
 
   @Override

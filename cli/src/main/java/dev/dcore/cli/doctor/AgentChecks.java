@@ -11,6 +11,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
 import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
@@ -210,9 +211,8 @@ final class AgentChecks {
       if (!alone) {
         throw e;
       }
-      String reason = String.valueOf(e.getMessage());
-      if (reason.contains("has not begun")) {
-        found.add(Finding.wrong(check, who + ": " + reason));
+      if (e.code() == ErrorCode.UNAVAILABLE) {
+        found.add(Finding.wrong(check, who + ": " + e.getMessage()));
       } else if (!client.get("/v1/coordinator").flag("shared")) {
         found.add(
             Finding.note(

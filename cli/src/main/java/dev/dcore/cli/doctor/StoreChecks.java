@@ -31,11 +31,9 @@ final class StoreChecks {
     String stopped = group.textOrNull("stopped");
     String notes = group.textOrNull("notes");
     if (stopped != null) {
-      // Other reasons end with what to do.
       String mended =
-          stopped.contains("damaged") || stopped.contains("missing")
-              ? "; repair it with `dcore backup FILE`, `dcore down` and `dcore restore FILE`"
-              : "";
+          "; if it has lost files, repair it with `dcore backup FILE`, `dcore down` and `dcore"
+              + " restore FILE`";
       found.add(
           Finding.wrong(check, who + " has stopped its replica of the store: " + stopped + mended));
     } else if (group.textOrNull("failing") != null) {

@@ -9,8 +9,6 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.kernel.errors.Coded;
-import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
@@ -216,18 +214,13 @@ public final class KvCommand extends CommandGroup {
       try {
         return agents.callKeys(KvApi.DELETE_ALL, new KvApi.DeleteAll(bytes(prefix)));
       } catch (CommandFailed e) {
-        if (before == 0 || isIndeterminate(e.getCause())) {
+        if (before == 0 || e.code().indeterminate()) {
           throw e;
         }
         String why =
             AgentOptions.NOT_KNOWN + before + " keys were deleted, and then: " + e.getMessage();
-        throw new CommandFailed(why, new DcoreException(ErrorCode.INDETERMINATE, why, e));
+        throw new CommandFailed(ErrorCode.INDETERMINATE, why, e);
       }
-    }
-
-    private static boolean isIndeterminate(@Nullable Throwable failure) {
-      return failure instanceof AdminClient.Unanswered
-          || (failure instanceof Coded coded && coded.code().indeterminate());
     }
 
     /// An agent deletes some at a time, so that no request takes long.

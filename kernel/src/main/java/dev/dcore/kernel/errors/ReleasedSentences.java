@@ -20,6 +20,7 @@ final class ReleasedSentences {
           entry("a command to a queue cannot be read", ErrorCode.UNSUPPORTED),
           entry("the store is full", ErrorCode.STORE_FULL),
           entry("the store has no room for more", ErrorCode.STORE_FULL),
+          entry("the replicated store has not begun", ErrorCode.UNAVAILABLE),
           entry("a new voter did not catch up", ErrorCode.TIMEOUT));
 
   private ReleasedSentences() {}

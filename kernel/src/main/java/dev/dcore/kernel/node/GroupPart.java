@@ -270,7 +270,9 @@ final class GroupPart implements Part, GroupReplica.Outputs {
 
   void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
     if (replica == null) {
-      ErrorCode code = isAwaited() ? ErrorCode.UNAVAILABLE : ErrorCode.FAILED_PRECONDITION;
+      // A client's call goes on to another node, whose replica may have bootstrapped.
+      boolean nowhere = isAwaited() && !(request instanceof GroupRequest.Call);
+      ErrorCode code = nowhere ? ErrorCode.UNAVAILABLE : ErrorCode.FAILED_PRECONDITION;
       answer.accept(new GroupAnswer.Replied(new ClientReply.NotLeader(code, absent(), server)));
     } else {
       replica.request(now(), request, answer);
@@ -366,7 +368,8 @@ final class GroupPart implements Part, GroupReplica.Outputs {
       replica.drop(caller, DroppedMessages.Reason.OTHER_GROUP);
     }
     if (ofAnother || own()) {
-      reply(to, number, new ClientReply.NotLeader(ofAnother ? OF_ANOTHER : absent(), NodeId.NONE));
+      String why = ofAnother ? OF_ANOTHER : absent();
+      reply(to, number, new ClientReply.NotLeader(ErrorCode.FAILED_PRECONDITION, why, NodeId.NONE));
       return;
     }
     steps.effect(call.what(), "GroupReplica.request");

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.AddressCodec;
 import dev.dcore.kernel.transport.EnumCodes;
@@ -90,7 +91,7 @@ public final class ClientMessages {
                   .text(1, ClientReply::reason)
                   .id(2, ClientReply.NotLeader::leader)
                   .number(3, reply -> reply.refusal().number())
-                  .build(in -> new ClientReply.NotLeader(reason(in), in.id(2))))
+                  .build(ClientMessages::notLeader))
           .add(
               4,
               ClientReply.Stopped.class,
@@ -135,6 +136,12 @@ public final class ClientMessages {
           .build();
 
   private ClientMessages() {}
+
+  /// Release 0.2 never means that no other node would take the call, whatever its sentence.
+  private static ClientReply.NotLeader notLeader(RecordCodec.Values in) {
+    ErrorCode code = ErrorCode.numbered(in.number(3)).orElse(ErrorCode.FAILED_PRECONDITION);
+    return new ClientReply.NotLeader(code, in.text(1), in.id(2));
+  }
 
   /// A refusal has its sentence in field 1 and its code, which release 0.2 omits, in field 3.
   private static String reason(RecordCodec.Values in) {

@@ -3,6 +3,7 @@ package dev.dcore.kernel.errors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -68,6 +69,20 @@ class RefusalTest {
     assertEquals(ErrorCode.UNSUPPORTED, fromReleased("a command cannot be read: type 77"));
     assertEquals(ErrorCode.TIMEOUT, fromReleased("a new voter did not catch up: repeat this"));
     assertEquals(ErrorCode.FAILED_PRECONDITION, fromReleased("anything else"));
+  }
+
+  /// With [ErrorCode#UNAVAILABLE] a client would give up, although another node may lead.
+  @Test
+  void aReleasedNodeWithoutAStoreSendsTheClientOn() throws MalformedFrame {
+    record NotLeader(String reason, NodeId leader) {}
+    record Reply(long call, byte[] reply) {}
+    NotLeader sent = new NotLeader("the replicated store has not begun: it waits", NodeId.NONE);
+    byte[] typed =
+        Bytes.joined(new byte[] {3}, RecordCodec.plain("", NotLeader.class).encode(sent));
+    byte[] bytes = RecordCodec.plain("", Reply.class).encode(new Reply(1, typed));
+
+    ClientReply reply = ((ClientMessage.Reply) ClientMessages.TABLE.decode(121, bytes)).reply();
+    assertEquals(new Refusal(ErrorCode.FAILED_PRECONDITION, sent.reason()), reply.refusal());
   }
 
   @Test
