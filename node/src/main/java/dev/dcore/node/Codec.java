@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.CompressingCodec;
 import dev.dcore.node.context.JsonRecords;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

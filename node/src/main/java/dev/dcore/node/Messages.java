@@ -117,13 +117,13 @@ public final class Messages {
     return bus.stream(member, name, message, answer, timeout);
   }
 
-  /// Requests that are sent again when they failed, and that spare members which do not answer.
-  /// Make one for each kind of request and keep it.
+  /// Requests with retries, a rate limit and a circuit breaker. Make one for each kind of request
+  /// and keep it.
   public GuardedRequests guarded(RequestPolicy policy) {
     return new GuardedRequests(bus, policy);
   }
 
-  /// Asks all members that live and have these tags, each as by [#request].
+  /// Asks all living members that have these tags, each as by [#request].
   ///
   /// @return what each of them answers, or why it does not, by its name
   public <A> Map<String, CompletableFuture<A>> query(
@@ -148,7 +148,7 @@ public final class Messages {
     return new DeadLetters(bus);
   }
 
-  /// A topic: what is published there goes to all subscribers on all members that live.
+  /// A topic: what is published there goes to all subscribers on all living members.
   public <T> Topic<T> topic(String name, Class<T> type) {
     Letter.requireName(name);
     return new Topic<>(bus, name, type);

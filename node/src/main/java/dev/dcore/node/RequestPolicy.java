@@ -4,9 +4,10 @@ import java.time.Duration;
 
 /// Settings of [GuardedRequests].
 ///
-/// @param attempts for each request, the first included. All requests together repeat one in ten at
-///   most, so that repetitions do not add to an overload
-/// @param repeatable whether a request may be sent again although it may have been handled
+/// @param attempts for each request, the first included. At most one request in ten is retried, so
+///   that retries do not add to an overload
+/// @param repeatable whether requests are idempotent, and so are retried although they may have
+///   been handled
 /// @param perSecond requests to one member; further ones fail at once
 /// @param failuresMax in a row, after which requests to a member fail at once
 /// @param rest for which they do so, before one is let through to try
@@ -27,7 +28,7 @@ public record RequestPolicy(
     return new RequestPolicy(number, repeatable, perSecond, failuresMax, rest);
   }
 
-  /// For requests that may be handled twice.
+  /// For idempotent requests, which may be handled twice.
   public RequestPolicy whenRepeatable() {
     return new RequestPolicy(attempts, true, perSecond, failuresMax, rest);
   }

@@ -19,7 +19,7 @@ public final class Topic<T> {
     this.type = type;
   }
 
-  /// Sends it to all subscribers on all members that live.
+  /// Sends it to all subscribers on all living members.
   ///
   /// @return the number of members that it is on its way to
   public CompletableFuture<Integer> publish(T message) {

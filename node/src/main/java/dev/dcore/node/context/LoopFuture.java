@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// since the loop runs no code of users.
 public final class LoopFuture<A> extends CompletableFuture<A> {
   /// Without an end: a timer for each request would cost as much as its answer.
-  private static final long FOR_EVER = Long.MAX_VALUE;
+  private static final long FOREVER = Long.MAX_VALUE;
 
   @FunctionalInterface
   public interface Reader<F, A> {
@@ -84,7 +84,7 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
     }
     long began = scheduler.nanoTime();
     while (delivery == null && !isDone() && !Thread.currentThread().isInterrupted()) {
-      if (nanos == FOR_EVER) {
+      if (nanos == FOREVER) {
         LockSupport.park(this);
       } else if (scheduler.nanoTime() - began < nanos) {
         LockSupport.parkNanos(this, nanos - (scheduler.nanoTime() - began));
@@ -106,13 +106,13 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
 
   @Override
   public A join() {
-    hold(FOR_EVER);
+    hold(FOREVER);
     return super.join();
   }
 
   @Override
   public A get() throws InterruptedException, ExecutionException {
-    hold(FOR_EVER);
+    hold(FOREVER);
     return super.get();
   }
 

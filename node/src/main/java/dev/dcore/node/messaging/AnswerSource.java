@@ -21,7 +21,7 @@ final class AnswerSource {
   /// Room for an element in a message that brings it.
   private static final int ANSWER_BYTES_MAX = Letter.BODY_BYTES_MAX - (1 << 10);
 
-  /// Of an element beside its body, on the way and in memory.
+  /// What an element costs in addition to its body, on the wire and in memory.
   private static final int OVERHEAD_BYTES = 16;
 
   private final Scheduler scheduler;

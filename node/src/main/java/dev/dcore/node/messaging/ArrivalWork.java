@@ -46,7 +46,7 @@ final class ArrivalWork implements Runnable {
   /// write of the node.
   private static final int WRITTEN_BYTES_MAX = 128 << 10;
 
-  /// Of a key beside its text and its value.
+  /// What a key costs in addition to its text and its value.
   private static final int KEY_BYTES = 32;
 
   private final MessageBus bus;
@@ -85,7 +85,7 @@ final class ArrivalWork implements Runnable {
     }
   }
 
-  /// What is not handled comes again, so that the sender does not wait for ever.
+  /// What is not handled comes again, so that the sender does not wait forever.
   private void giveBack(String reason) {
     Backoff backoff = bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (int i = 0; i < GIVEN_BACK_MAX && !bus.isDown(); i++) {

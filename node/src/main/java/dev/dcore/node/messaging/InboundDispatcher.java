@@ -242,13 +242,13 @@ public final class InboundDispatcher implements Messenger.Application {
     return new Outcome.Rejected(ErrorCode.UNSUPPORTED, "it has no handler for \"" + name + "\"");
   }
 
-  /// Lets the sender go on. Called for one letter of a lane at a time.
+  /// Opens the sender's window. Called for one letter of a lane at a time.
   private void onHandled(NodeId from, Letter letter) {
     Messenger.Lane lane = new Messenger.Lane(from, letter.topic());
-    long told = handled.getOrDefault(lane, 0L);
-    boolean restarted = letter.position() < told;
+    long reported = handled.getOrDefault(lane, 0L);
+    boolean restarted = letter.position() < reported;
     boolean asked = letter.name().equals(Messenger.SETTLE);
-    if (asked || restarted || letter.position() - told >= Messenger.HANDLED_COST) {
+    if (asked || restarted || letter.position() - reported >= Messenger.HANDLED_COST) {
       handled.put(lane, letter.position());
       boolean _ = bus.context().tell(new Messenger.Handled(lane, letter.position()), _ -> {});
     }

@@ -83,7 +83,7 @@ public final class MessageBus {
     return inbound;
   }
 
-  /// Other members are alive than before.
+  /// The set of living members has changed.
   void onMembers() {
     sendQueue.onMembers();
   }

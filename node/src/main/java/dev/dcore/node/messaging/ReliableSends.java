@@ -18,16 +18,16 @@ final class ReliableSends {
   /// Of messages that go together, so that one write of the node has room for them.
   private static final int BYTES_MAX = 64 << 10;
 
-  /// Of a message beside its body.
+  /// What a message costs in addition to its body.
   private static final int MESSAGE_BYTES = 128;
 
-  private static final class Together {
+  private static final class Batch {
     final long timeoutNanos;
     final List<Item> items = new ArrayList<>();
     final List<CompletableFuture<Long>> numbers = new ArrayList<>();
     int bytes;
 
-    Together(long timeoutNanos) {
+    Batch(long timeoutNanos) {
       this.timeoutNanos = timeoutNanos;
     }
   }
@@ -36,7 +36,7 @@ final class ReliableSends {
   private final String channel;
 
   /// By member, until the loop takes them.
-  private final Map<String, Together> waiting = new HashMap<>();
+  private final Map<String, Batch> waiting = new HashMap<>();
 
   ReliableSends(MessageBus bus, String channel) {
     this.bus = bus;
@@ -46,30 +46,26 @@ final class ReliableSends {
   /// @return the message's number, as soon as the message cannot be lost any more
   synchronized CompletableFuture<Long> send(String member, long timeoutNanos, Item message) {
     int bytes = MESSAGE_BYTES + message.body().length;
-    Together together = waiting.get(member);
+    Batch batch = waiting.get(member);
     boolean first =
-        together == null
-            || together.timeoutNanos != timeoutNanos
-            || together.bytes + bytes > BYTES_MAX;
-    if (together == null || first) {
-      together = new Together(timeoutNanos);
+        batch == null || batch.timeoutNanos != timeoutNanos || batch.bytes + bytes > BYTES_MAX;
+    if (batch == null || first) {
+      batch = new Batch(timeoutNanos);
     }
     CompletableFuture<Long> number = new CompletableFuture<>();
-    together.items.add(message);
-    together.numbers.add(number);
-    together.bytes += bytes;
+    batch.items.add(message);
+    batch.numbers.add(number);
+    batch.bytes += bytes;
     if (first) {
-      waiting.put(member, together);
-      callLoop(member, together);
+      waiting.put(member, batch);
+      callLoop(member, batch);
     }
     return number;
   }
 
-  private void callLoop(String member, Together together) {
+  private void callLoop(String member, Batch batch) {
     var _ =
-        bus.write(
-                new Courier.Send(
-                    channel, member, together.timeoutNanos, () -> take(member, together)))
+        bus.write(new Courier.Send(channel, member, batch.timeoutNanos, () -> take(member, batch)))
             .whenComplete(
                 (sent, failure) -> {
                   Throwable refusal =
@@ -79,9 +75,9 @@ final class ReliableSends {
                               ? null
                               : new MessageFailed(sent.code(), sent.refusal());
                   long first = refusal == null ? sent.number() : 0;
-                  int count = take(member, together).size();
+                  int count = take(member, batch).size();
                   for (int i = 0; i < count; i++) {
-                    complete(together.numbers.get(i), first + i, refusal);
+                    complete(batch.numbers.get(i), first + i, refusal);
                   }
                 });
   }
@@ -100,8 +96,8 @@ final class ReliableSends {
   }
 
   /// No more are added to them.
-  private synchronized List<Item> take(String member, Together together) {
-    waiting.remove(member, together);
-    return together.items;
+  private synchronized List<Item> take(String member, Batch batch) {
+    waiting.remove(member, batch);
+    return batch.items;
   }
 }

@@ -65,10 +65,10 @@ final class SendCycles {
   /// @return for the handler
   synchronized <A> CompletableFuture<A> watch(
       NodeId sender, String to, CompletableFuture<A> done, CompletableFuture<A> queued) {
-    CompletableFuture<A> told = done.copy();
+    CompletableFuture<A> released = done.copy();
     Runnable release =
         () -> {
-          var _ = queued.thenAcceptAsync(told::complete, bus.scheduler());
+          var _ = queued.thenAcceptAsync(released::complete, bus.scheduler());
         };
     Waits waits = mailboxes.computeIfAbsent(sender.toString(), this::begin);
     if (waits.blocked.isDone()) {
@@ -78,7 +78,7 @@ final class SendCycles {
     } else {
       release.run();
     }
-    return told;
+    return released;
   }
 
   private synchronized void forget(Waits waits, Send send) {

@@ -30,7 +30,7 @@ final class SendQueue {
 
   private static final long BYTES_MAX = 64L << 20;
 
-  /// Of a message beside its body.
+  /// What a message costs in addition to its body.
   private static final int MESSAGE_BYTES = 1 << 10;
 
   private static final Duration BACKOFF_FIRST = Duration.ofMillis(5);
@@ -148,7 +148,7 @@ final class SendQueue {
     return taken.messages;
   }
 
-  /// Other members live than before.
+  /// The set of living members has changed.
   void onMembers() {
     known.clear();
   }

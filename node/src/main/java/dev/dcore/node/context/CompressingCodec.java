@@ -1,5 +1,6 @@
-package dev.dcore.node;
+package dev.dcore.node.context;
 
+import dev.dcore.node.Codec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Compresses large messages by gzip, whose first bytes begin neither JSON nor Protocol Buffers: so
 /// each message says itself whether it is compressed.
-record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
+public record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
   private static final byte[] MAGIC = {0x1F, (byte) 0x8B};
 
   /// A few bytes may stand for gigabytes.
