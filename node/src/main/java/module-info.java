@@ -41,9 +41,7 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.topics to
       dev.dcore.cli;
-  exports dev.dcore.node.topics.remote to
-      dev.dcore.cli;
-  exports dev.dcore.node.work to
+  exports dev.dcore.node.queue to
       dev.dcore.cli;
   exports dev.dcore.node.members to
       dev.dcore.cli;

@@ -15,10 +15,12 @@ import dev.dcore.node.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.queue.QueueFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
 import dev.dcore.node.remote.RemoteFeature;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.topics.TopicsFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import dev.dcore.node.tracing.TracingFeature;
 import java.util.ArrayList;
@@ -37,6 +39,8 @@ final class Features implements Feature {
   final ChaosFeature chaos;
   final TracingFeature tracing;
   final ReconciliationFeature reconciliation;
+  final QueueFeature queues;
+  final TopicsFeature topics;
   final CoordinationFeature coordination;
   final ConfigurationFeature configuration;
   final CatalogueFeature catalogue;
@@ -63,6 +67,8 @@ final class Features implements Feature {
     add(new DiagnosticsFeature(context));
     tracing = add(new TracingFeature(context, store, messaging.messages(), times));
     reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
+    queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
+    topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
     coordination =
         add(
             new CoordinationFeature(

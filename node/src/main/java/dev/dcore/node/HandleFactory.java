@@ -10,20 +10,20 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.messaging.RequestPort;
+import dev.dcore.node.queue.Queues;
 import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
+import dev.dcore.node.store.StorePort;
+import dev.dcore.node.topics.Topics;
 import java.util.List;
 
 /// Calls the hidden constructors of this package. [Handles] loads it by name.
 final class HandleFactory extends Handles {
-  @Override
-  public GroupFailed groupFailed(String sentence, boolean indeterminate) {
-    return new GroupFailed(sentence, indeterminate);
-  }
 
   @Override
   public KeyValues keyValues(KvStore store, Scheduler scheduler) {
@@ -84,5 +84,25 @@ final class HandleFactory extends Handles {
   public Applications applications(
       Scheduler scheduler, ApplicationRuns runs, ResourcesFeature resources) {
     return new Applications(scheduler, runs, resources);
+  }
+
+  @Override
+  public <T> JobQueue<T> queue(Queues queues, String name, Class<T> type, Payloads payloads) {
+    return new JobQueue<>(queues, name, type, payloads);
+  }
+
+  @Override
+  public <T> KeptTopic<T> topic(Topics topics, String name, Class<T> type, Payloads payloads) {
+    return new KeptTopic<>(topics, name, type, payloads);
+  }
+
+  @Override
+  public Requests requests(RequestPort members, RequestPort resources, Payloads payloads) {
+    return new Requests(members, resources, payloads);
+  }
+
+  @Override
+  public ReplicatedMachine stateMachine(StorePort store, String name) {
+    return new ReplicatedMachine(store, name);
   }
 }

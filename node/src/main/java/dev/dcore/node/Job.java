@@ -1,24 +1,25 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.node.queue.TakenJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// A job that a worker has taken from a [JobQueue], for a time. Thread-safe. The futures are as
-/// those of the queue.
+/// A job that a worker has taken from a [JobQueue], until its visibility timeout expires.
+/// Thread-safe; futures fail as those of the queue.
 public final class Job<T> {
   private final JobQueue<T> queue;
-  private final QueuedJob job;
+  private final TakenJob job;
 
-  Job(JobQueue<T> queue, QueuedJob job) {
+  Job(JobQueue<T> queue, TakenJob job) {
     this.queue = queue;
     this.job = job;
   }
 
   /// The job's number, which no other job of the store has.
   public long number() {
-    return job.number();
+    return job.receipt().job();
   }
 
   /// The id that it was put with, or empty.
@@ -28,23 +29,23 @@ public final class Job<T> {
 
   /// The number of this attempt, from 1.
   public int attempt() {
-    return job.attempts();
+    return job.attempt();
   }
 
   /// Number of attempts that it has in all.
   public int attempts() {
-    return job.attemptsMax();
+    return job.attempts();
   }
 
   /// Names this attempt, so that another program can end it ([JobQueue#ack]).
   public String receipt() {
-    return job.number() + "-" + job.taken();
+    return job.receipt().toString();
   }
 
   /// A number that is higher each time that a worker takes a job, so that what the job writes to
   /// can refuse a worker that has lost the job and does not know it yet.
   public long fencingToken() {
-    return job.taken();
+    return job.receipt().taken();
   }
 
   /// As it was put.
@@ -59,8 +60,8 @@ public final class Job<T> {
 
   /// Says that the job is done: no worker gets it again.
   ///
-  /// @return false when it is not this worker's any more: its time was over and another worker took
-  ///   it, or it is gone
+  /// @return false when it is not this worker's any more: its visibility timeout expired and
+  ///   another worker took it, or it is gone
   public CompletableFuture<Boolean> ack() {
     return queue.ack(receipt());
   }
@@ -94,9 +95,22 @@ public final class Job<T> {
     return queue.extend(receipt(), time);
   }
 
+  JobQueue<T> queue() {
+    return queue;
+  }
+
+  /// The command of [#ack], for a transaction.
+  QueueCommand.Ack ackCommand() {
+    return new QueueCommand.Ack(queue.name(), number(), fencingToken());
+  }
+
+  /// Called before a transaction acknowledges the job, so that its handler is not interrupted.
+  void ending() {
+    queue.ending(job.receipt());
+  }
+
   @Override
   public String toString() {
-    return "job %s of the queue \"%s\" (attempt %s of %s)"
-        .formatted(receipt(), queue.name(), attempt(), attempts());
+    return job.in(queue.name());
   }
 }

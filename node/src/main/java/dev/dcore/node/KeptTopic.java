@@ -1,155 +1,91 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.store.NamedMachines;
-import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.topic.TopicAnswer;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
-import dev.dcore.kernel.topic.TopicMessages;
-import dev.dcore.kernel.topic.TopicQuestion;
-import dev.dcore.node.context.Failures;
-import dev.dcore.node.context.Names;
-import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.topics.TopicFollower;
+import dev.dcore.node.topics.TopicFollower.Reading;
+import dev.dcore.node.topics.TopicPort.Cursor;
+import dev.dcore.node.topics.TopicPort.Page;
+import dev.dcore.node.topics.TopicPort.Progress;
+import dev.dcore.node.topics.TopicPublisher;
+import dev.dcore.node.topics.Topics;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.TimeUnit;
 
-/// A topic in the replicated store that keeps its messages: subscribers go on where they stopped,
-/// on any node, also after crashes. Thread-safe.
+/// A durable topic: it retains its messages in the replicated store, and subscribers resume where
+/// they stopped, in any program, also after crashes. Thread-safe.
 ///
 /// ```java
 /// record Price(String item, int cents) {}
-/// KeptTopic<Price> prices = node.topic("prices", Price.class);
+/// KeptTopic<Price> prices = dcore.durableTopic("prices", Price.class);
 /// prices.publish(new Price("tea", 350)).join();
 /// prices.subscribe("reports", (price, message) -> report(price));
 /// ```
 ///
-/// Futures fail as those of a [Group]. A subscriber's name that is not legal is an
-/// `IllegalArgumentException`, as is the topic's for [#subscribe].
+/// Futures fail with [GroupFailed], or with `IllegalStateException` when the node or client is
+/// closed. A subscriber's name that is not legal is an `IllegalArgumentException`, as is the
+/// topic's for [#subscribe].
 public final class KeptTopic<T> {
-  private final MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> calls;
-  private final Messages messages;
+  private final Topics topics;
   private final String name;
   private final Class<T> type;
+  private final Payloads payloads;
   private final TopicPublisher publisher;
 
-  KeptTopic(
-      MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> calls,
-      Messages messages,
-      String name,
-      Class<T> type) {
-    this.calls = calls;
-    this.messages = messages;
+  KeptTopic(Topics topics, String name, Class<T> type, Payloads payloads) {
+    this.topics = topics;
     this.name = name;
     this.type = type;
-    this.publisher = new TopicPublisher(calls, name);
+    this.payloads = payloads;
+    this.publisher = topics.publisher(name);
   }
 
-  /// Topics of this store.
-  static MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> calls(Group group) {
-    return new MachineCalls<>(
-        group,
-        TopicMachine.NAME,
-        TopicMessages.COMMANDS,
-        TopicMessages.QUESTIONS,
-        TopicMessages.ANSWERS);
-  }
-
-  /// Submits a command, and upgrades the store's topics first if it needs that.
-  static <A extends TopicAnswer> CompletableFuture<A> submit(
-      MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> calls,
-      TopicCommand command,
-      Class<A> type) {
-    return calls
-        .submit(command, type)
-        .exceptionallyCompose(
-            failure ->
-                TopicMachine.NEEDS_UPGRADE.equals(Failures.causeOf(failure).getMessage())
-                    ? calls
-                        .group()
-                        .submit(NamedMachines.request(TopicMachine.NAME, TopicMachine.upgrade()))
-                        .thenCompose(_ -> calls.submit(command, type))
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  /// Adds a message. Those of one publisher are kept in their order; do not wait for each if there
-  /// are many.
+  /// Appends a message, with the time of this program's clock. Those of one `KeptTopic` are stored
+  /// in their order; do not wait for each if there are many.
   ///
   /// @return the message's number; done when a majority has it on its disks
   public CompletableFuture<Long> publish(T message) {
     try {
-      return publisher.publish(
-          messages.encode(Messages.present(message), TopicMachine.BODIES_BYTES_MAX));
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(
-          new GroupFailed("the message cannot be published: " + e.getMessage(), false));
+      return publisher.publish(encode(message));
+    } catch (GroupFailed e) {
+      return CompletableFuture.failedFuture(e);
     }
   }
 
-  /// Calls the handler with each message, one at a time and in order, until this is closed or the
-  /// node stops. A subscriber that is new begins with the oldest message that is kept, and one that
-  /// is known after the last one that it has handled: of which the handler has returned. After a
-  /// crash some come again. When the handler fails it is called again, after a second, then two,
-  /// four and so on.
+  /// Calls the handler with each message, one at a time and in order, until this is closed, or the
+  /// node or client is. A new subscriber begins with the oldest message that is retained, and a
+  /// known one after the last message for which its handler has returned. After a crash some come
+  /// again. When the handler fails it is called again, after a second, then two, four and so on.
   ///
-  /// Programs on other nodes that subscribe under the same name wait, and go on when this one ends.
-  /// A handler is interrupted when its node cannot reach the store, before another may begin.
+  /// Other programs that subscribe under the same name wait, and take over when this one ends. A
+  /// handler is interrupted when this program cannot reach the store, before another may begin.
   ///
   /// After `close()` no call begins. One that runs continues, its progress is saved, and
-  /// [Node#close] waits for it.
+  /// [Dcore#close] waits for it.
   ///
   /// @param subscriber a name, 1 to 200 characters
-  /// @throws IllegalStateException when the node is closed
+  /// @throws IllegalStateException when the node or client is stopping or closed
   public Subscription subscribe(String subscriber, KeptHandler<T> handler) {
-    return subscribe(named(subscriber), Instant.EPOCH, handler);
+    return subscribe(Topics.subscriber(subscriber), Instant.EPOCH, handler);
   }
 
-  /// As [#subscribe(String, KeptHandler)], without a name: nothing remembers how far it is.
+  /// As [#subscribe(String, KeptHandler)], without a name: nothing remembers its progress.
   ///
-  /// @param from time of the first message; [Instant#EPOCH] for all that are kept
+  /// @param from time of the first message; [Instant#EPOCH] for all that are retained
   public Subscription subscribe(Instant from, KeptHandler<T> handler) {
     return subscribe("", from, handler);
   }
 
-  /// As [StoreTopic] has the parameters.
   private Subscription subscribe(String subscriber, Instant from, KeptHandler<T> handler) {
-    var _ = Names.require("a topic's name", name);
-    OrderlyStop stop = calls.group().orderlyStop();
-    TopicFollower<KeptMessage> follower =
-        new TopicFollower<>(
-            new StoreTopic(this, stop, subscriber, from),
-            message -> {
-              try (OrderlyStop.Work _ = stop.track()) {
-                handler.handle(messages.decode(message.bytes(), type), message);
-              }
-            },
-            Job::delayAfter);
-    Subscription step =
-        stop.add(
-            OrderlyStop.Stage.WORK,
-            () -> {
-              follower.close();
-              try {
-                follower.join();
-              } catch (InterruptedException _) {
-                follower.join(); // The handler is interrupted too; then the progress is saved.
-              }
-            });
-    Scheduler.SYSTEM.execute(
-        () -> {
-          try (step) {
-            follower.run();
-          }
-        });
-    return follower::close;
-  }
-
-  TopicReader reader(String subscriber, Duration time, long reader, long next) {
-    return new TopicReader(calls, name, subscriber, time, reader, next);
+    return topics.subscribe(
+            new Reading(name, subscriber, from, TopicFollower.LEASE),
+            message -> handler.handle(payloads.decode(message.bytes(), type), message))
+        ::close;
   }
 
   /// Takes the next messages of a subscriber, for programs that handle them elsewhere.
@@ -159,89 +95,62 @@ public final class KeptTopic<T> {
   ///
   /// @param reader [KeptPage#reader] of the page before, or 0
   /// @param handled number of the last message that was handled, or 0
-  /// @param time after which another reader goes on unless this one asks again
+  /// @param time after which another reader takes over unless this one asks again
   /// @param wait how long to wait when there are none; zero while messages are still handled
   /// @return cancel it to end the wait
   public CompletableFuture<KeptPage> read(
       String subscriber, long reader, long handled, Duration time, Duration wait) {
-    TopicReader its = reader(named(subscriber), time, reader, handled + 1);
-    return read(its, wait, reader == 0, page -> page);
+    return topics.follow(progress(subscriber, reader, handled), time, wait, KeptTopic::page);
   }
 
-  /// @param begins whether only the page tells the caller what its reader is called
-  private static CompletableFuture<KeptPage> read(
-      TopicReader reader, Duration wait, boolean begins, UnaryOperator<KeptPage> told) {
-    CompletableFuture<KeptPage> page = new CompletableFuture<>();
-    Thread waiter =
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                if (!page.complete(told.apply(reader.read(wait))) && begins) {
-                  var _ = reader.end();
-                }
-              } catch (Throwable e) {
-                page.completeExceptionally(Failures.causeOf(e));
-              }
-            });
-    var _ =
-        page.whenComplete(
-            (_, _) -> {
-              if (!waiter.equals(Thread.currentThread())) {
-                waiter.interrupt();
-              }
-            });
-    return page;
-  }
-
-  /// Lets another reader of a subscriber go on at once.
+  /// Lets another reader of a subscriber take over at once.
   ///
   /// @param reader as for [#read]
   /// @param handled likewise
   public CompletableFuture<Void> release(String subscriber, long reader, long handled) {
-    return reader(named(subscriber), Duration.ZERO, reader, handled + 1).end().thenApply(_ -> null);
+    return topics.release(progress(subscriber, reader, handled));
   }
 
   /// Messages from this number on, for no subscriber.
   ///
-  /// @param wait as for the other
+  /// @param wait how long to wait when there are none
   public CompletableFuture<KeptPage> read(long from, Duration wait) {
-    return read(reader("", Duration.ZERO, 0, from), wait, false, page -> page);
-  }
-
-  /// As [#read(long, Duration)], for a caller that must notice when the topic is deleted and made
-  /// anew, since its numbers then begin again.
-  ///
-  /// @return a page whose [KeptPage#reader] is another one for each such topic, and 0 for none
-  public CompletableFuture<KeptPage> readIdentified(long from, Duration wait) {
-    TopicReader its = reader("", Duration.ZERO, 0, from);
-    return read(its, wait, false, page -> new KeptPage(its.born(), page.messages()));
+    return topics.scan(new Cursor(name, Instant.EPOCH, from, 0), wait, KeptTopic::page);
   }
 
   /// The number of the first message that was published at this time or later.
   public CompletableFuture<Long> find(Instant time) {
-    long millis = Math.max(0, time.toEpochMilli());
-    return calls
-        .ask(new TopicQuestion.Find(name, millis), ReadLevel.LINEARIZABLE, TopicAnswer.Found.class)
-        .thenApply(TopicAnswer.Found::number);
+    return topics.calls().find(name, time);
   }
 
-  /// Lets a subscriber go on with the first message that was published at this time or later. It
-  /// begins to exist if there is none of this name. A handler that runs for it is interrupted.
+  /// Has a subscriber continue with the first message that was published at this time or later. It
+  /// is created if there is none of this name. A handler that runs for it is interrupted.
   ///
-  /// @param to [Instant#EPOCH] for the oldest message that is kept
-  public CompletableFuture<Void> move(String subscriber, Instant to) {
+  /// @param to [Instant#EPOCH] for the oldest message that is retained
+  public CompletableFuture<Void> seek(String subscriber, Instant to) {
     return find(to)
         .thenCompose(number -> change(new TopicCommand.Move(name, subscriber, number)))
         .thenApply(_ -> null);
   }
 
-  /// Says how long messages are kept: a week and 16 MiB unless this says otherwise. Older ones are
-  /// removed, also those that a subscriber has not read; it is told ([KeptMessage#lost]).
+  /// The older name of [#seek].
+  public CompletableFuture<Void> move(String subscriber, Instant to) {
+    return seek(subscriber, to);
+  }
+
+  /// Sets how long messages are retained: a week and 16 MiB by default. Older ones are removed,
+  /// also those that a subscriber has not read; it is told ([KeptMessage#lost]).
   ///
   /// @param time 0 leaves it as it is
   /// @param bytes that all messages may take of the store, from 1 MiB on; 0 leaves it as it is
+  public CompletableFuture<Void> retention(Duration time, long bytes) {
+    long nanos = TimeUnit.NANOSECONDS.convert(time);
+    return change(new TopicCommand.Keep(name, nanos, bytes)).thenApply(_ -> null);
+  }
+
+  /// The older name of [#retention].
   public CompletableFuture<Void> keep(Duration time, long bytes) {
-    return change(new TopicCommand.Keep(name, JobQueue.nanos(time), bytes)).thenApply(_ -> null);
+    return retention(time, bytes);
   }
 
   /// Deletes the topic with its messages and subscribers.
@@ -253,21 +162,43 @@ public final class KeptTopic<T> {
 
   /// @return false when there is none of this name
   public CompletableFuture<Boolean> deleteSubscriber(String subscriber) {
-    return change(new TopicCommand.Delete(name, named(subscriber)));
+    return change(new TopicCommand.Delete(name, Topics.subscriber(subscriber)));
   }
 
-  /// An empty name would stand for the topic itself.
-  private static String named(String subscriber) {
-    return Names.require("a subscriber's name", subscriber);
+  String name() {
+    return name;
+  }
+
+  byte[] encode(T message) throws GroupFailed {
+    String refused = "the message cannot be published: ";
+    byte[] body;
+    try {
+      body = payloads.encode(Payloads.present(message));
+    } catch (IOException e) {
+      throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, refused + e.getMessage());
+    }
+    if (body.length > TopicMachine.BODIES_BYTES_MAX) {
+      throw new GroupFailed(
+          ErrorCode.LIMIT_EXCEEDED,
+          refused
+              + "it has "
+              + body.length
+              + " bytes; the limit is "
+              + TopicMachine.BODIES_BYTES_MAX);
+    }
+    return body;
+  }
+
+  private Progress progress(String subscriber, long reader, long handled) {
+    return new Progress(name, Topics.subscriber(subscriber), reader, handled);
+  }
+
+  private static KeptPage page(Page page) {
+    return new KeptPage(page.reader(), page.messages());
   }
 
   private CompletableFuture<Boolean> change(TopicCommand command) {
-    return submit(calls, command, TopicAnswer.Changed.class)
-        .thenCompose(
-            done ->
-                done.more()
-                    ? change(command).thenApply(_ -> true)
-                    : CompletableFuture.completedFuture(done.changed()));
+    return topics.calls().change(command);
   }
 
   @Override

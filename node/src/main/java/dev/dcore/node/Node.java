@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.IdentityDirectory;
@@ -13,23 +14,18 @@ import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.queue.QueueCommand;
-import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
-import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.topic.TopicAnswer;
-import dev.dcore.kernel.topic.TopicCommand;
-import dev.dcore.kernel.topic.TopicQuestion;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.members.Reports;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
@@ -53,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One member of a cluster, inside this program. Thread-safe; a user's code never runs on the
-/// node's loop.
+/// One member of a cluster, inside this program: a [Dcore], and what only a member can do.
+/// Thread-safe; a user's code never runs on the node's loop.
 ///
 /// ```java
 /// try (Node node = Node.builder().name("n1").seeds("127.0.0.1:7102").start()) {
@@ -62,7 +58,7 @@ import org.slf4j.LoggerFactory;
 ///   node.subscribe(change -> System.out.println(change));
 /// }
 /// ```
-public final class Node implements AutoCloseable {
+public final class Node implements Dcore {
   /// Time that [#close] waits for the node to leave. The protocols' own limits are three seconds to
   /// give up a vote, and one to tell the others.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
@@ -78,9 +74,6 @@ public final class Node implements AutoCloseable {
   private final StoreFeature store;
   private final Messages messages;
   private final Chaos chaos;
-  private final MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> queues;
-  private final JobWaiters waiters;
-  private final MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> topics;
   private final WriteTraces writeTraces;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile @Nullable Security security;
@@ -110,9 +103,6 @@ public final class Node implements AutoCloseable {
     this.context = context;
     this.messages = messaging.messages();
     this.store = features.store;
-    this.queues = JobQueue.calls(home()).refusing(QueueCommand.Put.class, store::whyNotShared);
-    this.waiters = new JobWaiters(queues);
-    this.topics = KeptTopic.calls(home()).refusing(TopicCommand.Publish.class, store::whyNotShared);
     this.chaos = new Chaos(features.chaos);
     if (faults != null) {
       faults.killBy(this::halt);
@@ -120,23 +110,6 @@ public final class Node implements AutoCloseable {
     this.writeTraces = new WriteTraces(features.tracing);
     this.cluster =
         new Cluster(context, options.cluster(), features.members, features.reconciliation);
-    Reports reports = features.members.reports();
-    reports.contributeToStore(
-        draft ->
-            ownQueues()
-                .thenAccept(
-                    all ->
-                        draft.queues(
-                            all.queues().size(),
-                            all.queues().stream()
-                                .mapToLong(
-                                    each -> (long) each.waiting() + each.delayed() + each.taken())
-                                .sum())));
-    reports.contributeToStore(
-        draft ->
-            topics
-                .ask(new TopicQuestion.Topics(""), ReadLevel.LOCAL, TopicAnswer.Topics.class)
-                .thenAccept(all -> draft.topics(all.topics().size())));
     Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
   }
 
@@ -144,6 +117,7 @@ public final class Node implements AutoCloseable {
     return new NodeBuilder();
   }
 
+  @Override
   public String name() {
     return name;
   }
@@ -177,12 +151,31 @@ public final class Node implements AutoCloseable {
     return store.group();
   }
 
-  /// The replicated store, with texts and methods that wait; [#group] has it with bytes and
-  /// futures.
-  ///
-  /// @throws IllegalStateException when the node was started without [NodeBuilder#voters]
+  @Override
   public TextKeyValues keyValues() {
     return store.keyValues();
+  }
+
+  @Override
+  public LinearizableStore locks() {
+    return features.coordination.sessions().locks();
+  }
+
+  @Override
+  public Requests requests() {
+    return new Requests(
+        (member, name, body, timeout) ->
+            messages.request(member, name, body, byte[].class, timeout),
+        (resource, name, body, timeout) ->
+            features.resources.request(ResourcesApi.Target.named(resource), name, body, timeout),
+        features.messaging.payloads());
+  }
+
+  /// @throws IllegalStateException when the node has no group
+  @Override
+  public ReplicatedMachine stateMachine(String name) {
+    Group _ = store.replicated();
+    return new ReplicatedMachine(store.port(), name);
   }
 
   /// A state machine that the group has beside its keys and values.
@@ -193,44 +186,43 @@ public final class Node implements AutoCloseable {
     return new NamedMachine(replicated(), name);
   }
 
-  /// A queue of jobs in the replicated store, or in this node's own when it has no group. It begins
-  /// with its first job. Without a group, a node that shares keys with other members at a
-  /// coordinator refuses new jobs, since these would not reach the others.
-  ///
-  /// @param name 1 to 200 characters
-  /// @param type of the jobs; `byte[]` takes and gives bytes as they are
+  /// As [Dcore#queue]: in the replicated store, or in this node's own when it has no group. Without
+  /// a group, a node that shares keys with other members at a coordinator refuses new jobs, since
+  /// these would not reach the others.
+  @Override
   public <T> JobQueue<T> queue(String name, Class<T> type) {
-    return new JobQueue<>(queues, waiters, messages, name, type);
+    return features.queues.queue(name, type);
   }
 
   /// Numbers of jobs in the queues of the same store, by name.
   ///
   /// @param after the name before the first, or empty
   public CompletableFuture<QueueAnswer.Queues> queues(String after) {
-    return queues.askLeader(
-        new QueueQuestion.Queues(after, Integer.MAX_VALUE), QueueAnswer.Queues.class);
+    return features.queues.counts(after);
   }
 
   /// As [#queues], of all queues and as this node's replica knows them.
   public CompletableFuture<QueueAnswer.Queues> ownQueues() {
-    return JobQueue.counts(queues, List.of());
+    return features.queues.localCounts();
   }
 
-  /// A topic that keeps its messages, in the same store as [#queue]. It begins with its first
-  /// message or subscriber. [Messages#topic] has those that keep nothing.
-  ///
-  /// @param name 1 to 200 characters
-  /// @param type of the messages; `byte[]` takes and gives bytes as they are
+  /// As [Dcore#durableTopic], in the same store as [#queue]. [Messages#topic] has topics that
+  /// retain nothing.
+  @Override
+  public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
+    return features.topics.topic(name, type);
+  }
+
+  /// The older name of [#durableTopic].
   public <T> KeptTopic<T> topic(String name, Class<T> type) {
-    return new KeptTopic<>(topics, messages, name, type);
+    return durableTopic(name, type);
   }
 
   /// The topics of the same store and their subscribers, by name.
   ///
   /// @param after the name before the first, or empty
   public CompletableFuture<TopicAnswer.Topics> topics(String after) {
-    return topics.ask(
-        new TopicQuestion.Topics(after), ReadLevel.LINEARIZABLE, TopicAnswer.Topics.class);
+    return features.topics.list(after);
   }
 
   /// Locks, elections and the like by a coordinator, or by [Coordinators#gossip] the members. The
@@ -242,10 +234,7 @@ public final class Node implements AutoCloseable {
     return features.coordination.open(coordinator);
   }
 
-  /// The configuration that all members share. The same object each time; it costs nothing before
-  /// the first call.
-  ///
-  /// @throws IllegalStateException when the members share no store, and when the node is stopped
+  @Override
   public Configuration configuration() {
     return features.configuration.configuration();
   }
@@ -303,8 +292,14 @@ public final class Node implements AutoCloseable {
   /// its own, each knows only the services that were registered with it.
   ///
   /// @throws KvStoreFailed in one sentence, when the catalogue cannot be read
-  public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
+  @Override
+  public Catalogue services() throws KvStoreFailed, InterruptedException {
     return features.catalogue.catalogue();
+  }
+
+  /// The older name of [#services].
+  public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
+    return services();
   }
 
   /// Where queues and topics are.
@@ -412,6 +407,7 @@ public final class Node implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node lives but does not answer, or takes no more
   ///   requests ([TooManyRequests]): an old list would look like a new one
+  @Override
   public List<Member> members() {
     return context.members();
   }

@@ -1,7 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.node.context.Scheduler;
-import dev.dcore.node.work.GuardedProcess;
+import dev.dcore.node.process.GuardedProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;

@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,129 +43,6 @@ class KeptTopicTest {
     T next = seen.poll(30, TimeUnit.SECONDS);
     assertTrue(next != null, "nothing came");
     return next;
-  }
-
-  @Test
-  void subscriberGoesOnAtAnotherNodeWhereItStopped() throws Exception {
-    List<CompletableFuture<Long>> kept = new ArrayList<>();
-    KeptTopic<Price> published = cluster.node(1).topic("prices", Price.class);
-    for (int i = 1; i <= 3_000; i++) {
-      kept.add(published.publish(new Price("tea", i)));
-    }
-    for (int i = 1; i <= 3_000; i++) {
-      assertEquals(i, kept.get(i - 1).get(30, TimeUnit.SECONDS));
-    }
-    BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
-    KeptHandler<Price> handler = (price, _) -> seen.add(price.cents());
-    try (Subscription _ = cluster.node(2).topic("prices", Price.class).subscribe("r", handler)) {
-      for (int i = 1; i <= 3_000; i++) {
-        assertEquals(i, next(seen));
-      }
-      var _ = published.publish(new Price("tea", 3_001)).get();
-      assertEquals(3_001, next(seen));
-    }
-
-    try (Subscription _ = cluster.node(3).topic("prices", Price.class).subscribe("r", handler)) {
-      var _ = published.publish(new Price("tea", 3_002)).get();
-      assertEquals(3_002, next(seen));
-      published.move("r", Instant.EPOCH).get();
-      for (int i = 1; i <= 3_002; i++) {
-        assertEquals(i, next(seen));
-      }
-    }
-  }
-
-  @Test
-  void whatHangsOnOneMessageMayWaitForTheNext() throws Exception {
-    KeptTopic<String> topic = cluster.node(1).topic("chained", String.class);
-    var _ = topic.publish("goes alone");
-    CompletableFuture<Long> second = topic.publish("goes with the next");
-    CompletableFuture<Long> third = topic.publish("c");
-
-    assertEquals(3, second.thenApply(_ -> third.join()).get(30, TimeUnit.SECONDS));
-  }
-
-  @Test
-  void oneReaderOfASubscriberGetsEachMessageUntilItSucceeds() throws Exception {
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    AtomicBoolean failed = new AtomicBoolean();
-    List<Subscription> readers = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
-      KeptTopic<String> topic = cluster.node(i).topic("shared", String.class);
-      readers.add(
-          topic.subscribe(
-              "s",
-              (text, _) -> {
-                seen.add(text);
-                if (text.equals("2") && !failed.getAndSet(true)) {
-                  throw new IOException("the first time fails");
-                }
-              }));
-    }
-    KeptTopic<String> topic = cluster.node(1).topic("shared", String.class);
-    for (String text : List.of("1", "2", "3")) {
-      var _ = topic.publish(text).get();
-    }
-    for (String text : List.of("1", "2", "2", "3")) {
-      assertEquals(text, next(seen));
-    }
-    readers.forEach(Subscription::close);
-  }
-
-  @Test
-  void readerWithoutANameBeginsAtATimeAndIsToldWhatIsGone() throws Exception {
-    KeptTopic<byte[]> topic = cluster.node(1).topic("large", byte[].class);
-    topic.keep(LONG, 1 << 20).get();
-    byte[] large = new byte[400 << 10];
-    var _ = topic.publish(large).get();
-    Instant later = Instant.now().plusMillis(1);
-    while (!Instant.now().isAfter(later)) {
-      Thread.onSpinWait();
-    }
-    var _ = topic.publish(new byte[] {2}).get();
-    BlockingQueue<KeptMessage> seen = new LinkedBlockingQueue<>();
-    try (Subscription _ = topic.subscribe(later, (_, message) -> seen.add(message))) {
-      assertEquals(2, next(seen).number());
-    }
-    KeptPage first = topic.read("slow", 0, 0, LONG, LONG).get();
-    assertEquals(2, first.messages().size());
-    for (int i = 0; i < 3; i++) {
-      var _ = topic.publish(large).get();
-    }
-    KeptPage second = topic.read("slow", first.reader(), 1, LONG, LONG).get();
-
-    KeptMessage next = second.messages().getFirst();
-    assertEquals(4, next.number());
-    assertEquals(2, next.lost());
-  }
-
-  @Test
-  void readerWithoutANameReadsATopicThatWasMadeAgainFromItsBeginning() throws Exception {
-    KeptTopic<String> topic = cluster.node(1).topic("again", String.class);
-    var _ = topic.publish("a").get();
-    var _ = topic.publish("b").get();
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    KeptHandler<String> handler =
-        (text, _) -> {
-          if (text.equals("b")) {
-            topic.delete().join();
-            for (String each : List.of("c", "d", "e")) {
-              topic.publish(each).join();
-            }
-          }
-          seen.add(text);
-        };
-    try (Subscription _ = topic.subscribe(Instant.EPOCH, handler)) {
-      for (String text : List.of("a", "b", "c", "d", "e")) {
-        assertEquals(text, next(seen));
-      }
-    }
-  }
-
-  @Test
-  void topicWithAnIllegalNameIsRefusedAtOnce() {
-    KeptTopic<String> topic = cluster.node(1).topic("", String.class);
-    assertThrows(IllegalArgumentException.class, () -> topic.subscribe("r", (_, _) -> {}));
   }
 
   @Test
@@ -254,14 +127,5 @@ class KeptTopicTest {
       KeptPage rest = node.topic("t", String.class).read("s", 0, 0, LONG, Duration.ZERO).get();
       assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
-  }
-
-  @Test
-  void waitThatIsCancelledTakesNoSubscriber() throws Exception {
-    KeptTopic<String> topic = cluster.node(1).topic("cancelled", String.class);
-    long first = topic.read("s", 0, 0, LONG, LONG).get().reader();
-    assertTrue(topic.read("s", 0, 0, LONG, LONG).cancel(true));
-    topic.release("s", first, 0).get();
-    assertTrue(topic.read("s", 0, 0, LONG, LONG.dividedBy(2)).get().reader() > first);
   }
 }

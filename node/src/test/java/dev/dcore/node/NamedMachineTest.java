@@ -105,7 +105,7 @@ class NamedMachineTest {
   }
 
   /// Its companion tells how long the question is, and what the state has.
-  private static final class Asked extends Words {
+  static final class Asked extends Words {
     @Override
     public Companion companion() {
       return new WakingCompanion() {

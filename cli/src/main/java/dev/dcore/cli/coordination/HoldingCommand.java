@@ -12,7 +12,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.work.GuardedProcess;
+import dev.dcore.node.process.GuardedProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package dev.dcore.cli.messages;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.api.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,17 +27,6 @@ public final class MessageText {
   }
 
   /// For people.
-  ///
-  /// @param field which holds the message, and `encoding` how
-  public static String of(JsonObject answer, String field) throws IOException {
-    if (!isText(answer)) {
-      return answer.exact(field) + " (base64)";
-    }
-    String text = typed(answer.exact(field));
-    return Terminal.OUTPUT.isOne() ? ShownText.lines(text) : text;
-  }
-
-  /// For people.
   public static String of(byte[] message) {
     String text = Json.textOrNull(message);
     if (text == null) {
@@ -56,24 +44,6 @@ public final class MessageText {
   public static byte[] exact(byte[] message) {
     String text = Json.textOrNull(message);
     return text == null ? message : typed(text).getBytes(StandardCharsets.UTF_8);
-  }
-
-  /// As [#of], for one of many: on a terminal it stays on its line.
-  static String among(JsonObject answer, String field) throws IOException {
-    String text = of(answer, field);
-    return Terminal.OUTPUT.isOne() ? ShownText.of(text) : text;
-  }
-
-  /// As it was typed or sent, for a program.
-  public static byte[] exact(JsonObject answer, String field) throws IOException {
-    String text = answer.exact(field);
-    return isText(answer)
-        ? typed(text).getBytes(StandardCharsets.UTF_8)
-        : Base64.getDecoder().decode(text);
-  }
-
-  private static boolean isText(JsonObject answer) throws IOException {
-    return "utf-8".equals(answer.textOrNull("encoding"));
   }
 
   private static String typed(String text) {

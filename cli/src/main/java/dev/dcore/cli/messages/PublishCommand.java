@@ -8,6 +8,7 @@ import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.node.Messages;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,8 +46,10 @@ public final class PublishCommand extends AskingCommand {
     return agents.askStore(
         agent ->
             output.line(
-                agent.send("POST", "/v1/topic/publish", MessageText.bytes(message), "topic", topic),
-                kept -> "kept as message " + kept.number("number")));
+                Caller.of(agent)
+                    .call(
+                        TopicApi.PUBLISH, new TopicApi.Publish(topic, MessageText.bytes(message))),
+                kept -> "kept as message " + kept.number()));
   }
 
   private static int publish(

@@ -55,7 +55,7 @@ public final class SubscribeCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     if (name != null || from != null) {
-      return new KeptMessages(agents, output, topic, name, from, idle).print();
+      return new DurableMessages(output, topic, name).print(agents, from, idle);
     }
     if (idle != null) {
       throw CommandFailed.usage("--idle is for kept messages: add --as NAME or --from start");
@@ -75,7 +75,7 @@ public final class SubscribeCommand extends AskingCommand {
   }
 
   private static int stop(RemoteSubscriber messages) {
-    messages.stop(KeptMessages.STOP_TIME);
+    messages.stop(DurableMessages.STOP_TIME);
     return 0;
   }
 

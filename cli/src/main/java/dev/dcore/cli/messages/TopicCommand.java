@@ -6,8 +6,7 @@ import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.MemorySize;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,40 +50,37 @@ public final class TopicCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askStore(
-          agent -> output.lines(agent.get("/v1/topic", "after", after), ListTopics::text));
+      var list = new TopicApi.ListTopics(after);
+      return output.lines(agents.callStore(TopicApi.TOPICS, list), ListTopics::text);
     }
 
-    private static String text(JsonObject listed) throws IOException {
-      List<JsonObject> topics = listed.list("topics");
+    private static String text(TopicApi.TopicPage listed) {
+      List<TopicApi.Listed> topics = listed.topics();
       if (topics.isEmpty()) {
         return "no topic keeps messages\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("TOPIC", "MESSAGES", "KIB", "KEEPS", "SUBSCRIBER", "UNREAD", "LOST"));
-      for (JsonObject topic : topics) {
+      for (TopicApi.Listed topic : topics) {
         List<String> first =
             List.of(
-                topic.exact("topic"),
-                String.valueOf(topic.number("messages")),
-                String.valueOf((topic.number("bytes") + 1_023) >> 10),
-                SpanConverter.text(topic.number("keepMillis"))
-                    + ", "
-                    + (topic.number("keepBytes") >> 20)
-                    + "m");
-        List<JsonObject> subscribers = topic.list("subscribers");
+                topic.topic(),
+                String.valueOf(topic.messages()),
+                String.valueOf((topic.bytes() + 1_023) >> 10),
+                SpanConverter.text(topic.keepMillis()) + ", " + (topic.keepBytes() >> 20) + "m");
+        List<TopicApi.Subscriber> subscribers = topic.subscribers();
         if (subscribers.isEmpty()) {
           rows.add(row(first, "-", "-", "-"));
         }
-        for (JsonObject each : subscribers) {
-          String unread = String.valueOf(each.number("unread"));
-          String lost = String.valueOf(each.number("lost"));
-          rows.add(row(first, each.exact("subscriber"), unread, lost));
+        for (TopicApi.Subscriber each : subscribers) {
+          String unread = String.valueOf(each.unread());
+          String lost = String.valueOf(each.lost());
+          rows.add(row(first, each.subscriber(), unread, lost));
         }
       }
-      String last = Output.quoted(topics.getLast().text("topic"));
+      String last = Output.quoted(topics.getLast().topic());
       return Output.table(rows)
-          + (listed.flag("more") ? "there are more: continue with --after " + last + "\n" : "");
+          + (listed.more() ? "there are more: continue with --after " + last + "\n" : "");
     }
 
     private static List<String> row(List<String> topic, String... subscriber) {
@@ -124,12 +120,10 @@ public final class TopicCommand extends CommandGroup {
       if (time == null && size == null) {
         throw CommandFailed.usage("give --time, --size or both");
       }
-      Long millis = time == null ? null : time.toMillis();
-      return agents.askStore(
-          agent ->
-              output.line(
-                  agent.post("/v1/topic/keep", "topic", topic, "time", millis, "bytes", size),
-                  _ -> "changed"));
+      var retention =
+          new TopicApi.Retention(
+              topic, time == null ? Duration.ZERO : time, size == null ? 0 : size);
+      return output.line(agents.callStore(TopicApi.RETENTION, retention), _ -> "changed");
     }
   }
 
@@ -152,18 +146,16 @@ public final class TopicCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askStore(
-          agent -> {
-            JsonObject answer = agent.delete("/v1/topic", "topic", topic, "subscriber", subscriber);
-            boolean deleted = answer.flag("deleted");
-            if (!deleted && !output.json()) {
-              throw new CommandFailed(
-                  subscriber == null
-                      ? "there is no topic \"" + topic + "\""
-                      : "\"" + topic + "\" has no subscriber \"" + subscriber + "\"");
-            }
-            return output.line(answer, _ -> "deleted") + (deleted ? 0 : 1);
-          });
+      TopicApi.Deleted answer =
+          agents.callStore(TopicApi.DELETE, new TopicApi.Delete(topic, subscriber));
+      boolean deleted = answer.deleted();
+      if (!deleted && !output.json()) {
+        throw new CommandFailed(
+            subscriber == null
+                ? "there is no topic \"" + topic + "\""
+                : "\"" + topic + "\" has no subscriber \"" + subscriber + "\"");
+      }
+      return output.line(answer, _ -> "deleted") + (deleted ? 0 : 1);
     }
   }
 }

@@ -9,12 +9,16 @@ import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.queue.QueueApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -80,7 +84,7 @@ public final class QueueCommand extends CommandGroup {
         paramLabel = "TIME",
         converter = SpanConverter.class,
         description = "Time before a worker may take the job.")
-    private @Nullable Duration delay;
+    private Duration delay = Duration.ZERO;
 
     @Option(
         names = "--attempts",
@@ -97,19 +101,9 @@ public final class QueueCommand extends CommandGroup {
           : agents.askStore(agent -> output.line(put(agent, one), Put::text));
     }
 
-    private JsonObject put(AdminClient agent, String text) throws IOException {
-      return agent.send(
-          "POST",
-          "/v1/queue/put",
-          MessageText.bytes(text),
-          "queue",
-          queue,
-          "id",
-          id,
-          "delay",
-          delay == null ? null : delay.toMillis(),
-          "attempts",
-          attempts);
+    private QueueApi.Added put(AdminClient agent, String text) throws IOException {
+      var put = new QueueApi.Put(queue, id, delay, attempts, MessageText.bytes(text));
+      return Caller.of(agent).call(QueueApi.PUT, put);
     }
 
     private int putLines() throws CommandFailed, InterruptedException {
@@ -132,16 +126,14 @@ public final class QueueCommand extends CommandGroup {
         throw new CommandFailed(
             "added " + Output.count(added, "job") + ", and then: " + e.getMessage(), e);
       }
-      long all = added;
-      return output.line(
-          new JsonObject().with("queue", queue).with("added", all),
-          _ -> "added " + Output.count(all, "job"));
+      String text = "added " + Output.count(added, "job");
+      return output.line(new JsonObject().with("queue", queue).with("added", added), _ -> text);
     }
 
-    private static String text(JsonObject put) throws IOException {
-      return put.flag("added")
-          ? "added job " + put.number("job")
-          : "job " + put.number("job") + " has this id already; nothing was added";
+    private static String text(QueueApi.Added put) {
+      return put.added()
+          ? "added job " + put.job()
+          : "job " + put.job() + " has this id already; nothing was added";
     }
   }
 
@@ -153,9 +145,6 @@ public final class QueueCommand extends CommandGroup {
         "`dcore queue ack QUEUE RECEIPT` says that a job is done. Exits 1 if there is no job."
       })
   static final class Take extends OfQueue {
-    /// An agent waits for 20 seconds at most.
-    private static final long WAIT_MILLIS_MAX = 20_000;
-
     @Option(
         names = "--max",
         paramLabel = "N",
@@ -177,53 +166,35 @@ public final class QueueCommand extends CommandGroup {
         paramLabel = "TIME",
         converter = SpanConverter.class,
         description = "How long to wait for a job (default: not at all).")
-    private @Nullable Duration wait;
+    private Duration wait = Duration.ZERO;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      long end = System.nanoTime() + (wait == null ? 0 : wait.toNanos());
+      long end = System.nanoTime() + wait.toNanos();
       while (true) {
         long left = Math.max(0, (end - System.nanoTime()) / 1_000_000);
-        JsonObject taken =
-            agents.askStore(
-                agent ->
-                    agent.post(
-                        "/v1/queue/take",
-                        "queue",
-                        queue,
-                        "max",
-                        max,
-                        "time",
-                        time.toMillis(),
-                        "wait",
-                        Math.min(left, WAIT_MILLIS_MAX)));
-        try {
-          if (!taken.list("jobs").isEmpty() || left <= WAIT_MILLIS_MAX) {
-            return print(taken);
-          }
-        } catch (IOException e) {
-          throw new CommandFailed("the answer cannot be read: " + e.getMessage(), e);
+        Duration part = Duration.ofMillis(Math.min(left, QueueApi.WAIT_MILLIS_MAX));
+        QueueApi.Taken taken =
+            agents.callStore(QueueApi.TAKE, new QueueApi.Take(queue, max, time, part));
+        if (!taken.jobs().isEmpty() || left <= QueueApi.WAIT_MILLIS_MAX) {
+          return print(taken);
         }
       }
     }
 
-    private int print(JsonObject taken) throws IOException, CommandFailed {
-      List<JsonObject> jobs = taken.list("jobs");
-      if (jobs.isEmpty() && !output.json()) {
+    private int print(QueueApi.Taken taken) throws CommandFailed {
+      if (taken.jobs().isEmpty() && !output.json()) {
         throw new CommandFailed("no job waits in \"" + queue + "\"");
       }
-      int printed =
-          output.lines(
-              taken,
-              _ -> {
-                StringBuilder lines = new StringBuilder();
-                for (JsonObject job : jobs) {
-                  lines.append(job.text("receipt")).append("  ");
-                  lines.append(MessageText.of(job, "body")).append('\n');
-                }
-                return lines.toString();
-              });
-      return jobs.isEmpty() ? 1 : printed;
+      return output.lines(taken, Take::text) + (taken.jobs().isEmpty() ? 1 : 0);
+    }
+
+    private static String text(QueueApi.Taken taken) {
+      StringBuilder lines = new StringBuilder();
+      for (QueueApi.Given job : taken.jobs()) {
+        lines.append(job.receipt()).append("  ").append(MessageText.of(job.body())).append('\n');
+      }
+      return lines.toString();
     }
   }
 
@@ -235,23 +206,21 @@ public final class QueueCommand extends CommandGroup {
         description = "What `dcore queue take` printed before the job.")
     String receipt = "";
 
-    /// @param field of the answer that says whether the worker still had the job
+    QueueApi.Attempt attempt() {
+      return new QueueApi.Attempt(queue, receipt);
+    }
+
+    /// @param held whether the worker still had the job
     /// @param text for people
-    int ask(String route, String field, String text, @Nullable Object... parameters)
-        throws CommandFailed, InterruptedException {
-      return agents.askStore(
-          agent -> {
-            JsonObject answer = agent.post("/v1/queue/" + route, parameters);
-            boolean held = answer.flag(field);
-            if (!held && !output.json()) {
-              throw new CommandFailed(
-                  "job "
-                      + receipt
-                      + " is not yours any more: its time was over and another worker took it, or "
-                      + "it is done");
-            }
-            return output.line(answer, _ -> text) + (held ? 0 : 1);
-          });
+    int print(Record answer, boolean held, String text) throws CommandFailed {
+      if (!held && !output.json()) {
+        throw new CommandFailed(
+            "job "
+                + receipt
+                + " is not yours any more: its time was over and another worker took it, or "
+                + "it is done");
+      }
+      return output.line(answer, _ -> text) + (held ? 0 : 1);
     }
   }
 
@@ -265,7 +234,8 @@ public final class QueueCommand extends CommandGroup {
   static final class Ack extends OfReceipt {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("ack", "acked", "done", "queue", queue, "receipt", receipt);
+      QueueApi.Acked answer = agents.callStore(QueueApi.ACK, attempt());
+      return print(answer, answer.acked(), "done");
     }
   }
 
@@ -277,13 +247,13 @@ public final class QueueCommand extends CommandGroup {
         paramLabel = "TIME",
         converter = SpanConverter.class,
         description = "Time before a worker may take it.")
-    private @Nullable Duration delay;
+    private Duration delay = Duration.ZERO;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      Long millis = delay == null ? null : delay.toMillis();
-      return ask(
-          "release", "released", "released", "queue", queue, "receipt", receipt, "delay", millis);
+      QueueApi.Released answer =
+          agents.callStore(QueueApi.RELEASE, new QueueApi.Release(attempt(), delay, true));
+      return print(answer, answer.released(), "released");
     }
   }
 
@@ -300,16 +270,9 @@ public final class QueueCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask(
-          "extend",
-          "extended",
-          "extended by " + SpanConverter.text(time.toMillis()),
-          "queue",
-          queue,
-          "receipt",
-          receipt,
-          "time",
-          time.toMillis());
+      QueueApi.Extended answer =
+          agents.callStore(QueueApi.EXTEND, new QueueApi.Extend(attempt(), time));
+      return print(answer, answer.extended(), "extended by " + SpanConverter.text(time.toMillis()));
     }
   }
 
@@ -348,65 +311,55 @@ public final class QueueCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return agents.askStore(
-          agent ->
-              queue == null
-                  ? output.lines(agent.get("/v1/queue", "after", after), ListJobs::queues)
-                  : output.lines(
-                      agent.get(
-                          "/v1/queue/jobs",
-                          "queue",
-                          queue,
-                          "dead",
-                          dead,
-                          "after",
-                          after,
-                          "limit",
-                          limit),
-                      ListJobs::jobs));
+      if (queue == null) {
+        var list = new QueueApi.ListQueues(after);
+        return output.lines(agents.callStore(QueueApi.QUEUES, list), ListJobs::queues);
+      }
+      var list = new QueueApi.ListJobs(queue, dead, after, limit);
+      return output.lines(agents.callStore(QueueApi.JOBS, list), ListJobs::jobs);
     }
 
-    private static String queues(JsonObject listed) throws IOException {
-      List<JsonObject> queues = listed.list("queues");
+    private static String queues(QueueApi.QueuePage listed) {
+      List<QueueAnswer.Counts> queues = listed.queues();
       if (queues.isEmpty()) {
         return "no queue has jobs\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("QUEUE", "WAITING", "DELAYED", "TAKEN", "DEAD"));
-      for (JsonObject each : queues) {
-        String more = each.flag("partial") ? "+" : "";
+      for (QueueAnswer.Counts each : queues) {
+        String more = each.partial() ? "+" : "";
         rows.add(
             List.of(
-                each.exact("queue"),
-                each.number("waiting") + more,
-                each.number("delayed") + more,
-                each.number("taken") + more,
-                each.number("dead") + more));
+                each.queue(),
+                each.waiting() + more,
+                each.delayed() + more,
+                each.taken() + more,
+                each.dead() + more));
       }
-      String last = Output.quoted(queues.getLast().text("queue"));
+      String last = Output.quoted(queues.getLast().queue());
       return Output.table(rows)
-          + (listed.flag("more") ? "there are more: continue with --after " + last + "\n" : "");
+          + (listed.more() ? "there are more: continue with --after " + last + "\n" : "");
     }
 
-    private static String jobs(JsonObject listed) throws IOException {
-      List<JsonObject> jobs = listed.list("jobs");
+    private static String jobs(QueueApi.JobPage listed) {
+      List<QueueApi.Listed> jobs = listed.jobs();
       if (jobs.isEmpty()) {
         return "no jobs found\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("JOB", "STATE", "ATTEMPT", "AGE", "DUE", "BODY"));
-      for (JsonObject job : jobs) {
-        long due = job.number("dueMillis");
+      for (QueueApi.Listed job : jobs) {
+        long due = job.dueMillis();
         rows.add(
             List.of(
-                String.valueOf(job.number("job")),
-                job.text("state"),
-                job.number("attempt") + " of " + job.number("attempts"),
-                seconds(job.number("ageMillis")),
+                String.valueOf(job.job()),
+                job.state().name().toLowerCase(Locale.ROOT),
+                job.attempt() + " of " + job.attempts(),
+                seconds(job.ageMillis()),
                 due == 0 ? "-" : "in " + seconds(due),
                 body(job)));
       }
-      String next = listed.textOrNull("next");
+      String next = listed.next();
       return Output.table(rows)
           + (next == null ? "" : "there are more: continue with --after " + next + "\n");
     }
@@ -415,8 +368,8 @@ public final class QueueCommand extends CommandGroup {
       return SpanConverter.text(millis < 1_000 ? millis : millis / 1_000 * 1_000);
     }
 
-    private static String body(JsonObject job) throws IOException {
-      String body = MessageText.of(job, "body");
+    private static String body(QueueApi.Listed job) {
+      String body = MessageText.of(job.body());
       String line = body.lines().findFirst().orElse("");
       String shown = line.substring(0, Math.min(BODY_CHARACTERS, line.length()));
       return ShownText.of(shown) + (shown.length() < body.length() ? "…" : "");
@@ -426,45 +379,28 @@ public final class QueueCommand extends CommandGroup {
   /// A command about one job, or about all that are dead.
   abstract static class OfJobs extends OfQueue {
     @Parameters(index = "1", arity = "0..1", paramLabel = "JOB", description = "Number of the job.")
-    private @Nullable Long job;
+    @Nullable Long job;
 
     @Option(names = "--dead", description = "All dead jobs.")
     private boolean dead;
 
-    /// @param field of the answer with the number of jobs
-    /// @param all whether all jobs are meant; null where that is no choice
-    int ask(String method, String route, String field, @Nullable Boolean all)
-        throws CommandFailed, InterruptedException {
-      Long one = job;
-      boolean every = Boolean.TRUE.equals(all);
-      if (Stream.of(one != null, dead, every).filter(given -> given).count() != 1) {
-        throw CommandFailed.usage(
-            "give the number of a job, or --dead for all dead ones"
-                + (all == null ? "" : ", or --all"));
+    /// @param all whether all jobs are meant
+    /// @param hint names further choices
+    void requireOneChoice(boolean all, String hint) throws CommandFailed {
+      if (Stream.of(job != null, dead, all).filter(given -> given).count() != 1) {
+        throw CommandFailed.usage("give the number of a job, or --dead for all dead ones" + hint);
       }
-      return agents.askStore(
-          agent -> {
-            JsonObject answer =
-                agent.send(
-                    method,
-                    route,
-                    new byte[0],
-                    "queue",
-                    queue,
-                    "job",
-                    one,
-                    "all",
-                    every ? all : null);
-            long jobs = answer.number(field);
-            if (jobs == 0 && !output.json()) {
-              throw new CommandFailed(
-                  dead
-                      ? "no job is dead"
-                      : every ? "the queue has no jobs" : "there is no such job");
-            }
-            return output.line(answer, _ -> field + " " + Output.count(jobs, "job"))
-                + (jobs == 0 ? 1 : 0);
-          });
+    }
+
+    /// @param jobs how many were changed
+    int print(Record answer, String verb, long jobs) throws CommandFailed {
+      if (jobs == 0 && !output.json()) {
+        throw new CommandFailed(
+            dead
+                ? "no job is dead"
+                : job == null ? "the queue has no jobs" : "there is no such job");
+      }
+      return output.line(answer, _ -> verb + " " + Output.count(jobs, "job")) + (jobs == 0 ? 1 : 0);
     }
   }
 
@@ -478,7 +414,9 @@ public final class QueueCommand extends CommandGroup {
   static final class Retry extends OfJobs {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("POST", "/v1/queue/retry", "retried", null);
+      requireOneChoice(false, "");
+      QueueApi.Retried answer = agents.callStore(QueueApi.RETRY, new QueueApi.Retry(queue, job));
+      return print(answer, "retried", answer.retried());
     }
   }
 
@@ -495,7 +433,10 @@ public final class QueueCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return ask("DELETE", "/v1/queue/jobs", "deleted", all);
+      requireOneChoice(all, ", or --all");
+      QueueApi.Deleted answer =
+          agents.callStore(QueueApi.DELETE, new QueueApi.Delete(queue, job, all));
+      return print(answer, "deleted", answer.deleted());
     }
   }
 }

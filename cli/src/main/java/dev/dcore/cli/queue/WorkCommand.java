@@ -1,14 +1,15 @@
 package dev.dcore.cli.queue;
 
+import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.messages.MessageText;
-import dev.dcore.node.Job;
-import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
-import dev.dcore.node.work.GuardedProcess;
-import dev.dcore.node.work.Worker;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.process.GuardedProcess;
+import dev.dcore.node.queue.AgentJobs;
+import dev.dcore.node.queue.TakenJob;
+import dev.dcore.node.queue.Worker;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -16,10 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,8 +36,7 @@ import picocli.CommandLine.Parameters;
       "Runs until Ctrl-C or SIGTERM, which stop the command and cost its job no attempt.",
       "As in `dcore queue work mails -- ./send-mail`."
     })
-final class WorkCommand extends QueueCommand.OfQueue
-    implements Worker.Jobs<WorkCommand.Taken, CommandFailed> {
+final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<CommandFailed> {
   /// Time between TERM and KILL when this worker stops; it keeps the job meanwhile.
   private static final Duration GRACE = Duration.ofSeconds(20);
 
@@ -79,48 +77,48 @@ final class WorkCommand extends QueueCommand.OfQueue
       description = "Ends when there was no job for so long.")
   private @Nullable Duration idle;
 
-  /// A job that this worker has.
-  record Taken(long number, String receipt, int attempt, byte[] body) {}
-
-  private record Running(Taken job, GuardedProcess command) {}
+  private record Running(TakenJob job, GuardedProcess command) {}
 
   private final CountDownLatch signalled = new CountDownLatch(1);
 
   // Guarded by this.
   private @Nullable Running running;
   private boolean stopped;
-  private CompletableFuture<Void> withdrawn = new CompletableFuture<>();
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    if (time.isPositive() && time.compareTo(Worker.TIME_MIN) < 0) {
-      time = Worker.TIME_MIN;
+    if (time.isPositive() && time.compareTo(Worker.VISIBILITY_MIN) < 0) {
+      time = Worker.VISIBILITY_MIN;
     }
-    Worker<Taken, CommandFailed> worker = new Worker<>(this, time);
-    try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
-      worker.run(idle);
-      return 0;
+    try (StoreSession session = new StoreSession(agents)) {
+      Worker<CommandFailed> worker =
+          new Worker<>(
+              new AgentJobs(session.agents()), queue, time, this, StoreSession.retry(null));
+      try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
+        worker.run(idle);
+        return 0;
+      }
+    } catch (DcoreException e) {
+      throw StoreSession.failed(e);
     }
   }
 
   /// Stops the command, and waits until the worker has acknowledged its job or given it back.
-  private int interrupted(Worker<Taken, CommandFailed> worker) {
+  private int interrupted(Worker<CommandFailed> worker) {
     worker.close();
     Running now;
     synchronized (this) {
       signalled.countDown();
-      withdrawn.complete(null);
       now = running;
     }
     if (now != null) {
       int _ = now.command().stop(GRACE);
     }
     try {
-      if (!worker.awaitEnd(LAST_REQUESTS) && now != null) {
+      TakenJob left = worker.awaitEnd(LAST_REQUESTS) ? null : worker.unsettled();
+      if (left != null) {
         System.err.println(
-            "dcore: no agent answers, so job "
-                + now.job().receipt()
-                + " comes again after its time");
+            "dcore: no agent answers, so job " + left.receipt() + " comes again after its time");
         return 1;
       }
     } catch (InterruptedException _) {
@@ -130,37 +128,7 @@ final class WorkCommand extends QueueCommand.OfQueue
   }
 
   @Override
-  public List<Taken> take(Duration wait) throws CommandFailed, InterruptedException {
-    return agents.insist(agent -> take(agent, wait), null);
-  }
-
-  private List<Taken> take(AdminClient agent, Duration wait) throws IOException {
-    CompletableFuture<Void> unwanted = new CompletableFuture<>();
-    synchronized (this) {
-      if (signalled.getCount() == 0) {
-        return List.of();
-      }
-      withdrawn = unwanted;
-      running = null;
-    }
-    List<Taken> taken = new ArrayList<>();
-    try {
-      Object[] parameters = {"queue", queue, "time", time.toMillis(), "wait", wait.toMillis()};
-      for (JsonObject job : agent.postUntil(unwanted, "/v1/queue/take", parameters).list("jobs")) {
-        int attempt = (int) job.number("attempt");
-        byte[] body = MessageText.exact(job, "body");
-        taken.add(new Taken(job.number("job"), job.text("receipt"), attempt, body));
-      }
-    } catch (AdminClient.Unanswered e) {
-      if (!unwanted.isDone()) {
-        throw e;
-      }
-    }
-    return taken;
-  }
-
-  @Override
-  public Worker.Outcome run(Taken job) throws CommandFailed, InterruptedException {
+  public Worker.Outcome run(TakenJob job) throws CommandFailed, InterruptedException {
     GuardedProcess started;
     synchronized (this) {
       if (signalled.getCount() == 0) {
@@ -189,19 +157,18 @@ final class WorkCommand extends QueueCommand.OfQueue
 
   /// The command reads its job from a file that is complete before it starts. From a pipe it would
   /// take a part of the job, or nothing, for the whole when this worker is killed.
-  private GuardedProcess start(Taken job) throws CommandFailed {
+  private GuardedProcess start(TakenJob job) throws CommandFailed {
     ProcessBuilder builder =
         GuardedProcess.builder(command)
             .redirectOutput(Redirect.INHERIT)
             .redirectError(Redirect.INHERIT);
-    String fencingToken = job.receipt().substring(job.receipt().indexOf('-') + 1);
-    builder.environment().put("DCORE_JOB", String.valueOf(job.number()));
+    builder.environment().put("DCORE_JOB", String.valueOf(job.receipt().job()));
     builder.environment().put("DCORE_ATTEMPT", String.valueOf(job.attempt()));
-    builder.environment().put("DCORE_FENCING_TOKEN", fencingToken);
+    builder.environment().put("DCORE_FENCING_TOKEN", String.valueOf(job.receipt().taken()));
     try {
       Path input = Files.createTempFile("dcore-job-", "");
       try {
-        builder.redirectInput(Files.write(input, job.body()).toFile());
+        builder.redirectInput(Files.write(input, MessageText.exact(job.body())).toFile());
         return GuardedProcess.start(builder, graceAfterLoss());
       } finally {
         Files.deleteIfExists(input);
@@ -221,10 +188,10 @@ final class WorkCommand extends QueueCommand.OfQueue
   }
 
   @Override
-  public boolean stop(Taken job, String why) {
+  public boolean stop(TakenJob job, String why) {
     GuardedProcess started;
     synchronized (this) {
-      if (running == null || !running.job().equals(job)) {
+      if (running == null || !running.job().receipt().equals(job.receipt())) {
         return false;
       }
       started = running.command();
@@ -237,44 +204,5 @@ final class WorkCommand extends QueueCommand.OfQueue
     }
     int _ = started.stop(graceAfterLoss());
     return true;
-  }
-
-  @Override
-  public boolean extend(Taken job) throws CommandFailed, InterruptedException {
-    Object[] parameters = {"queue", queue, "receipt", job.receipt(), "time", time.toMillis()};
-    return agents.askStore(agent -> agent.post("/v1/queue/extend", parameters).flag("extended"));
-  }
-
-  @Override
-  public void ack(Taken job) throws CommandFailed, InterruptedException {
-    boolean _ = ask("ack", "acked", job);
-  }
-
-  @Override
-  public void release(Taken job) throws CommandFailed, InterruptedException {
-    boolean _ = ask("release", "released", job, "delay", Job.delayAfter(job.attempt()).toMillis());
-  }
-
-  @Override
-  public void giveBack(Taken job, Duration delay) throws CommandFailed, InterruptedException {
-    try {
-      boolean _ = ask("release", "released", job, "delay", delay.toMillis(), "counted", false);
-    } catch (CommandFailed _) {
-      // An agent of release 0.2 counts every attempt. At least the job is not left dead.
-      if (ask("release", "released", job, "delay", delay.toMillis())) {
-        var _ =
-            agents.insist(
-                agent -> agent.post("/v1/queue/retry", "queue", queue, "job", job.number()), null);
-      }
-    }
-  }
-
-  /// @param field of the answer that says whether this worker still had the job
-  private boolean ask(String route, String field, Taken job, Object... more)
-      throws CommandFailed, InterruptedException {
-    Object[] parameters =
-        Stream.concat(Stream.of("queue", queue, "receipt", job.receipt()), Stream.of(more))
-            .toArray();
-    return agents.insist(agent -> agent.post("/v1/queue/" + route, parameters).flag(field), null);
   }
 }

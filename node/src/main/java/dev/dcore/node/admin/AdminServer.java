@@ -35,7 +35,7 @@ public final class AdminServer implements AutoCloseable {
 
   /// Each class registers its own routes.
   private static final List<Routes.Subject> SUBJECTS =
-      List.of(NodeRoutes::new, QueueRoutes::new, TopicRoutes::new, SecurityRoutes::new);
+      List.of(NodeRoutes::new, SecurityRoutes::new);
 
   private final HttpPort port;
   private final Routes routes;

@@ -42,8 +42,9 @@ public final class CatalogueFeature implements Feature, Served {
   /// With registrations that end with the client.
   ///
   /// @param host where others reach the client
-  public static CatalogueFeature ofClient(Sessions sessions, Scheduler scheduler, String host) {
-    return new CatalogueFeature(sessions, scheduler, () -> host, true);
+  public static CatalogueFeature ofClient(
+      Sessions sessions, Scheduler scheduler, Supplier<String> host) {
+    return new CatalogueFeature(sessions, scheduler, host, true);
   }
 
   /// Waits until the catalogue has been read once.

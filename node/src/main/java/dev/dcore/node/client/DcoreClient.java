@@ -1,28 +1,48 @@
 package dev.dcore.node.client;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Catalogue;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Configuration;
-import dev.dcore.node.Job;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptTopic;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.ReplicatedMachine;
+import dev.dcore.node.Requests;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.AdminClient.Refused;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
 import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.messaging.MessagingApi;
+import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.messaging.RemoteSubscriber;
 import dev.dcore.node.remote.Failover;
 import dev.dcore.node.remote.Remote;
 import dev.dcore.node.remote.RemoteKvStore;
+import dev.dcore.node.remote.StoreAgents;
+import dev.dcore.node.resources.ResourcesApi;
+import dev.dcore.node.store.KvApi;
+import dev.dcore.node.topics.TopicApi;
 import dev.dcore.node.topics.TopicFollower;
-import dev.dcore.node.topics.remote.AgentTopic;
+import dev.dcore.node.topics.Topics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -30,41 +50,40 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Requests, messages, keys and values for a program that is no member: it talks to the agents of a
-/// cluster, and goes to the next one when an agent drains or is gone. Thread-safe; each method
-/// waits until it is done, and throws [ClientFailed] when it is not.
+/// A [Dcore] for a program that is no member. It talks to the agents of a cluster, and fails over
+/// to the next one when an agent drains or is gone. Thread-safe.
 ///
 /// ```java
-/// DcoreClient client = DcoreClient.connect(Path.of(".dcore"));
-/// client.put("greeting", "hello");
-/// String answer = client.request("n2", new Greet("you"), String.class, Duration.ofSeconds(1));
+/// try (DcoreClient client = DcoreClient.connect(Path.of(".dcore"))) {
+///   client.keyValues().put("greeting", "hello");
+///   client.queue("mails", Mail.class).work((mail, job) -> send(mail));
+/// }
 /// ```
-public final class DcoreClient implements AutoCloseable {
+///
+/// A call goes to another agent only if it had no effect or is idempotent. Where agents share no
+/// store, a client uses that of the agent which it talks to. The methods beyond [Dcore] block, and
+/// throw [ClientFailed].
+public final class DcoreClient implements Dcore {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreClient.class);
 
-  /// For locks and elections, which have to go on with another agent while their session lasts.
-  private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
-
+  /// For an agent to answer after the timeout of a request.
   private static final Duration SLACK = Duration.ofSeconds(5);
+
   private static final int PAGE = 1_000;
-
-  /// For a listener that runs when its subscription is closed; as long as a node gives its
-  /// handlers.
-  private static final Duration STOP_TIME = Duration.ofSeconds(15);
-
-  private static final long PAUSE_MILLIS = 500;
-  private static final int ABSENT = 404;
 
   /// An agent's admin API.
   ///
@@ -78,15 +97,18 @@ public final class DcoreClient implements AutoCloseable {
     List<AdminClient> agents() throws IOException;
   }
 
-  private final Remote remote;
+  private final ClientSession session;
   private final Failover failover;
-  private final Codec codec;
+  private final String name;
+  private final Payloads payloads;
   private final Duration storeTimeout;
 
-  private DcoreClient(Remote remote, Codec codec, Duration storeTimeout) {
-    this.remote = remote;
-    this.failover = remote.failover();
-    this.codec = codec;
+  private DcoreClient(
+      ClientSession session, String name, Payloads payloads, Duration storeTimeout) {
+    this.session = session;
+    this.failover = session.remote.failover();
+    this.name = name;
+    this.payloads = payloads;
     this.storeTimeout = storeTimeout;
   }
 
@@ -94,9 +116,13 @@ public final class DcoreClient implements AutoCloseable {
     if (agents.isEmpty()) {
       throw new IllegalArgumentException("name at least one agent");
     }
-    Failover failover = new Failover(agents, directory::agents, Scheduler.SYSTEM);
+    Scheduler scheduler = Scheduler.SYSTEM;
+    Remote remote = new Remote(new Failover(agents, directory::agents, scheduler), scheduler);
     return new DcoreClient(
-        new Remote(failover, Scheduler.SYSTEM), Codec.JSON_RECORDS, Remote.TIMEOUT);
+        new ClientSession(remote, scheduler),
+        "client-" + HexFormat.of().toHexDigits(scheduler.random().nextLong()),
+        new Payloads(Codec.JSON_RECORDS),
+        Remote.TIMEOUT);
   }
 
   /// A client of the agents that `dcore up` started, or of the one with this data directory.
@@ -160,69 +186,157 @@ public final class DcoreClient implements AutoCloseable {
 
   /// The same client with the codec of the nodes' programs.
   public DcoreClient withCodec(Codec other) {
-    return new DcoreClient(remote, other, storeTimeout);
+    return new DcoreClient(session, name, new Payloads(other), storeTimeout);
   }
 
   /// The same client, which waits so long for an agent's answer about the store before it asks the
   /// next: 30 s unless given, since a store that opens replays its log first.
   public DcoreClient within(Duration longest) {
-    return new DcoreClient(remote, codec, longest);
+    return new DcoreClient(session, name, payloads, longest);
   }
 
-  // ------------------------------------------------------------------------------ keys and values
+  /// The same client under this [#name], in place of a random one.
+  ///
+  /// @param other 1 to 200 characters, unlike the name of any other program that runs
+  public DcoreClient withName(String other) {
+    return new DcoreClient(
+        session, Names.require("a client's name", other), payloads, storeTimeout);
+  }
 
-  public Optional<String> get(String key) throws ClientFailed {
-    return ask(
-        true,
-        storeTimeout,
-        agent -> {
+  // ----------------------------------------------------------------------------------------- Dcore
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public List<Member> members() throws DcoreException, InterruptedException {
+    try {
+      return MembersApi.members(failover.caller(storeTimeout));
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw new DcoreException(ErrorCode.of(e), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public TextKeyValues keyValues() {
+    return session.ports(storeTimeout).keyValues();
+  }
+
+  @Override
+  public LinearizableStore locks() {
+    return session.holder(name).sessions().locks();
+  }
+
+  @Override
+  public Configuration configuration() {
+    return session.holder(name).configuration().configuration();
+  }
+
+  @Override
+  public Catalogue services() throws KvStoreFailed, InterruptedException {
+    return session.holder(name).services().catalogue();
+  }
+
+  @Override
+  public <T> JobQueue<T> queue(String name, Class<T> type) {
+    return session.ports(storeTimeout).queues().queue(name, type, payloads);
+  }
+
+  @Override
+  public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
+    return session.ports(storeTimeout).topics().topic(name, type, payloads);
+  }
+
+  @Override
+  public Requests requests() {
+    return Handles.make().requests(this::toMember, this::toResource, payloads);
+  }
+
+  private CompletableFuture<byte[]> toMember(
+      String to, String name, byte[] body, Duration timeout) {
+    var question = new MessagingApi.Question(name, StoreAgents.roundedUp(timeout), body);
+    return send(MessagingApi.REQUEST, new MessagingApi.Ask(to, question), timeout)
+        .thenApply(MessagingApi.Answered::answer);
+  }
+
+  private CompletableFuture<byte[]> toResource(
+      String to, String name, byte[] body, Duration timeout) {
+    var target = ResourcesApi.Target.named(to);
+    var ask = new ResourcesApi.Ask(target, name, StoreAgents.roundedUp(timeout), body);
+    return send(ResourcesApi.REQUEST, ask, timeout).thenApply(ResourcesApi.Answered::answer);
+  }
+
+  private <Q, A> CompletableFuture<A> send(Endpoint<Q, A> endpoint, Q request, Duration timeout) {
+    return session.scheduler.supply(
+        () -> {
           try {
-            return Optional.of(
-                new String(
-                    bytes(agent.get("/v1/kv", "key", key), "value"), StandardCharsets.UTF_8));
-          } catch (Refused e) {
-            if (e.status() == ABSENT) {
-              return Optional.empty();
-            }
-            throw e;
+            return call(endpoint, request, timeout.plus(SLACK));
+          } catch (ClientFailed e) {
+            throw new MessageFailed(e.code(), String.valueOf(e.getMessage()));
           }
         });
   }
 
-  /// Keys that begin so, with their values.
+  @Override
+  public ReplicatedMachine stateMachine(String name) {
+    return Handles.make().stateMachine(session.ports(storeTimeout).store(), name);
+  }
+
+  /// As [Dcore#close], also for the views that [#withCodec], [#withName] and [#within] made. Then
+  /// it closes the connections.
+  @Override
+  public void close() {
+    session.close();
+  }
+
+  // ------------------------------------------------------------------------------- the older calls
+
+  /// As [TextKeyValues#get] of [#keyValues].
+  public Optional<String> get(String key) throws ClientFailed {
+    try {
+      var get = new KvApi.Get(Bytes.utf8(key), ReadLevel.LINEARIZABLE);
+      return Optional.of(text(call(KvApi.GET, get, storeTimeout).item().value()));
+    } catch (ClientFailed e) {
+      if (e.code() == ErrorCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// As [TextKeyValues#list] of [#keyValues].
   public SortedMap<String, String> list(String prefix) throws ClientFailed {
     SortedMap<String, String> all = new TreeMap<>();
-    boolean more = true;
-    while (more) {
-      String after = all.isEmpty() ? null : all.lastKey();
-      JsonObject page =
-          ask(
-              true,
-              storeTimeout,
-              agent -> agent.get("/v1/kv/list", "prefix", prefix, "after", after, "limit", PAGE));
-      more = read(() -> addAll(page, all));
-    }
+    byte @Nullable [] after = null;
+    KvApi.Page page;
+    do {
+      var list = new KvApi.ListKeys(Bytes.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE);
+      page = call(KvApi.LIST, list, storeTimeout);
+      for (KvApi.Item item : page.keys()) {
+        all.put(text(item.key()), text(item.value()));
+        after = item.key();
+      }
+    } while (page.more());
     return all;
   }
 
-  private static boolean addAll(JsonObject page, SortedMap<String, String> all) throws IOException {
-    for (JsonObject item : page.list("keys")) {
-      all.put(item.exact("key"), new String(bytes(item, "value"), StandardCharsets.UTF_8));
-    }
-    return page.flag("more");
-  }
-
+  /// As [TextKeyValues#put(String, String)] of [#keyValues].
   public void put(String key, String value) throws ClientFailed {
-    byte[] body = value.getBytes(StandardCharsets.UTF_8);
-    ask(false, storeTimeout, agent -> agent.send("PUT", "/v1/kv", body, "key", key));
+    var put = new KvApi.Put(Bytes.utf8(key), KvApi.Expiry.NONE, Bytes.utf8(value));
+    var _ = call(KvApi.PUT, put, storeTimeout);
   }
 
-  /// @return whether there was such a key
+  /// As [TextKeyValues#delete] of [#keyValues].
   public boolean delete(String key) throws ClientFailed {
-    return ask(false, storeTimeout, agent -> agent.delete("/v1/kv", "key", key).flag("existed"));
+    return call(KvApi.DELETE, new KvApi.Delete(Bytes.utf8(key)), storeTimeout).existed();
   }
 
-  /// Locks, elections and the like by the cluster's coordinator. They survive the end of an agent,
+  /// As [#locks], in a session of its own, which the caller closes. It survives the end of an agent
   /// where [dev.dcore.kernel.coordinators.Guarantees.Leases] are shared.
   ///
   /// @param name of this program, which others see; unlike that of any other
@@ -230,156 +344,125 @@ public final class DcoreClient implements AutoCloseable {
     return new LinearizableStore(connectKeys(), name);
   }
 
-  /// The configuration that this program shares with the members and with other clients.
+  /// As [#configuration()], in a session of its own, which the caller closes.
   ///
   /// @param name as for [#coordination]
   public Configuration configuration(String name) throws ClientFailed {
     return new Configuration(connectKeys(), name);
   }
 
-  // ------------------------------------------------------------------------------------- messages
-
-  /// Asks a program, as by [dev.dcore.node.Messages#request].
-  ///
-  /// @param member a name or an id
+  /// As [Requests#toMember(String, Object, Class, Duration)], and waits for the answer.
   public <A> A request(String member, Object message, Class<A> answer, Duration timeout)
       throws ClientFailed {
-    return request(member, message.getClass().getSimpleName(), message, answer, timeout);
+    return request(member, Payloads.nameOf(message), message, answer, timeout);
   }
 
   /// As [#request(String, Object, Class, Duration)], of a message with a name of its own.
   public <A> A request(
       String member, String name, Object message, Class<A> answer, Duration timeout)
       throws ClientFailed {
-    byte[] body = encode(message);
-    var asked = new MessagingApi.Ask(member, new MessagingApi.Question(name, timeout, body));
-    MessagingApi.Answered said =
-        ask(
-            false,
-            timeout.plus(SLACK),
-            agent -> Caller.of(agent).call(MessagingApi.REQUEST, asked));
+    var asked =
+        new MessagingApi.Ask(member, new MessagingApi.Question(name, timeout, encode(message)));
+    byte[] said = call(MessagingApi.REQUEST, asked, timeout.plus(SLACK)).answer();
     try {
-      return codec.decode(said.answer(), answer);
+      return payloads.decode(said, answer);
     } catch (IOException e) {
       String sentence = "the answer is no " + answer.getSimpleName() + ": " + e.getMessage();
-      throw new ClientFailed(sentence, true, e);
+      throw new ClientFailed(ErrorCode.INDETERMINATE, sentence, e);
     }
   }
 
-  /// Sends a message to all subscribers of a topic.
-  public void publish(String topic, Object message) throws ClientFailed {
-    byte[] body = encode(message);
-    ask(
-        false,
-        SLACK,
-        agent ->
-            Caller.of(agent)
-                .call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, body)));
-  }
-
-  /// Calls the listener with each message of a topic, one at a time, on a virtual thread of its
-  /// own. What it throws is logged, as are messages of another type. When an agent is gone the next
-  /// one is asked; what is published meanwhile is lost. `close()` waits as for [#subscribeKept].
-  public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
-    RemoteSubscriber messages = new RemoteSubscriber(Scheduler.SYSTEM, topic);
-    RemoteSubscriber.Handler<IOException> handler =
-        notice -> {
-          MessagingApi.Message message = notice.message();
-          if (message != null) {
-            try {
-              listener.accept(codec.decode(message.body(), type));
-            } catch (Throwable e) {
-              LOG.warn("A message of \"{}\" was not handled", topic, e);
-            }
-            boolean _ =
-                Thread.interrupted(); // A listener's interrupt does not end its subscription.
-          }
-        };
-    Thread.ofVirtual().name("dcore-subscriber").start(() -> read(messages, handler));
-    return () -> messages.stop(STOP_TIME);
-  }
-
-  private void read(RemoteSubscriber messages, RemoteSubscriber.Handler<IOException> handler) {
-    while (!messages.isStopped() && !Thread.currentThread().isInterrupted()) {
-      try {
-        messages.read(Caller.of(failover.current()), handler);
-      } catch (IOException _) {
-        failover.leave();
-        pause();
-      }
-    }
-  }
-
-  /// Adds a message to a topic that keeps them, as by [dev.dcore.node.KeptTopic#publish].
+  /// As [KeptTopic#publish] of [#durableTopic], which agents of release 0.2 do not support.
   ///
   /// @return the message's number
   public long publishKept(String topic, Object message) throws ClientFailed {
-    byte[] body = encode(message);
-    JsonObject kept =
-        ask(
-            false,
-            storeTimeout,
-            agent -> agent.send("POST", "/v1/topic/publish", body, "topic", topic));
-    return read(() -> kept.number("number"));
+    return call(TopicApi.PUBLISH, new TopicApi.Publish(topic, encode(message)), storeTimeout)
+        .number();
   }
 
-  /// Calls the listener with each message that a topic keeps, one at a time and in order, on a
-  /// virtual thread of its own; the subscriber goes on where it stopped. When the listener fails,
-  /// or an agent is gone, it gets the same message again. A listener is interrupted when no agent
-  /// answers for 25 seconds, before another program may take the subscriber over.
-  ///
-  /// `close()` waits until a running listener has returned and the progress is saved. It interrupts
-  /// the listener after 15 seconds.
+  /// As [KeptTopic#subscribe(String, dev.dcore.node.KeptHandler)] of [#durableTopic]. Closing the
+  /// subscription waits until a running listener has returned and the progress is saved, and
+  /// interrupts the listener after 15 seconds.
   ///
   /// @throws IllegalArgumentException when a name is not legal
   public <T> Subscription subscribeKept(
       String topic, String subscriber, Class<T> type, Consumer<? super T> listener) {
-    for (String refusal :
-        List.of(
-            NamedRules.name("a topic's name", topic),
-            NamedRules.name("a subscriber's name", subscriber))) {
-      if (!refusal.isEmpty()) {
-        throw new IllegalArgumentException(refusal);
-      }
-    }
-    return subscribeKept(topic, subscriber, type, listener, AgentTopic.TIME, STOP_TIME);
+    return subscribeKept(
+        topic, subscriber, type, listener, TopicFollower.LEASE, OrderlyStop.TIMEOUT);
   }
 
-  /// @param time of the reader's lease
   <T> Subscription subscribeKept(
       String topic,
       String subscriber,
       Class<T> type,
       Consumer<? super T> listener,
-      Duration time,
+      Duration lease,
       Duration stopTime) {
-    TopicFollower<AgentTopic.Message> follower =
-        new TopicFollower<>(
-            new ClientTopic(failover, topic, subscriber, time, storeTimeout),
-            message -> listener.accept(codec.decode(bytes(message.json(), "body"), type)),
-            Job::delayAfter);
-    Thread.ofVirtual().name("dcore-subscriber").start(follower::run);
+    var reading =
+        new TopicFollower.Reading(topic, Topics.subscriber(subscriber), Instant.EPOCH, lease);
+    TopicFollower follower =
+        session
+            .ports(storeTimeout)
+            .topics()
+            .subscribe(reading, message -> listener.accept(payloads.decode(message.bytes(), type)));
     return () -> follower.stop(stopTime);
   }
 
-  private static void pause() {
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+  // ------------------------------------------------------------------ topics that retain no
+  // message
+
+  /// Sends a message to all current subscribers of a topic.
+  public void publish(String topic, Object message) throws ClientFailed {
+    var _ =
+        call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, encode(message)), SLACK);
+  }
+
+  /// Calls the listener with each message of a topic, one at a time, on a virtual thread of its
+  /// own. What it throws is logged, as are messages of another type. When an agent is gone the next
+  /// one is asked; what is published meanwhile is lost. Closing the subscription or the client
+  /// waits for a running listener, and interrupts it after 15 seconds.
+  public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
+    RemoteSubscriber messages = new RemoteSubscriber(session.scheduler, topic);
+    RemoteSubscriber.Handler<IOException> handler =
+        notice -> {
+          MessagingApi.Message message = notice.message();
+          if (message != null) {
+            try (OrderlyStop.Work _ = session.stop.track()) {
+              listener.accept(payloads.decode(message.body(), type));
+            } catch (Throwable e) {
+              LOG.warn("A message of \"{}\" was not handled", topic, e);
+            }
+            boolean _ = Thread.interrupted(); // It does not end the subscription.
+          }
+        };
+    Subscription stop = () -> messages.stop(OrderlyStop.TIMEOUT);
+    Subscription step = session.stop.add(OrderlyStop.Stage.WORK, stop);
+    session.scheduler.start(
+        "dcore-subscriber",
+        () -> {
+          try (step) {
+            read(messages, handler);
+          }
+        });
+    return stop;
+  }
+
+  private void read(RemoteSubscriber messages, RemoteSubscriber.Handler<IOException> handler) {
+    Backoff backoff = session.scheduler.backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+    while (!messages.isStopped() && !Thread.currentThread().isInterrupted()) {
+      try {
+        messages.read(Caller.of(failover.current()), handler);
+      } catch (IOException _) {
+        failover.leave();
+        session.scheduler.pause(backoff.next());
+      }
     }
   }
 
-  // --------------------------------------------------------------------------------------- agents
-
-  /// Closes the connections of this client, and of those that [#withCodec] and [#within] made.
-  @Override
-  public void close() {
-    remote.close();
-  }
+  // ---------------------------------------------------------------------------------------- agents
 
   private KvStore connectKeys() throws ClientFailed {
-    RemoteKvStore keys = remote.connect(SESSION_TIMEOUT);
+    RemoteKvStore keys = session.remote.connect(ClientSession.SESSION_TIMEOUT);
     try {
       var _ = keys.describe();
       return keys;
@@ -389,9 +472,9 @@ public final class DcoreClient implements AutoCloseable {
     }
   }
 
-  <T> T ask(boolean idempotent, Duration timeout, Failover.Attempt<T> attempt) throws ClientFailed {
+  private <Q, A> A call(Endpoint<Q, A> endpoint, Q request, Duration timeout) throws ClientFailed {
     try {
-      return failover.ask(idempotent, timeout, attempt);
+      return failover.caller(timeout).call(endpoint, request);
     } catch (IOException e) {
       throw failed(e);
     }
@@ -402,23 +485,14 @@ public final class DcoreClient implements AutoCloseable {
   }
 
   private byte[] encode(Object message) throws ClientFailed {
-    return read(() -> message instanceof byte[] raw ? raw : codec.encode(message));
-  }
-
-  @FunctionalInterface
-  interface Reading<T> {
-    T read() throws IOException;
-  }
-
-  static <T> T read(Reading<T> reading) throws ClientFailed {
     try {
-      return reading.read();
+      return payloads.encode(message);
     } catch (IOException e) {
-      throw new ClientFailed(String.valueOf(e.getMessage()), false, e);
+      throw new ClientFailed(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static byte[] bytes(JsonObject json, String field) throws IOException {
-    return json.bytes(field, "encoding");
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -1,9 +1,14 @@
 package dev.dcore.node.context;
 
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Reads the failures of futures and of users' code.
@@ -35,6 +40,29 @@ public final class Failures {
             ? failure.getCause()
             : null;
     return cause == null ? failure : cause;
+  }
+
+  /// Waits for a future, whatever interrupts, and throws what it fails with.
+  public static <T extends @Nullable Object> T join(CompletableFuture<T> future)
+      throws DcoreException {
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw checked(e);
+    }
+  }
+
+  /// The failure of a future, for a caller that waited for it. An unchecked one is thrown.
+  public static DcoreException checked(Throwable failure) {
+    Throwable cause = causeOf(failure);
+    return switch (cause) {
+      case DcoreException failed -> failed;
+      case RuntimeException unchecked -> throw unchecked;
+      case Error error -> throw error;
+      case TimeoutException _ ->
+          new DcoreException(ErrorCode.INDETERMINATE, "there was no answer in time", cause);
+      default -> new DcoreException(ErrorCode.of(cause), lineOf(cause), cause);
+    };
   }
 
   /// The first line of what users' code threw, or else its kind.

@@ -5,12 +5,15 @@ import dev.dcore.node.Applications;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Group;
-import dev.dcore.node.GroupFailed;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptTopic;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ReplicatedMachine;
+import dev.dcore.node.Requests;
 import dev.dcore.node.ResourceRequest;
 import dev.dcore.node.Resources;
 import dev.dcore.node.TextKeyValues;
@@ -19,12 +22,16 @@ import dev.dcore.node.catalogue.ServiceRegistry;
 import dev.dcore.node.configuration.ConfigurationSession;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.messaging.RequestPort;
+import dev.dcore.node.queue.Queues;
 import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
+import dev.dcore.node.store.StorePort;
+import dev.dcore.node.topics.Topics;
 import java.util.List;
 
 /// The constructors of the public handles and exceptions. These types are in the exported root
@@ -50,8 +57,6 @@ public abstract class Handles {
   public static Handles make() {
     return Root.FACTORY;
   }
-
-  public abstract GroupFailed groupFailed(String sentence, boolean indeterminate);
 
   public abstract KeyValues keyValues(KvStore store, Scheduler scheduler);
 
@@ -79,4 +84,14 @@ public abstract class Handles {
 
   public abstract Applications applications(
       Scheduler scheduler, ApplicationRuns runs, ResourcesFeature resources);
+
+  public abstract <T> JobQueue<T> queue(
+      Queues queues, String name, Class<T> type, Payloads payloads);
+
+  public abstract <T> KeptTopic<T> topic(
+      Topics topics, String name, Class<T> type, Payloads payloads);
+
+  public abstract Requests requests(RequestPort members, RequestPort resources, Payloads payloads);
+
+  public abstract ReplicatedMachine stateMachine(StorePort store, String name);
 }

@@ -76,6 +76,8 @@ public final class OrderlyStop {
 
   private final Scheduler scheduler;
   private final Duration timeout;
+  private final String stopping;
+  private final String stopped;
   private final Set<Work> running = ConcurrentHashMap.newKeySet();
   private volatile boolean begun;
   private volatile boolean halted;
@@ -88,6 +90,17 @@ public final class OrderlyStop {
 
   /// @param timeout of each stage
   public OrderlyStop(Scheduler scheduler, Duration timeout) {
+    this(scheduler, timeout, "the node is stopping", "the node is stopped");
+  }
+
+  /// The stop of a client, which works as that of a node.
+  public static OrderlyStop ofClient(Scheduler scheduler) {
+    return new OrderlyStop(scheduler, TIMEOUT, "the client is closing", "the client is closed");
+  }
+
+  private OrderlyStop(Scheduler scheduler, Duration timeout, String stopping, String stopped) {
+    this.stopping = stopping;
+    this.stopped = stopped;
     this.scheduler = scheduler;
     this.timeout = timeout;
   }
@@ -110,7 +123,7 @@ public final class OrderlyStop {
   }
 
   public IllegalStateException refusal() {
-    return new IllegalStateException(halted ? "the node is stopped" : "the node is stopping");
+    return new IllegalStateException(halted ? stopped : stopping);
   }
 
   /// Adds an action to a stage. It runs on a thread of its own, concurrently with the others, and

@@ -1,24 +1,32 @@
 package dev.dcore.node.topics;
 
-import dev.dcore.node.topics.TopicSource.Page;
-import java.io.IOException;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.Retry;
+import dev.dcore.node.topics.TopicPort.Cursor;
+import dev.dcore.node.topics.TopicPort.Page;
+import dev.dcore.node.topics.TopicPort.Progress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands the messages of a kept topic to a handler, one at a time and in order. Thread-safe.
+/// Hands the messages of a durable topic to a handler, one at a time and in order. Thread-safe.
 ///
 /// The reader of a subscriber holds a lease, and renews it while it handles messages. It has a
 /// deadline on its own clock, which comes before the store lets another reader begin. From then on
 /// it begins no call, and it interrupts the one that runs.
-///
-/// @param <M> a message
-public final class TopicFollower<M> {
+public final class TopicFollower {
   private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
+
+  /// After this time another reader continues for a subscriber whose program has died.
+  public static final Duration LEASE = Duration.ofSeconds(30);
 
   /// How often the deadline is checked within a lease's time.
   private static final int TICKS = 30;
@@ -35,11 +43,20 @@ public final class TopicFollower<M> {
   /// Time for an interrupted handler to end and for the progress to be saved.
   private static final Duration CLEANUP = Duration.ofSeconds(3);
 
+  /// What is read.
+  ///
+  /// @param subscriber empty for none
+  /// @param from the time of the first message, without a subscriber
+  public record Reading(String topic, String subscriber, Instant from, Duration lease) {}
+
   /// Handles a message.
   @FunctionalInterface
-  public interface Handler<M> {
+  public interface Handler {
     /// @throws Exception when it has failed: it is called again with the same message
-    void handle(M message) throws Exception;
+    void handle(KeptMessage message) throws Exception;
+
+    /// Another reader has the subscriber, and this one begins to wait for it.
+    default void onStandby() {}
   }
 
   private enum Activity {
@@ -48,15 +65,25 @@ public final class TopicFollower<M> {
     HANDLING
   }
 
-  private final TopicSource<M> source;
-  private final Handler<M> handler;
+  private final TopicPort port;
+  private final Reading reading;
+  private final String topic;
+  private final Handler handler;
   private final IntFunction<Duration> backoff;
+  private final BooleanSupplier stopping;
+  private final Retry retry;
+  private final Scheduler scheduler;
   private final long tickNanos;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   // Confined to the thread that runs.
   private int failures;
   private long lastNumber;
+  private long activeNanos;
+  private boolean standby;
+
+  /// The position of a reader without a subscriber.
+  private Cursor cursor;
 
   // Guarded by this.
   private @Nullable Thread thread;
@@ -73,21 +100,38 @@ public final class TopicFollower<M> {
   private boolean dismissed;
 
   /// @param backoff the pause after so many failures in a row
-  public TopicFollower(TopicSource<M> source, Handler<M> handler, IntFunction<Duration> backoff) {
-    this.source = source;
+  /// @param stopping whether no further handler may begin
+  public TopicFollower(
+      TopicPort port,
+      Reading reading,
+      Handler handler,
+      IntFunction<Duration> backoff,
+      BooleanSupplier stopping,
+      Retry retry) {
+    this.port = port;
+    this.reading = reading;
+    this.topic = reading.topic();
     this.handler = handler;
     this.backoff = backoff;
-    this.tickNanos = source.time().toNanos() / TICKS;
+    this.stopping = stopping;
+    this.retry = retry;
+    this.scheduler = retry.scheduler();
+    this.tickNanos = reading.lease().toNanos() / TICKS;
+    this.cursor = new Cursor(topic, reading.from(), null, 0);
   }
 
-  /// Reads on the calling thread until this is closed or the source ends. Then it saves its
+  /// Reads on the calling thread until this is closed, or its node or client is. Then it saves its
   /// progress and releases the subscriber.
-  public void run() {
+  ///
+  /// @param idle ends the reader when there was no message for so long; null for never
+  /// @throws DcoreException when its [Retry] gives up
+  public void run(@Nullable Duration idle) throws DcoreException {
     synchronized (this) {
       thread = Thread.currentThread();
     }
+    activeNanos = scheduler.nanoTime();
     try {
-      for (Page<M> page = read(); page != null; page = read()) {
+      for (Page page = read(idle); page != null; page = read(idle)) {
         handle(page);
       }
     } catch (InterruptedException _) {
@@ -141,43 +185,77 @@ public final class TopicFollower<M> {
 
   // -------------------------------------------------------------------------------------- messages
 
-  private @Nullable Page<M> read() throws InterruptedException {
-    long as;
-    long through;
-    synchronized (this) {
-      if (!begin(Activity.READING)) {
-        return null;
-      }
-      as = reader;
-      through = handled;
+  /// @return null when there will be no more
+  private @Nullable Page read(@Nullable Duration idle) throws DcoreException, InterruptedException {
+    if (!begin(Activity.READING)) {
+      return null;
     }
+    Progress progress = progress();
+    boolean begins = hasSubscriber() && progress.reader() == 0;
+    long most = port.waitMax(reading.lease()).toMillis();
+    long left =
+        idle == null || begins
+            ? most
+            : idle.minusNanos(scheduler.nanoTime() - activeNanos).toMillis();
+    Duration wait = Duration.ofMillis(Math.clamp(left, 1, most));
+    Page page;
     try {
-      Page<M> page = source.read(as, through, this::hasLapsed);
-      if (page != null) {
-        onPage(page);
-      }
-      return page;
+      page =
+          retry.run(
+              () ->
+                  hasSubscriber()
+                      ? port.follow(progress, reading.lease(), hasLapsed() ? Duration.ZERO : wait)
+                      : port.scan(cursor, wait));
     } finally {
       end();
     }
+    if (page == null) {
+      return null;
+    }
+    onPage(page);
+    if (begins) {
+      onBegun(page.reader() != 0);
+    }
+    // Only an answer says that no message waits: this process may have stood still.
+    return left <= 0 && page.messages().isEmpty() ? null : page;
   }
 
-  private synchronized void onPage(Page<M> page) {
+  private boolean hasSubscriber() {
+    return !reading.subscriber().isEmpty();
+  }
+
+  private synchronized Progress progress() {
+    return new Progress(topic, reading.subscriber(), reader, handled);
+  }
+
+  private void onBegun(boolean holds) {
+    if (!holds && !standby) {
+      handler.onStandby();
+    }
+    standby = !holds;
+    activeNanos = scheduler.nanoTime();
+  }
+
+  private synchronized void onPage(Page page) {
     if (page.reader() != reader) {
       failures = 0; // It begins where the store says: the subscriber may have been moved.
     }
     reader = page.reader();
     handled = 0;
     dismissed = false;
-    askedNanos = page.askedNanos();
+    askedNanos = page.confirmedNanos();
     renewalNanos = askedNanos;
+    if (page.born() != 0 && page.born() != cursor.born()) {
+      cursor =
+          new Cursor(topic, reading.from(), cursor.born() == 0 ? cursor.next() : null, page.born());
+    }
   }
 
-  private void handle(Page<M> page) throws InterruptedException {
+  private void handle(Page page) throws InterruptedException {
     boolean leased = page.reader() != 0 && !page.messages().isEmpty();
-    Thread watchdog = leased ? Thread.ofVirtual().name("dcore-reader").start(this::watch) : null;
+    Thread watchdog = leased ? scheduler.start("dcore-reader", this::watch) : null;
     try {
-      for (M message : page.messages()) {
+      for (KeptMessage message : page.messages()) {
         if (!handle(message)) {
           return;
         }
@@ -190,8 +268,8 @@ public final class TopicFollower<M> {
   }
 
   /// @return false when the rest of the page is to be read again
-  private boolean handle(M message) throws InterruptedException {
-    long number = source.number(message);
+  private boolean handle(KeptMessage message) throws InterruptedException {
+    long number = message.number();
     if (!begin(Activity.HANDLING)) {
       return false;
     }
@@ -199,9 +277,11 @@ public final class TopicFollower<M> {
     Throwable failure = call(message);
     if (failure == null) {
       failures = 0;
+      activeNanos = scheduler.nanoTime();
+      cursor = new Cursor(topic, reading.from(), number + 1, cursor.born());
       onHandled(number);
     } else if (mayHandle()) {
-      LOG.warn("A subscriber of \"{}\" failed, and gets message {} again", source, number, failure);
+      LOG.warn("A subscriber of \"{}\" failed, and gets message {} again", topic, number, failure);
       pause(backoff.apply(++failures));
     }
     return failure == null;
@@ -212,13 +292,13 @@ public final class TopicFollower<M> {
       LOG.warn(
           "The store was restored: \"{}\" has lost the messages that came after the backup, and"
               + " continues with number {}",
-          source,
+          topic,
           number);
     }
     lastNumber = number;
   }
 
-  private @Nullable Throwable call(M message) {
+  private @Nullable Throwable call(KeptMessage message) {
     try {
       handler.handle(message);
       return null;
@@ -231,14 +311,14 @@ public final class TopicFollower<M> {
 
   private synchronized void onHandled(long number) {
     handled = number;
-    renewAfter(source.savePeriod().toNanos());
+    renewAfter(port.savePeriod().toNanos());
   }
 
   /// Ends early when the subscriber was moved, perhaps past the message that fails.
   private synchronized void pause(Duration time) throws InterruptedException {
-    long end = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); mayHandle() && left > 0; left = end - System.nanoTime()) {
-      TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, tickNanos));
+    long end = scheduler.nanoTime() + time.toNanos();
+    for (long left = time.toNanos(); mayHandle() && left > 0; left = end - scheduler.nanoTime()) {
+      boolean _ = scheduler.await(this, Math.min(left, tickNanos), () -> !mayHandle());
     }
   }
 
@@ -263,7 +343,7 @@ public final class TopicFollower<M> {
   }
 
   private synchronized boolean isOpen() {
-    return !closed && !source.isStopping();
+    return !closed && !stopping.getAsBoolean();
   }
 
   private synchronized boolean mayHandle() {
@@ -277,14 +357,14 @@ public final class TopicFollower<M> {
   }
 
   private synchronized boolean hasLapsed() {
-    return reader != 0 && System.nanoTime() - askedNanos >= DEADLINE_TICK * tickNanos;
+    return reader != 0 && scheduler.nanoTime() - askedNanos >= DEADLINE_TICK * tickNanos;
   }
 
   /// Runs while a page is handled. It never waits for the store, which may be out of reach.
   private void watch() {
     try {
       do {
-        Thread.sleep(Duration.ofNanos(tickNanos));
+        scheduler.sleep(Duration.ofNanos(tickNanos));
       } while (tick());
     } catch (InterruptedException _) {
       // The page is done.
@@ -295,12 +375,12 @@ public final class TopicFollower<M> {
   private synchronized boolean tick() {
     if (!holds()) {
       if (activity == Activity.HANDLING) {
-        LOG.warn("A reader of \"{}\" has lost its subscriber: its handler is interrupted", source);
+        LOG.warn("A reader of \"{}\" has lost its subscriber: its handler is interrupted", topic);
       }
       interrupt(Activity.HANDLING);
       return false;
     }
-    if (System.nanoTime() - askedNanos >= RENEW_TICK * tickNanos) {
+    if (scheduler.nanoTime() - askedNanos >= RENEW_TICK * tickNanos) {
       renewAfter(0);
     }
     return true;
@@ -308,21 +388,20 @@ public final class TopicFollower<M> {
 
   /// @param nanos since the last renewal began
   private synchronized void renewAfter(long nanos) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     if (reader != 0 && !renewing && now - renewalNanos >= nanos) {
       renewing = true;
       renewalNanos = now;
-      long as = reader;
-      long through = handled;
-      Thread.ofVirtual().name("dcore-reader").start(() -> renew(as, through, now));
+      Progress progress = progress();
+      scheduler.start("dcore-reader", () -> renew(progress, now));
     }
   }
 
-  private void renew(long as, long through, long asked) {
+  private void renew(Progress progress, long asked) {
     try {
-      onRenewed(as, asked, source.renew(as, through));
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      LOG.debug("The lease of a reader of \"{}\" was not renewed", source, e);
+      onRenewed(progress.reader(), asked, port.renew(progress, reading.lease()));
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      LOG.debug("The lease of a reader of \"{}\" was not renewed", topic, e);
     } finally {
       synchronized (this) {
         renewing = false;
@@ -339,21 +418,16 @@ public final class TopicFollower<M> {
   }
 
   private void release() {
-    long as;
-    long through;
-    synchronized (this) {
-      as = reader;
-      through = handled;
-    }
+    Progress progress = progress();
     try {
       // One that may have been replaced must not say that the subscriber is free.
-      if (as != 0 && (!hasLapsed() || source.renew(as, through))) {
-        source.release(as, through);
+      if (progress.reader() != 0 && (!hasLapsed() || port.renew(progress, reading.lease()))) {
+        port.release(progress, CLEANUP);
       }
-    } catch (IOException | InterruptedException | RuntimeException e) {
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
       LOG.warn(
           "A reader of \"{}\" could not save its progress, so some messages may come again: {}",
-          source,
+          topic,
           e.getMessage());
     }
   }

@@ -13,7 +13,6 @@ import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -318,13 +317,11 @@ class DcoreClientTest {
                   .mapToObj(_ -> topic.publish("x"))
                   .toArray(CompletableFuture<?>[]::new))
           .join();
-      JsonObject page =
-          DcoreClient.connect(directory)
-              .ask(
-                  true,
-                  SOON,
-                  agent -> agent.post("/v1/topic/read", "topic", "small", "subscriber", "r"));
-      assertEquals(1_000, page.list("messages").size());
+      try (DcoreClient client = DcoreClient.connect(directory)) {
+        KeptPage page =
+            client.durableTopic("small", String.class).read("r", 0, 0, SOON, SOON).get();
+        assertEquals(1_000, page.messages().size());
+      }
     }
   }
 }

@@ -2,33 +2,41 @@ package dev.dcore.node.topics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.Retry;
+import dev.dcore.node.topics.TopicPort.Page;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// A reader whose store is out of reach, or has given the subscriber to another one.
 class TopicFollowerTest {
+  private static final Duration LEASE = Duration.ofMillis(150);
+
   private final List<String> seen = new CopyOnWriteArrayList<>();
   private final CountDownLatch over = new CountDownLatch(1);
 
   private final Thread reads = Thread.currentThread();
 
   /// Has pages of three messages until a handler was called.
-  private class Source implements TopicSource<Long> {
+  private class Source implements TopicPort {
     @Override
-    public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
+    public Page follow(Progress progress, Duration lease, Duration wait) {
       if (seen.isEmpty()) {
-        return new Page<>(7, System.nanoTime(), List.of(1L, 2L, 3L));
+        return page(Duration.ZERO, 3);
       }
-      seen.add("read after " + handled);
-      return null;
+      seen.add("read after " + progress.handled());
+      return closed();
     }
 
     @Override
-    public boolean renew(long reader, long handled) throws InterruptedException {
+    public boolean renew(Progress progress, Duration lease) throws InterruptedException {
       if (!reads.equals(Thread.currentThread())) {
         over.await();
       }
@@ -36,18 +44,18 @@ class TopicFollowerTest {
     }
 
     @Override
-    public void release(long reader, long handled) {
+    public void release(Progress progress, Duration timeout) {
       over.countDown();
     }
 
     @Override
-    public long number(Long message) {
-      return message;
+    public Page scan(Cursor cursor, Duration wait) {
+      throw new AssertionError("the reader has a subscriber");
     }
 
     @Override
-    public Duration time() {
-      return Duration.ofMillis(150);
+    public Duration waitMax(Duration lease) {
+      return lease;
     }
 
     @Override
@@ -56,31 +64,54 @@ class TopicFollowerTest {
     }
   }
 
+  /// @param age of the store's confirmation
+  private static Page page(Duration age, int messages) {
+    return new Page(
+        7,
+        System.nanoTime() - age.toNanos(),
+        0,
+        LongStream.rangeClosed(1, messages)
+            .mapToObj(number -> new KeptMessage(number, Instant.EPOCH, new byte[0], 0))
+            .toList());
+  }
+
+  private static Page closed() {
+    throw new IllegalStateException("the node is stopped");
+  }
+
   /// The handler ignores its interrupt, as many do.
-  private void follow(Source source) {
-    TopicFollower.Handler<Long> handler =
+  private void read(Source source) throws DcoreException {
+    TopicFollower.Handler handler =
         message -> {
           try {
             over.await();
           } catch (InterruptedException _) {
-            seen.add("interrupted at " + message);
+            seen.add("interrupted at " + message.number());
           }
         };
-    new TopicFollower<>(source, handler, _ -> Duration.ZERO).run();
+    var reading = new TopicFollower.Reading("topic", "subscriber", Instant.EPOCH, LEASE);
+    new TopicFollower(
+            source,
+            reading,
+            handler,
+            _ -> Duration.ZERO,
+            () -> false,
+            Retry.logged(Scheduler.SYSTEM))
+        .run(null);
   }
 
   @Test
-  void readerThatCannotRenewItsLeaseStopsByItsOwnClock() {
-    follow(new Source());
+  void readerThatCannotRenewItsLeaseStopsByItsOwnClock() throws DcoreException {
+    read(new Source());
     assertEquals(List.of("interrupted at 1", "read after 1"), seen);
   }
 
   @Test
-  void readerThatIsDismissedStops() {
-    follow(
+  void readerThatIsDismissedStops() throws DcoreException {
+    read(
         new Source() {
           @Override
-          public boolean renew(long reader, long handled) {
+          public boolean renew(Progress progress, Duration lease) {
             return false;
           }
         });
@@ -88,19 +119,17 @@ class TopicFollowerTest {
   }
 
   @Test
-  void readerThatMayHaveBeenReplacedDoesNotFreeTheSubscriber() {
-    follow(
+  void readerThatMayHaveBeenReplacedDoesNotFreeTheSubscriber() throws DcoreException {
+    read(
         new Source() {
           @Override
-          public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
-            seen.add("lapsed: " + lapsed.getAsBoolean());
-            return reader == 0
-                ? new Page<>(7, System.nanoTime() - time().toNanos(), List.of())
-                : null;
+          public Page follow(Progress progress, Duration lease, Duration wait) {
+            seen.add("lapsed: " + wait.isZero());
+            return progress.reader() == 0 ? page(LEASE, 0) : closed();
           }
 
           @Override
-          public boolean renew(long reader, long handled) {
+          public boolean renew(Progress progress, Duration lease) {
             return false;
           }
         });
@@ -109,15 +138,15 @@ class TopicFollowerTest {
   }
 
   @Test
-  void pageThatComesAfterItsLeaseIsNotHandled() {
-    follow(
+  void pageThatComesAfterItsLeaseIsNotHandled() throws DcoreException {
+    read(
         new Source() {
           private boolean asked;
 
           @Override
-          public Page<Long> read(long reader, long handled, BooleanSupplier lapsed) {
+          public Page follow(Progress progress, Duration lease, Duration wait) {
             asked = !asked;
-            return asked ? new Page<>(7, System.nanoTime() - time().toNanos(), List.of(1L)) : null;
+            return asked ? page(LEASE, 1) : closed();
           }
         });
     assertEquals(List.of(), seen);

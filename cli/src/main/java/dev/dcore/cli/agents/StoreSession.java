@@ -1,0 +1,57 @@
+package dev.dcore.cli.agents;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.Failover;
+import dev.dcore.node.remote.StoreAgents;
+import dev.dcore.node.store.Retry;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The agents of a command that works or reads until it is stopped. It outlasts them: one that is
+/// gone comes back, or another takes its place. Thread-safe.
+public final class StoreSession implements AutoCloseable {
+  /// A store that opens replays its log first.
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final Failover failover;
+
+  /// @throws CommandFailed when the options can never name an agent
+  public StoreSession(AgentOptions options) throws CommandFailed {
+    this.failover = options.storeFailover();
+    try {
+      var _ = failover.current();
+    } catch (IOException e) {
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof CommandFailed usage && usage.exitCode() != 1) {
+          throw usage;
+        }
+      }
+    }
+  }
+
+  public StoreAgents agents() {
+    return new StoreAgents(failover, TIMEOUT, Scheduler.SYSTEM);
+  }
+
+  /// @param limit how long no agent may answer; null for ever
+  public static Retry retry(@Nullable Duration limit) {
+    return new Retry(
+        Scheduler.SYSTEM, why -> System.err.println("dcore: " + why + "; trying again"), limit);
+  }
+
+  /// The end of a command whose retries are over.
+  public static CommandFailed failed(DcoreException e) {
+    return e.code() == ErrorCode.INVALID_ARGUMENT
+        ? CommandFailed.usage(e.sentence())
+        : new CommandFailed(e.sentence(), e);
+  }
+
+  @Override
+  public void close() {
+    failover.close();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.cli.messages;
+
+import dev.dcore.cli.agents.AgentOptions;
+import dev.dcore.cli.agents.StoreSession;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Interrupts;
+import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.NamedRules;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.topics.AgentTopics;
+import dev.dcore.node.topics.TopicApi;
+import dev.dcore.node.topics.TopicFollower;
+import dev.dcore.node.topics.TopicFollower.Reading;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Prints the messages of a durable topic, as one of its subscribers or for itself.
+final class DurableMessages implements TopicFollower.Handler {
+  /// After Ctrl-C, for a line that is being printed and for saving the progress.
+  static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+  private final Output output;
+  private final String topic;
+  private final @Nullable String subscriber;
+  private volatile @Nullable CommandFailed failure;
+
+  DurableMessages(Output output, String topic, @Nullable String subscriber) {
+    this.output = output;
+    this.topic = topic;
+    this.subscriber = subscriber;
+  }
+
+  /// @param from null for where the subscriber stopped
+  /// @param idle ends when there was no message for so long, or no agent; null for never
+  int print(AgentOptions agents, @Nullable Instant from, @Nullable Duration idle)
+      throws CommandFailed, InterruptedException {
+    if (subscriber != null && subscriber.isEmpty()) {
+      throw CommandFailed.usage(NamedRules.name("a subscriber's name", ""));
+    }
+    if (from != null && subscriber != null) {
+      var _ = agents.callStore(TopicApi.SEEK, new TopicApi.Seek(topic, subscriber, from));
+    }
+    Reading reading =
+        new Reading(
+            topic,
+            Objects.requireNonNullElse(subscriber, ""),
+            Objects.requireNonNullElse(from, Instant.EPOCH),
+            TopicFollower.LEASE);
+    try (StoreSession session = new StoreSession(agents)) {
+      follow(
+          new TopicFollower(
+              new AgentTopics(session.agents()),
+              reading,
+              this,
+              _ -> Duration.ZERO,
+              () -> failure != null,
+              StoreSession.retry(idle)),
+          idle);
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return 0;
+  }
+
+  private void follow(TopicFollower follower, @Nullable Duration idle) throws InterruptedException {
+    // Only on a virtual thread does an interrupt end the wait for an agent's answer.
+    Thread reader =
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                follower.run(idle);
+              } catch (DcoreException e) {
+                failure = StoreSession.failed(e);
+              }
+            });
+    try (Interrupts _ = Interrupts.to(() -> stop(follower))) {
+      reader.join();
+    } finally {
+      var _ = stop(follower);
+    }
+  }
+
+  private static int stop(TopicFollower follower) {
+    follower.stop(STOP_TIME);
+    return 0;
+  }
+
+  @Override
+  public void onStandby() {
+    System.err.println(
+        "dcore: another program reads as " + subscriber + "; this one goes on when that ends");
+  }
+
+  @Override
+  public void handle(KeptMessage message) throws CommandFailed {
+    try {
+      Output.next(output.json() ? Output.json(TopicApi.Message.of(message)) : text(message));
+    } catch (CommandFailed e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  private static String text(KeptMessage message) {
+    long lost = message.lost();
+    return (lost == 0 ? "" : Output.count(lost, "message") + " had gone before they were read\n")
+        + message.number()
+        + ": "
+        + MessageText.among(message.bytes());
+  }
+}

@@ -1,0 +1,13 @@
+package dev.dcore.node.messaging;
+
+import dev.dcore.node.MessageFailed;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/// Carries a request to a member or to a resource: from this node, or through a client's agent.
+@FunctionalInterface
+public interface RequestPort {
+  /// @param name of the message, which selects its handler
+  /// @return the answer; fails with [MessageFailed]
+  CompletableFuture<byte[]> send(String target, String name, byte[] message, Duration timeout);
+}

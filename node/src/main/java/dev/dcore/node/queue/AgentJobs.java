@@ -1,0 +1,134 @@
+package dev.dcore.node.queue;
+
+import static dev.dcore.node.remote.StoreAgents.roundedUp;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.queue.QueueApi.Attempt;
+import dev.dcore.node.remote.StoreAgents;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/// Queues as a client or a command reaches them, by operations that agents of release 0.2 have too.
+public record AgentJobs(StoreAgents agents) implements JobPort {
+  /// An agent that is silent for so long does not get the next extension: another one may answer in
+  /// time.
+  private static final Duration EXTEND_TIMEOUT_MIN = Duration.ofMillis(1_500);
+
+  @Override
+  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
+    String id = Json.orNull(options.id());
+    var put = new QueueApi.Put(queue, id, roundedUp(options.delay()), options.attempts(), body);
+    return agents
+        .submit(QueueApi.PUT, put)
+        .thenApply(added -> new QueueAnswer.Added(added.job(), added.added()));
+  }
+
+  @Override
+  public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
+      throws DcoreException {
+    long begun = agents.scheduler().nanoTime();
+    CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+    while (true) {
+      long left = roundedUp(wait.minusNanos(agents.scheduler().nanoTime() - begun)).toMillis();
+      Duration part = Duration.ofMillis(Math.clamp(left, 0, QueueApi.WAIT_MILLIS_MAX));
+      List<TakenJob> jobs =
+          take(new QueueApi.Take(queue, max, roundedUp(visibility), part), withdrawn);
+      if (!jobs.isEmpty() || left <= QueueApi.WAIT_MILLIS_MAX || withdrawn.isDone()) {
+        return jobs;
+      }
+    }
+  }
+
+  /// The request has a thread of its own: an interrupt would close its socket, and lose an answer
+  /// that is in flight.
+  private List<TakenJob> take(QueueApi.Take take, CompletableFuture<Void> withdrawn)
+      throws DcoreException {
+    CompletableFuture<QueueApi.Taken> answer =
+        agents
+            .scheduler()
+            .supply(() -> agents.waiting(take.waitTime()).call(QueueApi.TAKE, take, withdrawn));
+    try {
+      var _ = answer.get();
+    } catch (InterruptedException _) {
+      withdrawn.complete(null);
+    } catch (ExecutionException _) {
+      // Thrown below.
+    }
+    try {
+      return Failures.join(answer).jobs().stream().map(AgentJobs::taken).toList();
+    } catch (DcoreException e) {
+      if (withdrawn.isDone()) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  private static TakenJob taken(QueueApi.Given job) {
+    return new TakenJob(
+        Receipt.parse(job.receipt()).orElseThrow(),
+        Objects.requireNonNullElse(job.id(), ""),
+        job.attempt(),
+        job.attempts(),
+        job.body());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
+    return agents.submit(QueueApi.ACK, attempt(queue, receipt)).thenApply(QueueApi.Acked::acked);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+    return release(queue, receipt, delay, true);
+  }
+
+  /// An agent of release 0.2 refuses the parameter `counted`.
+  @Override
+  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
+    return release(queue, receipt, delay, false)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.INVALID_ARGUMENT
+                    ? releaseAlive(queue, receipt, delay)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Boolean> releaseAlive(String queue, Receipt receipt, Duration delay) {
+    var retry = new QueueApi.Retry(queue, receipt.job());
+    return release(queue, receipt, delay)
+        .thenCompose(
+            held ->
+                held
+                    ? agents.submit(QueueApi.RETRY, retry).thenApply(_ -> true)
+                    : CompletableFuture.completedFuture(false));
+  }
+
+  private CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, boolean counted) {
+    var release = new QueueApi.Release(attempt(queue, receipt), roundedUp(delay), counted);
+    return agents.submit(QueueApi.RELEASE, release).thenApply(QueueApi.Released::released);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
+    var extend = new QueueApi.Extend(attempt(queue, receipt), roundedUp(visibility));
+    long millis = Math.max(extend.time().toMillis() / 4, EXTEND_TIMEOUT_MIN.toMillis());
+    return agents
+        .within(Duration.ofMillis(Math.min(millis, agents.timeout().toMillis())))
+        .submit(QueueApi.EXTEND, extend)
+        .thenApply(QueueApi.Extended::extended);
+  }
+
+  private static Attempt attempt(String queue, Receipt receipt) {
+    return new Attempt(queue, receipt.toString());
+  }
+}

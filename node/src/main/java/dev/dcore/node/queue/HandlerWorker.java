@@ -1,0 +1,127 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.Retry;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A [Worker] that calls a program's handler, until it is closed or its node or client stops.
+final class HandlerWorker implements Worker.Runner<RuntimeException> {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerWorker.class);
+
+  private final String queue;
+  private final Queues.Handler handler;
+  private final Set<Receipt> inHand;
+  private final OrderlyStop stop;
+  private final Scheduler scheduler;
+  private final Worker<RuntimeException> worker;
+
+  /// Confined to the worker's thread.
+  private OrderlyStop.@Nullable Work work;
+
+  // Guarded by this.
+  private @Nullable Thread handling;
+  private boolean stopped;
+
+  /// @param inHand the jobs whose handlers run, and have not ended the attempt themselves
+  HandlerWorker(
+      JobPort port,
+      String queue,
+      Duration visibility,
+      Queues.Handler handler,
+      Set<Receipt> inHand,
+      OrderlyStop stop,
+      Scheduler scheduler) {
+    this.queue = queue;
+    this.handler = handler;
+    this.inHand = inHand;
+    this.stop = stop;
+    this.scheduler = scheduler;
+    this.worker = new Worker<>(port, queue, visibility, this, Retry.logged(scheduler));
+  }
+
+  /// @throws IllegalStateException when the stop has begun
+  Subscription start() {
+    Subscription step = stop.add(OrderlyStop.Stage.WORK, this::finish);
+    scheduler.execute(
+        () -> {
+          try (step;
+              OrderlyStop.Work tracked = stop.track()) {
+            work = tracked;
+            worker.run(null);
+          } catch (DcoreException e) {
+            LOG.error("A worker of the queue \"{}\" ends: {}", queue, e.getMessage());
+          } catch (InterruptedException _) {
+            // The stop has run out of time while the store did not answer.
+          }
+        });
+    return worker::close;
+  }
+
+  /// When the time is over, the stop interrupts both this and the handler.
+  private void finish() throws DcoreException, InterruptedException {
+    worker.close();
+    try {
+      boolean _ = worker.awaitEnd(ChronoUnit.FOREVER.getDuration());
+    } catch (InterruptedException _) {
+      if (!worker.awaitEnd(OrderlyStop.CLEANUP.dividedBy(2))) {
+        worker.abandon();
+      }
+    }
+  }
+
+  @Override
+  public boolean isStopping() {
+    return stop.hasBegun();
+  }
+
+  @Override
+  public Worker.Outcome run(TakenJob job) {
+    synchronized (this) {
+      handling = Thread.currentThread();
+      stopped = false;
+      inHand.add(job.receipt());
+    }
+    try {
+      handler.handle(job);
+      return Worker.Outcome.DONE;
+    } catch (Throwable e) {
+      if (work != null && work.isCutShort()) {
+        LOG.info("{} was interrupted by the stop; the attempt does not count", job.in(queue));
+        return Worker.Outcome.CUT_SHORT;
+      }
+      if (isStopped()) {
+        return Worker.Outcome.CUT_SHORT;
+      }
+      LOG.warn("{} failed", job.in(queue), e);
+      return Worker.Outcome.FAILED;
+    } finally {
+      synchronized (this) {
+        inHand.remove(job.receipt());
+      }
+      boolean _ = Thread.interrupted(); // It was meant for the handler.
+    }
+  }
+
+  private synchronized boolean isStopped() {
+    return stopped;
+  }
+
+  @Override
+  public synchronized boolean stop(TakenJob job, String why) {
+    if (handling == null || !inHand.contains(job.receipt())) {
+      return false;
+    }
+    stopped = true;
+    handling.interrupt();
+    LOG.warn("{} {}: its handler is interrupted", job.in(queue), why);
+    return true;
+  }
+}

@@ -1,0 +1,38 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.store.StorePort;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// What producers and workers do with queues: in the node's own replica ([LocalJobs]), or at an
+/// agent of any release ([AgentJobs]), which waits on their behalf. Each call is one attempt, and
+/// fails as those of a [StorePort]. Thread-safe.
+///
+/// A call with a receipt answers false when the job is not that worker's any more.
+public interface JobPort {
+  CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options);
+
+  /// Takes jobs, and waits for them if there are none. An interrupt ends the wait, and is cleared;
+  /// it loses no job that was taken.
+  ///
+  /// @param visibility after this time other workers may take the jobs
+  /// @return none when the wait is over
+  List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
+      throws DcoreException;
+
+  CompletableFuture<Boolean> ack(String queue, Receipt receipt);
+
+  /// Gives a job back, for its next attempt.
+  CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay);
+
+  /// As [#release], without counting the attempt. Release 0.2 counts every attempt; there the job
+  /// is at least not left dead.
+  CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay);
+
+  /// Restarts the visibility timeout.
+  CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility);
+}

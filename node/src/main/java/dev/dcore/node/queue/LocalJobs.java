@@ -1,0 +1,157 @@
+package dev.dcore.node.queue;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCancellation;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.store.StoreWaiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Queues as a member reaches them. Of the workers that wait at one queue, the first watches it and
+/// asks for a job when there may be one; the others wait for their turn. So a job that arrives
+/// wakes one worker of each node, and workers that wait write nothing to the log.
+final class LocalJobs implements JobPort {
+  private final QueueCalls calls;
+  private final StoreWaiter waiter;
+  private final Map<String, Turn> turns = new ConcurrentHashMap<>();
+
+  private static final class Turn {
+    final ReentrantLock lock = new ReentrantLock(true);
+    int waiting;
+  }
+
+  LocalJobs(QueueCalls calls, StoreWaiter waiter) {
+    this.calls = calls;
+    this.waiter = waiter;
+  }
+
+  @Override
+  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
+    return calls.machine().submit(Queues.put(queue, body, options), QueueAnswer.Added.class);
+  }
+
+  @Override
+  public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
+      throws DcoreException {
+    QueueCommand.Take take = new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility));
+    List<TakenJob> first = Failures.join(ask(take)).answer();
+    if (!first.isEmpty() || !wait.isPositive()) {
+      return first;
+    }
+    Turn turn =
+        turns.compute(
+            queue,
+            (_, found) -> {
+              Turn one = found == null ? new Turn() : found;
+              one.waiting++;
+              return one;
+            });
+    try {
+      return takeInTurn(turn.lock, take, wait);
+    } catch (InterruptedException _) {
+      return List.of();
+    } finally {
+      turns.computeIfPresent(queue, (_, one) -> --one.waiting == 0 ? null : one);
+    }
+  }
+
+  private List<TakenJob> takeInTurn(ReentrantLock turn, QueueCommand.Take take, Duration wait)
+      throws DcoreException, InterruptedException {
+    long begun = waiter.scheduler().nanoTime();
+    if (!turn.tryLock(NANOSECONDS.convert(wait), NANOSECONDS)) {
+      return List.of();
+    }
+    try {
+      if (waiter.stop().hasBegun()) {
+        return List.of();
+      }
+      Duration left = wait.minusNanos(waiter.scheduler().nanoTime() - begun);
+      return waiter.await(take.queue(), () -> ask(take), () -> isDue(take.queue()), left);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> ask(QueueCommand.Take take) {
+    return calls
+        .machine()
+        .submit(take, QueueAnswer.Taken.class)
+        .thenApply(
+            taken ->
+                new StoreWaiter.Answer<>(
+                    taken.jobs().stream().map(LocalJobs::taken).toList(),
+                    !taken.jobs().isEmpty(),
+                    taken.nowNanos(),
+                    taken.nextNanos()));
+  }
+
+  private static TakenJob taken(QueuedJob job) {
+    Receipt receipt = new Receipt(job.number(), job.taken());
+    return new TakenJob(receipt, job.id(), job.attempts(), job.attemptsMax(), job.body());
+  }
+
+  private CompletableFuture<Boolean> isDue(String queue) {
+    return calls
+        .list(queue, false, new byte[0], 1)
+        .thenApply(
+            first ->
+                first.jobs().stream()
+                    .anyMatch(job -> job.state(first.nowNanos()) == QueuedJob.State.WAITING));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
+    return held(calls.change(new QueueCommand.Ack(queue, receipt.job(), receipt.taken())));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+    long nanos = NANOSECONDS.convert(delay);
+    return held(
+        calls.change(new QueueCommand.Release(queue, receipt.job(), receipt.taken(), nanos)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
+    long nanos = NANOSECONDS.convert(delay);
+    var giveBack = new QueueCancellation.GiveBack(queue, receipt.job(), receipt.taken(), nanos);
+    return held(calls.cancel(giveBack))
+        .exceptionallyCompose(
+            failure ->
+                QueueCalls.isUnsupported(failure)
+                    ? releaseAlive(queue, receipt, delay)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Boolean> releaseAlive(String queue, Receipt receipt, Duration delay) {
+    return release(queue, receipt, delay)
+        .thenCompose(
+            held ->
+                held
+                    ? calls
+                        .change(new QueueCommand.Retry(queue, receipt.job()))
+                        .thenApply(_ -> true)
+                    : CompletableFuture.completedFuture(false));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
+    long nanos = NANOSECONDS.convert(visibility);
+    return held(
+        calls.change(new QueueCommand.Extend(queue, receipt.job(), receipt.taken(), nanos)));
+  }
+
+  private static CompletableFuture<Boolean> held(CompletableFuture<Integer> changed) {
+    return changed.thenApply(jobs -> jobs > 0);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueQuestion;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.members.ReportDraft;
+import dev.dcore.node.members.Reports;
+import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.store.StoreWaiter;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// The queues in a node's store.
+public final class QueueFeature implements Feature, Served {
+  private final StoreFeature store;
+  private final Payloads payloads;
+  private final QueueCalls calls;
+  private final Queues queues;
+
+  public QueueFeature(NodeContext context, StoreFeature store, Payloads payloads, Reports reports) {
+    this.store = store;
+    this.payloads = payloads;
+    this.calls = new QueueCalls(store.port());
+    StoreWaiter waiter =
+        new StoreWaiter(
+            store.port(), QueueMachine.NAME, context.orderlyStop(), context.scheduler());
+    this.queues =
+        new Queues(new LocalJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
+    calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
+    reports.contributeToStore(this::report);
+  }
+
+  private CompletableFuture<?> report(ReportDraft draft) {
+    return localCounts()
+        .thenAccept(
+            all ->
+                draft.queues(
+                    all.queues().size(),
+                    all.queues().stream()
+                        .mapToLong(each -> (long) each.waiting() + each.delayed() + each.taken())
+                        .sum()));
+  }
+
+  public <T> JobQueue<T> queue(String name, Class<T> type) {
+    return queues.queue(name, type, payloads);
+  }
+
+  /// One page of the queues with their numbers of jobs, as the leader knows them.
+  ///
+  /// @param after the name before the first, or empty
+  public CompletableFuture<QueueAnswer.Queues> counts(String after) {
+    return calls.machine().askLeader(page(after), QueueAnswer.Queues.class);
+  }
+
+  /// As [#counts], of all queues and as this node's replica knows them.
+  public CompletableFuture<QueueAnswer.Queues> localCounts() {
+    return localCounts(List.of());
+  }
+
+  /// @param before those of the earlier pages
+  private CompletableFuture<QueueAnswer.Queues> localCounts(List<QueueAnswer.Counts> before) {
+    String after = before.isEmpty() ? "" : before.getLast().queue();
+    return calls
+        .machine()
+        .ask(page(after), ReadLevel.LOCAL, QueueAnswer.Queues.class)
+        .thenCompose(
+            page -> {
+              List<QueueAnswer.Counts> all =
+                  Stream.concat(before.stream(), page.queues().stream()).toList();
+              return page.more()
+                  ? localCounts(all)
+                  : CompletableFuture.completedFuture(new QueueAnswer.Queues(all, false));
+            });
+  }
+
+  private static QueueQuestion page(String after) {
+    return new QueueQuestion.Queues(after, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public void serve(Server server) {
+    new QueueRoutes(this, queues, store).serve(server);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.dcore.node.queue;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.queue.QueueApi.Acked;
+import dev.dcore.node.queue.QueueApi.Added;
+import dev.dcore.node.queue.QueueApi.Attempt;
+import dev.dcore.node.queue.QueueApi.Delete;
+import dev.dcore.node.queue.QueueApi.Deleted;
+import dev.dcore.node.queue.QueueApi.Extend;
+import dev.dcore.node.queue.QueueApi.Extended;
+import dev.dcore.node.queue.QueueApi.Given;
+import dev.dcore.node.queue.QueueApi.JobPage;
+import dev.dcore.node.queue.QueueApi.ListJobs;
+import dev.dcore.node.queue.QueueApi.ListQueues;
+import dev.dcore.node.queue.QueueApi.Listed;
+import dev.dcore.node.queue.QueueApi.Put;
+import dev.dcore.node.queue.QueueApi.QueuePage;
+import dev.dcore.node.queue.QueueApi.Release;
+import dev.dcore.node.queue.QueueApi.Released;
+import dev.dcore.node.queue.QueueApi.Retried;
+import dev.dcore.node.queue.QueueApi.Retry;
+import dev.dcore.node.queue.QueueApi.Take;
+import dev.dcore.node.queue.QueueApi.Taken;
+import dev.dcore.node.store.StoreFeature;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/// Serves [QueueApi].
+record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
+  /// The jobs of one page, as JSON.
+  private static final int ANSWER_BYTES = 2 << 20;
+
+  void serve(Server server) {
+    server.serve(QueueApi.PUT, this::put);
+    server.serve(QueueApi.TAKE, this::take);
+    server.serve(QueueApi.ACK, this::ack);
+    server.serve(QueueApi.RELEASE, this::release);
+    server.serve(QueueApi.EXTEND, this::extend);
+    server.serve(QueueApi.QUEUES, this::listQueues);
+    server.serve(QueueApi.JOBS, this::listJobs);
+    server.serve(QueueApi.RETRY, this::retry);
+    server.serve(QueueApi.DELETE, this::delete);
+  }
+
+  private JobQueue<byte[]> queue(String name) {
+    return feature.queue(name, byte[].class);
+  }
+
+  private Added put(Put put) throws RequestRefused {
+    String id = Objects.requireNonNullElse(put.id(), "");
+    JobOptions options = new JobOptions(id, put.delay(), put.attempts());
+    QueueAnswer.Added added = await(queues.port().put(put.queue(), put.body(), options));
+    return new Added(store.origin(), put.queue(), added.number(), added.added());
+  }
+
+  private Taken take(Take take, Request request) throws RequestRefused, InterruptedException {
+    request.expectAnswer(ANSWER_BYTES);
+    CompletableFuture<List<TakenJob>> wanted =
+        queues.take(take.queue(), take.max(), take.time(), take.waitTime(), job -> job);
+    request.onAbandoned(
+        take.waitTime().isPositive(),
+        () -> {
+          if (!wanted.complete(List.of())) {
+            var _ = wanted.thenCompose(jobs -> queues.giveBack(take.queue(), jobs));
+          }
+        });
+    List<Given> jobs = await(wanted).stream().map(QueueRoutes::given).toList();
+    return new Taken(store.origin(), take.queue(), jobs);
+  }
+
+  private static Given given(TakenJob job) {
+    return new Given(
+        job.receipt().job(),
+        job.receipt().toString(),
+        Json.orNull(job.id()),
+        job.attempt(),
+        job.attempts(),
+        job.body());
+  }
+
+  private static String receipt(Attempt attempt) throws RequestRefused {
+    if (Receipt.parse(attempt.receipt()).isEmpty()) {
+      throw new RequestRefused(400, "receipt must be that of a taken job, like 17-23");
+    }
+    return attempt.receipt();
+  }
+
+  private Acked ack(Attempt attempt) throws RequestRefused {
+    boolean held = await(queue(attempt.queue()).ack(receipt(attempt)));
+    return new Acked(store.origin(), attempt.queue(), held);
+  }
+
+  private Released release(Release release) throws RequestRefused {
+    String name = release.attempt().queue();
+    String receipt = receipt(release.attempt());
+    boolean held =
+        await(
+            release.counted()
+                ? queue(name).release(receipt, release.delay())
+                : queue(name).giveBack(receipt, release.delay()));
+    return new Released(store.origin(), name, held);
+  }
+
+  private Extended extend(Extend extend) throws RequestRefused {
+    String name = extend.attempt().queue();
+    boolean held = await(queue(name).extend(receipt(extend.attempt()), extend.time()));
+    return new Extended(store.origin(), name, held);
+  }
+
+  private Retried retry(Retry retry) throws RequestRefused {
+    JobQueue<byte[]> queue = queue(retry.queue());
+    Long job = retry.job();
+    long jobs = job == null ? await(queue.retryDead()) : count(queue.retry(job));
+    return new Retried(store.origin(), retry.queue(), jobs);
+  }
+
+  private Deleted delete(Delete delete) throws RequestRefused {
+    JobQueue<byte[]> queue = queue(delete.queue());
+    Long job = delete.job();
+    if (job != null && delete.all()) {
+      throw new RequestRefused(400, "give either job or all=true");
+    }
+    long jobs =
+        job != null
+            ? count(queue.delete(job))
+            : await(delete.all() ? queue.deleteAll() : queue.deleteDead());
+    return new Deleted(store.origin(), delete.queue(), jobs);
+  }
+
+  private static long count(CompletableFuture<Boolean> one) throws RequestRefused {
+    return await(one) ? 1 : 0;
+  }
+
+  private QueuePage listQueues(ListQueues list) throws RequestRefused {
+    QueueAnswer.Queues found = await(feature.counts(Objects.requireNonNullElse(list.after(), "")));
+    return new QueuePage(store.origin(), found.queues(), found.more());
+  }
+
+  private JobPage listJobs(ListJobs list, Request request)
+      throws RequestRefused, InterruptedException {
+    byte[] last;
+    try {
+      last = HexFormat.of().parseHex(Objects.requireNonNullElse(list.after(), ""));
+    } catch (IllegalArgumentException _) {
+      throw new RequestRefused(400, "after must be what next was in the page before");
+    }
+    request.expectAnswer(ANSWER_BYTES);
+    QueueAnswer.Jobs found = await(queue(list.queue()).list(list.dead(), last, list.limit()));
+    return new JobPage(
+        store.origin(),
+        list.queue(),
+        found.jobs().stream().map(job -> listed(job, found.nowNanos())).toList(),
+        Json.orNull(HexFormat.of().formatHex(found.last())));
+  }
+
+  private static Listed listed(QueuedJob job, long nowNanos) {
+    return new Listed(
+        job.number(),
+        job.state(nowNanos),
+        Json.orNull(job.id()),
+        job.attempts(),
+        job.attemptsMax(),
+        (nowNanos - job.putNanos()) / 1_000_000,
+        Math.max(0, job.dueNanos() - nowNanos) / 1_000_000,
+        job.body());
+  }
+}

@@ -1,0 +1,111 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.StorePort;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// What the [JobQueue]s of one node or client share. Thread-safe.
+public final class Queues {
+  /// Unless a worker says otherwise, as in most other queues.
+  public static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(30);
+
+  private final JobPort port;
+  private final QueueCalls calls;
+  private final OrderlyStop stop;
+  private final Scheduler scheduler;
+
+  /// The jobs whose handlers run, until this program ends the attempt itself.
+  private final Set<Receipt> inHand = ConcurrentHashMap.newKeySet();
+
+  public Queues(JobPort port, StorePort store, OrderlyStop stop, Scheduler scheduler) {
+    this.port = port;
+    this.calls = new QueueCalls(store);
+    this.stop = stop;
+    this.scheduler = scheduler;
+  }
+
+  /// The work on one job.
+  @FunctionalInterface
+  public interface Handler {
+    void handle(TakenJob job) throws Exception;
+  }
+
+  public <T> JobQueue<T> queue(String name, Class<T> type, Payloads payloads) {
+    return Handles.make().queue(this, name, type, payloads);
+  }
+
+  public JobPort port() {
+    return port;
+  }
+
+  public QueueCalls calls() {
+    return calls;
+  }
+
+  public static QueueCommand.Put put(String queue, byte[] body, JobOptions options) {
+    long delay = TimeUnit.NANOSECONDS.convert(options.delay());
+    return new QueueCommand.Put(queue, options.id(), body, delay, options.attempts());
+  }
+
+  /// Says that this program is about to end an attempt. A handler that does so has not lost its
+  /// job, and is not interrupted.
+  public void ending(Receipt receipt) {
+    inHand.remove(receipt);
+  }
+
+  /// Starts a worker, which the orderly stop waits for.
+  ///
+  /// @throws IllegalStateException when that stop has begun
+  public Subscription work(String queue, Duration visibility, Handler handler) {
+    return new HandlerWorker(port, queue, visibility, handler, inHand, stop, scheduler).start();
+  }
+
+  /// As [JobPort#take], on another thread. Completing the future ends the wait, and so does the
+  /// orderly stop; jobs that arrive for a future that is done are given back.
+  public <J> CompletableFuture<List<J>> take(
+      String queue, int max, Duration visibility, Duration wait, Function<TakenJob, J> wrap) {
+    CompletableFuture<List<J>> wanted = new CompletableFuture<>();
+    scheduler.execute(
+        () -> {
+          CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+          var _ = withdrawn.thenRun(Thread.currentThread()::interrupt);
+          var _ = wanted.whenComplete((_, _) -> withdrawn.complete(null));
+          // The stop waits for this, so that it leaves no job taken that nobody has.
+          try (OrderlyStop.Work _ = stop.track();
+              Subscription _ = stop.add(OrderlyStop.Stage.WORK, () -> withdrawn.complete(null))) {
+            List<TakenJob> jobs = port.take(queue, max, visibility, wait);
+            withdrawn.cancel(false); // From here on the caller's own code may run on this thread.
+            if (!wanted.complete(jobs.stream().map(wrap).toList())) {
+              giveBack(queue, jobs).join();
+            }
+          } catch (DcoreException | RuntimeException e) {
+            withdrawn.cancel(false);
+            wanted.completeExceptionally(Failures.causeOf(e));
+          }
+        });
+    return wanted;
+  }
+
+  /// For jobs that no worker has seen. If this fails, they return after their visibility timeout.
+  CompletableFuture<Void> giveBack(String queue, List<TakenJob> jobs) {
+    return CompletableFuture.allOf(
+        jobs.stream()
+            .map(job -> port.giveBack(queue, job.receipt(), Duration.ZERO))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Job;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.Retry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Does the jobs of a queue one after the other, until it is closed. It keeps a job for as long as
+/// the work on it runs, and stops that work when it cannot ([JobLease]). A job costs an attempt
+/// only when its work fails. Thread-safe.
+///
+/// @param <X> the failure that ends the worker
+public final class Worker<X extends Exception> {
+  /// An idle worker asks seldom, and an agent waits for twice as long at most.
+  private static final Duration WAIT = Duration.ofSeconds(10);
+
+  /// The shortest visibility timeout. With less, an ordinary delay would stop every attempt.
+  public static final Duration VISIBILITY_MIN = Duration.ofSeconds(1);
+
+  /// How an attempt ended.
+  public enum Outcome {
+    DONE,
+    FAILED,
+    /// For a reason of the worker, not of the job.
+    CUT_SHORT
+  }
+
+  /// The work on jobs.
+  public interface Runner<X extends Exception> {
+    /// Does the job, and returns when nothing of that work runs any more.
+    Outcome run(TakenJob job) throws X, InterruptedException;
+
+    /// Makes [#run] end within [Worker#grace], as cut short unless the job is done. Called on
+    /// another thread.
+    ///
+    /// @param why continues a sentence that begins with the job
+    /// @return false when the job does not run; then this may be called again
+    boolean stop(TakenJob job, String why);
+
+    /// Whether no further job may begin.
+    default boolean isStopping() {
+      return false;
+    }
+  }
+
+  private final JobPort port;
+  private final String queue;
+  private final Duration visibility;
+  private final Runner<X> runner;
+  private final Retry retry;
+  private final Scheduler scheduler;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile @Nullable TakenJob running;
+  private volatile @Nullable TakenJob unsettled;
+
+  // Guarded by this.
+  private boolean closed;
+  private @Nullable Thread taking;
+
+  /// @param visibility the visibility timeout with which jobs are taken
+  public Worker(JobPort port, String queue, Duration visibility, Runner<X> runner, Retry retry) {
+    this.port = port;
+    this.queue = queue;
+    this.visibility = visibility;
+    this.runner = runner;
+    this.retry = retry;
+    this.scheduler = retry.scheduler();
+  }
+
+  /// Time that stopped work has to end, before another worker may get its job.
+  public static Duration grace(Duration visibility) {
+    return JobLease.grace(visibility);
+  }
+
+  /// Works on the calling thread, once.
+  ///
+  /// @param idle ends the worker when there was no job for so long; null for never
+  /// @throws DcoreException when the queue refuses the worker's requests as invalid
+  public void run(@Nullable Duration idle) throws X, DcoreException, InterruptedException {
+    try {
+      long last = scheduler.nanoTime();
+      while (!isClosed()) {
+        long left = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(last);
+        long asked = scheduler.nanoTime();
+        List<TakenJob> taken = take(Duration.ofMillis(Math.clamp(left, 1, WAIT.toMillis())));
+        // Only an answer says that no job waits: this process may have stood still.
+        if (taken.isEmpty() && left <= 0) {
+          return;
+        }
+        for (TakenJob job : taken) {
+          unsettled = job;
+          work(job, asked);
+          unsettled = null;
+          last = scheduler.nanoTime();
+        }
+      }
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  /// No job begins after this. One that runs is finished.
+  public synchronized void close() {
+    closed = true;
+    if (taking != null) {
+      taking.interrupt();
+    }
+  }
+
+  /// Waits until [#run] has returned.
+  ///
+  /// @return false when the time is over
+  public boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return ended.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+  }
+
+  /// The job that this worker has taken, and has neither acknowledged nor given back yet.
+  public @Nullable TakenJob unsettled() {
+    return unsettled;
+  }
+
+  /// Gives up a job whose work does not end. The next worker gets it after the visibility timeout,
+  /// as if this one had died, but the attempt is not counted.
+  public void abandon() throws DcoreException, InterruptedException {
+    TakenJob job = running;
+    if (job != null) {
+      end(() -> port.giveBack(queue, job.receipt(), visibility));
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed || runner.isStopping();
+  }
+
+  private long millisSince(long nanos) {
+    return (scheduler.nanoTime() - nanos) / 1_000_000;
+  }
+
+  private List<TakenJob> take(Duration wait) throws DcoreException, InterruptedException {
+    synchronized (this) {
+      if (closed) {
+        return List.of();
+      }
+      taking = Thread.currentThread();
+    }
+    try {
+      List<TakenJob> taken = retry.run(() -> port.take(queue, 1, visibility, wait));
+      if (taken == null) {
+        close();
+        return List.of();
+      }
+      return taken;
+    } catch (InterruptedException e) {
+      if (isClosed()) {
+        return List.of();
+      }
+      throw e;
+    } finally {
+      synchronized (this) {
+        taking = null;
+        if (closed) {
+          boolean _ = Thread.interrupted();
+        }
+      }
+    }
+  }
+
+  /// @param askedNanos before the take was sent
+  private void work(TakenJob job, long askedNanos) throws X, DcoreException, InterruptedException {
+    Receipt receipt = job.receipt();
+    Outcome outcome = Outcome.CUT_SHORT;
+    try (JobLease lease =
+        new JobLease(
+            () -> port.extend(queue, receipt, visibility),
+            why -> runner.stop(job, why),
+            visibility,
+            scheduler,
+            askedNanos)) {
+      if (lease.begin(this::isClosed)) {
+        running = job;
+        outcome = runner.run(job);
+      }
+    } finally {
+      running = null;
+      switch (outcome) {
+        case DONE -> end(() -> port.ack(queue, receipt));
+        case FAILED -> end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt())));
+        case CUT_SHORT -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
+      }
+    }
+  }
+
+  /// An attempt that the work has ended itself is not this worker's any more, and stays as it is.
+  private void end(Supplier<CompletableFuture<Boolean>> call)
+      throws DcoreException, InterruptedException {
+    var _ = retry.run(() -> Failures.join(call.get()));
+  }
+}

@@ -1,0 +1,9 @@
+/// Queues of jobs, and their one worker, for members, clients and commands. Start with [Worker]; it
+/// reaches its queue through a [JobPort].
+///
+/// Invariant: this package never gives a job back while the work on it still runs, except with a
+/// delay as long as the job's visibility timeout.
+@NullMarked
+package dev.dcore.node.queue;
+
+import org.jspecify.annotations.NullMarked;

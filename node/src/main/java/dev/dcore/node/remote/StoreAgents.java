@@ -1,0 +1,61 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Calls the agents about their store, and fails as a member's calls do: with [GroupFailed].
+///
+/// @param timeout for each agent's answer
+public record StoreAgents(Failover failover, Duration timeout, Scheduler scheduler) {
+  public StoreAgents within(Duration other) {
+    return new StoreAgents(failover, other, scheduler);
+  }
+
+  /// For a call in which the agent may wait so long.
+  public StoreAgents waiting(Duration wait) {
+    return wait.isPositive() ? within(timeout.plus(wait)) : this;
+  }
+
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request) throws DcoreException {
+    try {
+      return failover.caller(timeout).call(endpoint, request);
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// As [Caller#call(Endpoint, Object, CompletableFuture)].
+  public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
+      throws DcoreException {
+    try {
+      return failover.caller(timeout).call(endpoint, request, withdrawn);
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// As [#call(Endpoint, Object)], on another thread.
+  public <Q, A> CompletableFuture<A> submit(Endpoint<Q, A> endpoint, Q request) {
+    return scheduler.supply(() -> call(endpoint, request));
+  }
+
+  private static GroupFailed failed(IOException e) {
+    GroupFailed failed = new GroupFailed(ErrorCode.of(e), String.valueOf(e.getMessage()));
+    failed.initCause(e);
+    return failed;
+  }
+
+  /// The API counts in milliseconds, and a time never ends early.
+  public static Duration roundedUp(Duration time) {
+    long nanos = TimeUnit.NANOSECONDS.convert(time);
+    return Duration.ofMillis(Math.min(Math.ceilDiv(nanos, 1_000_000), Long.MAX_VALUE / 1_000_000));
+  }
+}

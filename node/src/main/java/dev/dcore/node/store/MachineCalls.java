@@ -1,0 +1,68 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.node.GroupFailed;
+import java.util.concurrent.CompletableFuture;
+
+/// Typed commands and questions to a state machine that every store has. Futures fail as those of
+/// the [StorePort].
+///
+/// @param <C> its commands
+/// @param <Q> its questions
+/// @param <A> its answers
+public record MachineCalls<C, Q, A>(
+    StorePort store,
+    String machine,
+    MessageTable.Typed<C> commands,
+    MessageTable.Typed<Q> questions,
+    MessageTable.Typed<A> answers) {
+
+  public <T extends A> CompletableFuture<T> submit(C command, Class<T> type) {
+    return read(store.submit(machine, commands.encode(command)), type);
+  }
+
+  public <T extends A> CompletableFuture<T> ask(Q question, ReadLevel level, Class<T> type) {
+    return read(store.ask(machine, questions.encode(question), level), type);
+  }
+
+  /// Asks the leader, which knows how much time has passed since the last write.
+  public <T extends A> CompletableFuture<T> askLeader(Q question, Class<T> type) {
+    return read(store.askLeader(machine, questions.encode(question)), type);
+  }
+
+  /// The same machine, with another table of commands.
+  public <D> MachineCalls<D, Q, A> with(MessageTable.Typed<D> others) {
+    return new MachineCalls<>(store, machine, others, questions, answers);
+  }
+
+  private <T extends A> CompletableFuture<T> read(CompletableFuture<byte[]> asked, Class<T> type) {
+    return asked.thenCompose(
+        answer -> {
+          try {
+            return CompletableFuture.completedFuture(type.cast(answers.decode(answer)));
+          } catch (MalformedFrame e) {
+            String why = "the answer of the store cannot be read: " + e.reason();
+            return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.INDETERMINATE, why));
+          }
+        });
+  }
+
+  /// Has a node refuse commands of this kind [while they would not reach the other
+  /// members][StoreFeature#whyNotShared].
+  public void refuseUnlessShared(StoreFeature node, Class<? extends C> kind) {
+    if (node.group().isEmpty()) {
+      node.port().guard(machine, command -> isA(command, kind) ? node.whyNotShared() : "");
+    }
+  }
+
+  private boolean isA(byte[] command, Class<? extends C> kind) {
+    try {
+      return kind.isInstance(commands.decode(command));
+    } catch (MalformedFrame _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// The retry loop of workers and readers, whose calls are all safe to repeat.
+///
+/// @param onFailure gets the message of a call's first failure
+/// @param limit how long a call may keep failing; null for ever
+public record Retry(Scheduler scheduler, Consumer<String> onFailure, @Nullable Duration limit) {
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
+
+  /// A failover takes about as long.
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+
+  /// One attempt.
+  @FunctionalInterface
+  public interface Call<R> {
+    R attempt() throws DcoreException, InterruptedException;
+  }
+
+  /// Retries for ever, and logs why.
+  public static Retry logged(Scheduler scheduler) {
+    return new Retry(
+        scheduler,
+        why -> LoggerFactory.getLogger(Retry.class).warn("A worker or reader retries: {}", why),
+        null);
+  }
+
+  /// Repeats the call, with backoff, until it succeeds.
+  ///
+  /// @return null when the node or client is closed
+  /// @throws DcoreException when the request can never succeed, or the limit is over
+  public <R> @Nullable R run(Call<R> call) throws DcoreException, InterruptedException {
+    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    long failedNanos = 0;
+    for (boolean first = true; ; first = false) {
+      DcoreException failure;
+      try {
+        return call.attempt();
+      } catch (DcoreException e) {
+        failure = e;
+      } catch (TooManyRequests e) {
+        failure = new DcoreException(e.code(), String.valueOf(e.getMessage()), e);
+      } catch (IllegalStateException _) {
+        return null;
+      }
+      failedNanos = first ? scheduler.nanoTime() : failedNanos;
+      if (failure.code() == ErrorCode.INVALID_ARGUMENT || isOver(failedNanos)) {
+        throw failure;
+      }
+      if (first) {
+        onFailure.accept(failure.sentence());
+      }
+      scheduler.sleep(backoff.next());
+    }
+  }
+
+  private boolean isOver(long sinceNanos) {
+    return limit != null && limit.minusNanos(scheduler.nanoTime() - sinceNanos).isNegative();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Lets callers wait until a state machine has something for them. This node's replica gives a
+/// notice when that may be, and only then does a caller ask. Thread-safe.
+public record StoreWaiter(
+    LocalStorePort store, String machine, OrderlyStop stop, Scheduler scheduler) {
+  /// How often a node without a replica, which cannot watch, polls; and how soon any caller notices
+  /// that the node stops.
+  private static final long POLL_NANOS = 500_000_000;
+
+  /// The clock of the log is not quite this node's.
+  private static final long SLACK_NANOS = 1_000_000;
+
+  /// @param found whether the caller has what it waits for
+  /// @param nowNanos time of the log
+  /// @param nextNanos time of the log at which there will be something, or 0 when that is not known
+  public record Answer<A>(A answer, boolean found, long nowNanos, long nextNanos) {}
+
+  /// @param watched the name of a watch of this state machine
+  /// @param isDue says whether it is worth asking, and writes nothing; for a node that cannot watch
+  /// @return the last answer, with which nothing is found when the time is over, or when the node
+  ///   begins to stop
+  /// @throws IllegalStateException when the wait would begin on a node that stops: a caller that
+  ///   got an empty answer would ask again at once
+  public <A> A await(
+      String watched,
+      Supplier<CompletableFuture<Answer<A>>> ask,
+      Supplier<CompletableFuture<Boolean>> isDue,
+      Duration wait)
+      throws DcoreException, InterruptedException {
+    long begun = scheduler.nanoTime();
+    boolean late = stop.hasBegun();
+    try (LocalStorePort.Notices notices = store.watch(machine, watched)) {
+      Wait waiting = new Wait(notices, isDue);
+      while (true) {
+        Answer<A> answer = Failures.join(ask.get());
+        long left = TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - begun);
+        if (late && !answer.found() && left > 0) {
+          throw stop.refusal();
+        }
+        if (answer.found() || !waiting.untilDue(answer, left)) {
+          return answer.answer();
+        }
+      }
+    }
+  }
+
+  private final class Wait {
+    private final LocalStorePort.Notices notices;
+    private final Supplier<CompletableFuture<Boolean>> isDue;
+    private CompletableFuture<List<byte[]>> next;
+
+    Wait(LocalStorePort.Notices notices, Supplier<CompletableFuture<Boolean>> isDue) {
+      this.notices = notices;
+      this.isDue = isDue;
+      this.next = notices.next();
+    }
+
+    /// Waits until there may be something.
+    ///
+    /// @param last with which nothing was found
+    /// @return false when the time is over
+    boolean untilDue(Answer<?> last, long nanos) throws DcoreException, InterruptedException {
+      long begun = scheduler.nanoTime();
+      long due = last.nextNanos() == 0 ? nanos : inNanos(last.nextNanos(), last);
+      while (true) {
+        long passed = scheduler.nanoTime() - begun;
+        if (passed >= nanos || stop.hasBegun()) {
+          return false;
+        }
+        if (passed >= due) {
+          return true;
+        }
+        long wait = Math.min(Math.min(nanos, due) - passed, POLL_NANOS);
+        try {
+          for (byte[] notice : next.get(wait, TimeUnit.NANOSECONDS)) {
+            due = Math.min(due, inNanos(Bytes.getLong(notice, 0), last));
+          }
+          next = notices.next();
+        } catch (TimeoutException _) {
+          // The same notices are waited for next time.
+        } catch (ExecutionException _) {
+          scheduler.sleep(Duration.ofNanos(wait));
+          if (Failures.join(isDue.get())) {
+            return true;
+          }
+        }
+      }
+    }
+  }
+
+  /// @param due a time of the log, up to a year away
+  private static long inNanos(long due, Answer<?> last) {
+    return due - last.nowNanos() + SLACK_NANOS;
+  }
+}

@@ -1,0 +1,95 @@
+package dev.dcore.node.topics;
+
+import static dev.dcore.node.remote.StoreAgents.roundedUp;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.remote.StoreAgents;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Durable topics as a client or a command reads them, by operations that agents of release 0.2
+/// have too.
+public record AgentTopics(StoreAgents agents) implements TopicPort {
+  /// Each save brings a page of messages with it.
+  private static final Duration SAVE_PERIOD = Duration.ofSeconds(1);
+
+  @Override
+  public Page follow(Progress progress, Duration lease, Duration wait)
+      throws DcoreException, InterruptedException {
+    long asked = agents.scheduler().nanoTime();
+    var read = new TopicApi.Read(reader(progress), roundedUp(lease), bounded(wait));
+    TopicApi.ReadPage page = call(agents.waiting(read.waitTime()), TopicApi.READ, read);
+    return new Page(page.reader(), asked, 0, messages(page.messages()));
+  }
+
+  @Override
+  public boolean renew(Progress progress, Duration lease)
+      throws DcoreException, InterruptedException {
+    var read = new TopicApi.Read(reader(progress), roundedUp(lease), Duration.ZERO);
+    return call(agents.within(RENEW_TIMEOUT), TopicApi.READ, read).reader() == progress.reader();
+  }
+
+  @Override
+  public void release(Progress progress, Duration timeout)
+      throws DcoreException, InterruptedException {
+    var _ = call(agents.within(timeout), TopicApi.RELEASE, reader(progress));
+  }
+
+  @Override
+  public Page scan(Cursor cursor, Duration wait) throws DcoreException, InterruptedException {
+    TopicApi.ScanPage page = scan(cursor, cursor.next(), bounded(wait));
+    if (cursor.born() != 0 && page.born() != 0 && page.born() != cursor.born()) {
+      page = scan(cursor, null, Duration.ZERO);
+    }
+    return new Page(0, 0, page.born(), messages(page.messages()));
+  }
+
+  private TopicApi.ScanPage scan(Cursor cursor, @Nullable Long next, Duration wait)
+      throws DcoreException, InterruptedException {
+    Instant from = cursor.from().isBefore(Instant.EPOCH) ? Instant.EPOCH : cursor.from();
+    var scan = new TopicApi.Scan(cursor.topic(), from, next, wait);
+    return call(agents.waiting(wait), TopicApi.MESSAGES, scan);
+  }
+
+  /// An interrupt closes the connection, which is no failure of the agent.
+  private static <Q, A> A call(StoreAgents agents, Endpoint<Q, A> endpoint, Q request)
+      throws DcoreException, InterruptedException {
+    try {
+      return agents.call(endpoint, request);
+    } catch (DcoreException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw e;
+    }
+  }
+
+  private static Duration bounded(Duration wait) {
+    return Duration.ofMillis(Math.clamp(roundedUp(wait).toMillis(), 0, TopicApi.WAIT_MILLIS_MAX));
+  }
+
+  private static TopicApi.Reader reader(Progress progress) {
+    return new TopicApi.Reader(
+        progress.topic(), progress.subscriber(), progress.reader(), progress.handled());
+  }
+
+  private static List<KeptMessage> messages(List<TopicApi.Message> page) {
+    return page.stream()
+        .map(each -> new KeptMessage(each.number(), each.time(), each.body(), each.lost()))
+        .toList();
+  }
+
+  @Override
+  public Duration waitMax(Duration lease) {
+    return lease.dividedBy(3);
+  }
+
+  @Override
+  public Duration savePeriod() {
+    return SAVE_PERIOD;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.dcore.node.topics;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.store.StoreWaiter;
+import java.time.Duration;
+
+/// Durable topics as a member reads them: each call is one [TopicReader].
+record LocalTopics(TopicCalls calls, StoreWaiter waiter) implements TopicPort {
+  /// A subscriber without messages writes nothing for so long. Its lease is renewed before it gets
+  /// the next ones.
+  private static final Duration WAIT_MAX = Duration.ofHours(1);
+
+  /// Messages that were handled for longer than this do not come again after a crash.
+  private static final Duration SAVE_PERIOD = Duration.ofMillis(20);
+
+  @Override
+  public Page follow(Progress progress, Duration lease, Duration wait)
+      throws DcoreException, InterruptedException {
+    return new TopicReader(calls, waiter, progress, lease).read(wait);
+  }
+
+  @Override
+  public boolean renew(Progress progress, Duration lease) throws DcoreException {
+    var saved = new TopicReader(calls, waiter, progress, lease).save();
+    return Failures.join(waiter.scheduler().timeout(saved, RENEW_TIMEOUT)).reader()
+        == progress.reader();
+  }
+
+  @Override
+  public void release(Progress progress, Duration timeout) throws DcoreException {
+    var ended = new TopicReader(calls, waiter, progress, Duration.ZERO).end();
+    var _ = Failures.join(waiter.scheduler().timeout(ended, timeout));
+  }
+
+  @Override
+  public Page scan(Cursor cursor, Duration wait) throws DcoreException, InterruptedException {
+    Long next = cursor.next();
+    long first = next == null ? Failures.join(calls.find(cursor.topic(), cursor.from())) : next;
+    return new TopicReader(calls, waiter, cursor.topic(), first, cursor.born()).read(wait);
+  }
+
+  @Override
+  public Duration waitMax(Duration lease) {
+    return WAIT_MAX;
+  }
+
+  @Override
+  public Duration savePeriod() {
+    return SAVE_PERIOD;
+  }
+}

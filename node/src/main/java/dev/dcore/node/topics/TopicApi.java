@@ -1,0 +1,178 @@
+package dev.dcore.node.topics;
+
+import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Param;
+import dev.dcore.node.store.StoreApi.Origin;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on durable topics. Bodies are passed on as they come.
+@SuppressWarnings("ArrayRecordComponent") // Bodies are only passed on.
+public final class TopicApi {
+  /// Longer waits are several requests, so that a reader whose machine has vanished stops waiting.
+  static final long WAIT_MILLIS_MAX = 20_000;
+
+  static final long NUMBER_MAX = Long.MAX_VALUE - 1;
+  static final String FROM = "The time of the first message; 0 for the oldest.";
+
+  public static final Endpoint<Publish, Published> PUBLISH =
+      Endpoint.post("/v1/topic/publish", "Appends the body to a durable topic, as a message.")
+          .takes(Publish.class)
+          .returns(Published.class);
+
+  public static final Endpoint<Read, ReadPage> READ =
+      Endpoint.post("/v1/topic/read", "Saves a subscriber's progress, and gives its next messages.")
+          .takes(Read.class)
+          .returns(ReadPage.class)
+          .idempotent();
+
+  public static final Endpoint<Reader, Changed> RELEASE =
+      Endpoint.post("/v1/topic/release", "Lets another reader of a subscriber take over at once.")
+          .takes(Reader.class)
+          .returns(Changed.class)
+          .idempotent();
+
+  public static final Endpoint<Seek, Changed> SEEK =
+      Endpoint.post("/v1/topic/move", "Has a subscriber continue with the messages of a time.")
+          .takes(Seek.class)
+          .returns(Changed.class);
+
+  public static final Endpoint<Scan, ScanPage> MESSAGES =
+      Endpoint.get("/v1/topic/messages", "Gives a topic's messages, for no subscriber.")
+          .takes(Scan.class)
+          .returns(ScanPage.class);
+
+  public static final Endpoint<Retention, Changed> RETENTION =
+      Endpoint.post("/v1/topic/keep", "Sets how long a topic retains its messages.")
+          .takes(Retention.class)
+          .returns(Changed.class);
+
+  public static final Endpoint<ListTopics, TopicPage> TOPICS =
+      Endpoint.get("/v1/topic", "Lists the durable topics and their subscribers.")
+          .takes(ListTopics.class)
+          .returns(TopicPage.class);
+
+  public static final Endpoint<Delete, Deleted> DELETE =
+      Endpoint.delete("/v1/topic", "Deletes a topic with all that it has, or one subscriber.")
+          .takes(Delete.class)
+          .returns(Deleted.class);
+
+  private TopicApi() {}
+
+  public record Publish(String topic, @Param(body = TopicMachine.BODIES_BYTES_MAX) byte[] body) {}
+
+  public record Published(@Field(flat = true) Origin origin, String topic, long number) {}
+
+  /// A subscriber's reader, and its progress.
+  public record Reader(
+      String topic,
+      String subscriber,
+      @Param(
+              value = "`reader` of the answer before; 0 to begin.",
+              max = NUMBER_MAX,
+              orElse = "0",
+              refusal = "reader must be a number")
+          long reader,
+      @Param(
+              value = "The number of the last message that is done.",
+              max = NUMBER_MAX,
+              orElse = "0",
+              refusal = "handled must be a number")
+          long handled) {}
+
+  public record Read(
+      Reader reader,
+      @Param(
+              value = "A reader that does not ask again within this time may lose its place.",
+              min = 1,
+              orElse = "30000")
+          Duration time,
+      @Param(
+              name = "wait",
+              value =
+                  "How long to wait for a message. Give 0 while you still handle messages: then no"
+                      + " other reader begins before you have stopped.",
+              max = WAIT_MILLIS_MAX,
+              orElse = "0")
+          Duration waitTime) {}
+
+  public record ReadPage(
+      @Field(flat = true) Origin origin,
+      String topic,
+      @Field("The first answer of a reader may have none although it could wait.")
+          List<Message> messages,
+      @Field(
+              "Give it with the next `read`. It is 0 while another reader has the subscriber, and"
+                  + " when this one has to begin again, as after a move or a restore.")
+          long reader) {}
+
+  public record Message(
+      long number,
+      Instant time,
+      byte[] body,
+      @Field("How many unread messages before it the topic no longer retains.") long lost) {
+    public static Message of(KeptMessage message) {
+      return new Message(message.number(), message.time(), message.bytes(), message.lost());
+    }
+  }
+
+  public record Changed(@Field(flat = true) Origin origin, String topic) {}
+
+  public record Seek(
+      String topic, String subscriber, @Param(value = FROM, orElse = "0") Instant from) {}
+
+  public record Scan(
+      String topic,
+      @Param(value = FROM, orElse = "0") Instant from,
+      @Param(
+              value = "The number of the first message, in place of `from`.",
+              max = NUMBER_MAX,
+              refusal = "number must be a number")
+          @Nullable Long number,
+      @Param(
+              name = "wait",
+              value = "How long to wait for a message.",
+              max = WAIT_MILLIS_MAX,
+              orElse = "0")
+          Duration waitTime) {}
+
+  public record ScanPage(
+      @Field(flat = true) Origin origin,
+      String topic,
+      List<Message> messages,
+      @Field(
+              value =
+                  "Changes when the topic is deleted and created again, so that it counts from 1.",
+              since = "0.3")
+          long born) {}
+
+  public record Retention(
+      String topic,
+      @Param(value = "How long; 0 leaves it as it is.", orElse = "0") Duration time,
+      @Param(value = "How much of the store; 0 leaves it as it is.", orElse = "0") long bytes) {}
+
+  public record ListTopics(@Param("The last topic of the page before.") @Nullable String after) {}
+
+  public record TopicPage(@Field(flat = true) Origin origin, List<Listed> topics, boolean more) {}
+
+  public record Listed(
+      String topic,
+      long messages,
+      @Field("The number of the next message.") long next,
+      long bytes,
+      long keepMillis,
+      long keepBytes,
+      List<Subscriber> subscribers) {}
+
+  public record Subscriber(String subscriber, long next, long unread, long lost) {}
+
+  public record Delete(
+      String topic, @Param("Without it, the whole topic.") @Nullable String subscriber) {}
+
+  public record Deleted(@Field(flat = true) Origin origin, String topic, boolean deleted) {}
+}

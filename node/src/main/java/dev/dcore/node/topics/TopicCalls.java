@@ -1,0 +1,60 @@
+package dev.dcore.node.topics;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.topic.TopicAnswer;
+import dev.dcore.kernel.topic.TopicCommand;
+import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.kernel.topic.TopicMessages;
+import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.node.store.MachineCalls;
+import dev.dcore.node.store.StorePort;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/// The state machine of topics.
+public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> machine) {
+  TopicCalls(StorePort store) {
+    this(
+        new MachineCalls<>(
+            store,
+            TopicMachine.NAME,
+            TopicMessages.COMMANDS,
+            TopicMessages.QUESTIONS,
+            TopicMessages.ANSWERS));
+  }
+
+  /// Submits a command, and upgrades the store's topics first if it needs that.
+  <A extends TopicAnswer> CompletableFuture<A> submit(TopicCommand command, Class<A> type) {
+    return machine
+        .submit(command, type)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.UNSUPPORTED
+                    ? machine
+                        .store()
+                        .submit(TopicMachine.NAME, TopicMachine.upgrade())
+                        .thenCompose(_ -> machine.submit(command, type))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /// Repeats a command until the store has done all of it.
+  ///
+  /// @return whether it has changed anything
+  public CompletableFuture<Boolean> change(TopicCommand command) {
+    return submit(command, TopicAnswer.Changed.class)
+        .thenCompose(
+            done ->
+                done.more()
+                    ? change(command).thenApply(_ -> true)
+                    : CompletableFuture.completedFuture(done.changed()));
+  }
+
+  /// The number of the first message that was published at this time or later.
+  public CompletableFuture<Long> find(String topic, Instant time) {
+    TopicQuestion find = new TopicQuestion.Find(topic, Math.max(0, time.toEpochMilli()));
+    return machine
+        .ask(find, ReadLevel.LINEARIZABLE, TopicAnswer.Found.class)
+        .thenApply(TopicAnswer.Found::number);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.node.topics;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.topic.TopicAnswer;
+import dev.dcore.kernel.topic.TopicCommand;
+import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Messages on their way to a topic, in their order. Those that arrive while a batch is in flight
+/// form the next batch, so a fast publisher needs few entries of the log. Thread-safe.
+public final class TopicPublisher {
+  /// Some seconds of what a group keeps; a publisher that is faster for longer has to wait.
+  private static final long WAITING_BYTES_MAX = 64L << 20;
+
+  /// Memory of a message that waits, beside its bytes.
+  private static final int WAITING_BYTES = 128;
+
+  private record Waiting(byte[] body, CompletableFuture<Long> number) {
+    long size() {
+      return (long) body.length + WAITING_BYTES;
+    }
+  }
+
+  private final TopicCalls calls;
+  private final String topic;
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private long waitingBytes;
+  private boolean busy;
+
+  TopicPublisher(TopicCalls calls, String topic, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.calls = calls;
+    this.topic = topic;
+  }
+
+  /// @param body not larger than one command
+  public CompletableFuture<Long> publish(byte[] body) {
+    Waiting message = new Waiting(body, new CompletableFuture<>());
+    synchronized (this) {
+      if (waitingBytes + message.size() > WAITING_BYTES_MAX) {
+        return CompletableFuture.failedFuture(
+            new GroupFailed(
+                ErrorCode.OVERLOADED,
+                "messages of "
+                    + (WAITING_BYTES_MAX >> 20)
+                    + " MiB wait to be kept, the most that a publisher may have: wait until some "
+                    + "are"));
+      }
+      waiting.add(message);
+      waitingBytes += message.size();
+      if (busy) {
+        return message.number();
+      }
+      busy = true;
+    }
+    next();
+    return message.number();
+  }
+
+  private void next() {
+    List<Waiting> together = take();
+    if (together.isEmpty()) {
+      return;
+    }
+    List<byte[]> bodies = together.stream().map(Waiting::body).toList();
+    var _ =
+        calls
+            .submit(
+                new TopicCommand.Publish(topic, scheduler.currentMillis(), bodies),
+                TopicAnswer.Published.class)
+            .whenComplete(
+                (published, failure) -> {
+                  next();
+                  for (int i = 0; i < together.size(); i++) {
+                    CompletableFuture<Long> number = together.get(i).number();
+                    long place = i;
+                    // What hangs on one may wait for the next.
+                    scheduler.execute(
+                        () -> {
+                          if (failure == null) {
+                            number.complete(published.first() + place);
+                          } else {
+                            number.completeExceptionally(Failures.causeOf(failure));
+                          }
+                        });
+                  }
+                });
+  }
+
+  private synchronized List<Waiting> take() {
+    List<Waiting> together = new ArrayList<>();
+    long bytes = 0;
+    while (!waiting.isEmpty() && together.size() < TopicMachine.BODIES_MAX) {
+      Waiting first = waiting.getFirst();
+      bytes += first.body().length;
+      if (bytes > TopicMachine.BODIES_BYTES_MAX) {
+        break;
+      }
+      waitingBytes -= first.size();
+      together.add(waiting.removeFirst());
+    }
+    busy = !together.isEmpty();
+    return together;
+  }
+}

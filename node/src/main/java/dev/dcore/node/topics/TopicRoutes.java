@@ -1,0 +1,161 @@
+package dev.dcore.node.topics;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.topic.TopicAnswer;
+import dev.dcore.kernel.topic.TopicRecord;
+import dev.dcore.kernel.topic.TopicSubscriber;
+import dev.dcore.node.KeptTopic;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.topics.TopicApi.Changed;
+import dev.dcore.node.topics.TopicApi.Delete;
+import dev.dcore.node.topics.TopicApi.Deleted;
+import dev.dcore.node.topics.TopicApi.ListTopics;
+import dev.dcore.node.topics.TopicApi.Listed;
+import dev.dcore.node.topics.TopicApi.Message;
+import dev.dcore.node.topics.TopicApi.Publish;
+import dev.dcore.node.topics.TopicApi.Published;
+import dev.dcore.node.topics.TopicApi.Read;
+import dev.dcore.node.topics.TopicApi.ReadPage;
+import dev.dcore.node.topics.TopicApi.Reader;
+import dev.dcore.node.topics.TopicApi.Retention;
+import dev.dcore.node.topics.TopicApi.Scan;
+import dev.dcore.node.topics.TopicApi.ScanPage;
+import dev.dcore.node.topics.TopicApi.Seek;
+import dev.dcore.node.topics.TopicApi.Subscriber;
+import dev.dcore.node.topics.TopicApi.TopicPage;
+import dev.dcore.node.topics.TopicPort.Cursor;
+import dev.dcore.node.topics.TopicPort.Page;
+import dev.dcore.node.topics.TopicPort.Progress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/// Serves [TopicApi].
+record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
+  /// Of one page: small messages take more room in JSON than in the store.
+  private static final int MESSAGES_MAX = 1_000;
+
+  /// The messages of one page, as JSON.
+  private static final int ANSWER_BYTES = 2 << 20;
+
+  /// Ends the wait of a client that is gone.
+  private static final Page NO_PAGE = new Page(0, 0, 0, List.of());
+
+  void serve(Server server) {
+    server.serve(TopicApi.PUBLISH, this::publish);
+    server.serve(TopicApi.READ, this::read);
+    server.serve(TopicApi.RELEASE, this::release);
+    server.serve(TopicApi.SEEK, this::seek);
+    server.serve(TopicApi.MESSAGES, this::scan);
+    server.serve(TopicApi.RETENTION, this::retention);
+    server.serve(TopicApi.TOPICS, this::list);
+    server.serve(TopicApi.DELETE, this::delete);
+  }
+
+  private static String name(String topic) {
+    return Names.require("a topic's name", topic);
+  }
+
+  private KeptTopic<byte[]> topic(String name) {
+    return feature.topic(name(name), byte[].class);
+  }
+
+  private static Progress progress(Reader reader) {
+    String subscriber = Topics.subscriber(reader.subscriber());
+    return new Progress(name(reader.topic()), subscriber, reader.reader(), reader.handled());
+  }
+
+  private Published publish(Publish publish) throws RequestRefused {
+    long number = await(topic(publish.topic()).publish(publish.body()));
+    return new Published(store.origin(), publish.topic(), number);
+  }
+
+  private ReadPage read(Read read, Request request) throws RequestRefused, InterruptedException {
+    Progress progress = progress(read.reader());
+    CompletableFuture<Page> wanted =
+        topics.follow(progress, read.time(), read.waitTime(), page -> page);
+    request.onAbandoned(
+        read.waitTime().isPositive(),
+        () -> {
+          if (!wanted.complete(NO_PAGE)) {
+            var _ = wanted.thenCompose(page -> topics.discard(progress, page));
+          }
+        });
+    Page page = await(wanted);
+    try {
+      return new ReadPage(store.origin(), progress.topic(), messages(page, request), page.reader());
+    } catch (RequestRefused e) {
+      await(topics.discard(progress, page));
+      throw e;
+    }
+  }
+
+  /// Takes memory for an answer only when there is one: many clients may wait for messages.
+  private static List<Message> messages(Page page, Request request)
+      throws RequestRefused, InterruptedException {
+    if (!page.messages().isEmpty()) {
+      request.expectAnswer(ANSWER_BYTES);
+    }
+    return page.messages().stream().limit(MESSAGES_MAX).map(Message::of).toList();
+  }
+
+  private Changed release(Reader reader) throws RequestRefused {
+    await(topics.release(progress(reader)));
+    return new Changed(store.origin(), reader.topic());
+  }
+
+  private Changed seek(Seek seek) throws RequestRefused {
+    await(topic(seek.topic()).seek(Topics.subscriber(seek.subscriber()), seek.from()));
+    return new Changed(store.origin(), seek.topic());
+  }
+
+  private ScanPage scan(Scan scan, Request request) throws RequestRefused, InterruptedException {
+    Cursor cursor = new Cursor(name(scan.topic()), scan.from(), scan.number(), 0);
+    CompletableFuture<Page> wanted = topics.scan(cursor, scan.waitTime(), page -> page);
+    request.onAbandoned(scan.waitTime().isPositive(), () -> wanted.complete(NO_PAGE));
+    Page page = await(wanted);
+    return new ScanPage(store.origin(), scan.topic(), messages(page, request), page.born());
+  }
+
+  private Changed retention(Retention retention) throws RequestRefused {
+    await(topic(retention.topic()).retention(retention.time(), retention.bytes()));
+    return new Changed(store.origin(), retention.topic());
+  }
+
+  private Deleted delete(Delete delete) throws RequestRefused {
+    KeptTopic<byte[]> topic = topic(delete.topic());
+    String subscriber = delete.subscriber();
+    boolean deleted =
+        await(subscriber == null ? topic.delete() : topic.deleteSubscriber(subscriber));
+    return new Deleted(store.origin(), delete.topic(), deleted);
+  }
+
+  private TopicPage list(ListTopics list) throws RequestRefused {
+    TopicAnswer.Topics found = await(feature.list(Objects.requireNonNullElse(list.after(), "")));
+    List<Listed> listed = found.topics().stream().map(TopicRoutes::listed).toList();
+    return new TopicPage(store.origin(), listed, found.more());
+  }
+
+  private static Listed listed(TopicAnswer.Listed listed) {
+    TopicRecord topic = listed.topic();
+    return new Listed(
+        listed.name(),
+        topic.next() - topic.first(),
+        topic.next(),
+        topic.bytes(),
+        topic.keepNanos() / 1_000_000,
+        topic.keepBytes(),
+        listed.subscribers().stream().map(each -> subscriber(topic, each)).toList());
+  }
+
+  private static Subscriber subscriber(TopicRecord topic, TopicSubscriber subscriber) {
+    long first = Math.max(topic.first(), subscriber.next());
+    return new Subscriber(
+        subscriber.name(), subscriber.next(), topic.next() - first, first - subscriber.next());
+  }
+}

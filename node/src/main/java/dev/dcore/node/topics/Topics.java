@@ -1,0 +1,173 @@
+package dev.dcore.node.topics;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Group;
+import dev.dcore.node.Job;
+import dev.dcore.node.KeptTopic;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.Retry;
+import dev.dcore.node.store.StorePort;
+import dev.dcore.node.topics.TopicFollower.Reading;
+import dev.dcore.node.topics.TopicPort.Cursor;
+import dev.dcore.node.topics.TopicPort.Page;
+import dev.dcore.node.topics.TopicPort.Progress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the [KeptTopic]s of one node or client share. Thread-safe.
+public final class Topics {
+  private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
+
+  private final TopicPort port;
+  private final TopicCalls calls;
+  private final OrderlyStop stop;
+  private final Scheduler scheduler;
+
+  public Topics(TopicPort port, StorePort store, OrderlyStop stop, Scheduler scheduler) {
+    this.port = port;
+    this.calls = new TopicCalls(store);
+    this.stop = stop;
+    this.scheduler = scheduler;
+  }
+
+  /// One request for a page.
+  @FunctionalInterface
+  private interface Read {
+    Page within(Duration wait) throws DcoreException, InterruptedException;
+  }
+
+  public <T> KeptTopic<T> topic(String name, Class<T> type, Payloads payloads) {
+    return Handles.make().topic(this, name, type, payloads);
+  }
+
+  public TopicCalls calls() {
+    return calls;
+  }
+
+  public TopicPublisher publisher(String topic) {
+    return new TopicPublisher(calls, topic, scheduler);
+  }
+
+  /// An empty name would stand for the topic itself.
+  ///
+  /// @throws IllegalArgumentException when the name is not legal
+  public static String subscriber(String name) {
+    return Names.require("a subscriber's name", name);
+  }
+
+  /// Starts a reader, which the orderly stop waits for.
+  ///
+  /// @throws IllegalArgumentException when the topic's name is not legal
+  /// @throws IllegalStateException when the stop has begun
+  public TopicFollower subscribe(Reading reading, TopicFollower.Handler handler) {
+    var _ = Names.require("a topic's name", reading.topic());
+    TopicFollower.Handler tracked =
+        message -> {
+          try (OrderlyStop.Work _ = stop.track()) {
+            handler.handle(message);
+          }
+        };
+    TopicFollower follower =
+        new TopicFollower(
+            port, reading, tracked, Job::delayAfter, stop::hasBegun, Retry.logged(scheduler));
+    Subscription step = stop.add(OrderlyStop.Stage.WORK, () -> finish(follower));
+    scheduler.start(
+        "dcore-subscriber",
+        () -> {
+          try (step) {
+            follower.run(null);
+          } catch (DcoreException e) {
+            LOG.error("A reader of \"{}\" ends: {}", reading.topic(), e.getMessage());
+          }
+        });
+    return follower;
+  }
+
+  private static void finish(TopicFollower follower) throws InterruptedException {
+    follower.close();
+    try {
+      follower.join();
+    } catch (InterruptedException _) {
+      follower.join(); // The handler is interrupted too; then the progress is saved.
+    }
+  }
+
+  /// As [TopicPort#follow], on another thread. Completing the future ends the wait.
+  public <P> CompletableFuture<P> follow(
+      Progress progress, Duration lease, Duration wait, Function<Page, P> wrap) {
+    return read(left -> port.follow(progress, lease, left), progress, wait, wrap);
+  }
+
+  /// As [TopicPort#scan], likewise.
+  public <P> CompletableFuture<P> scan(Cursor cursor, Duration wait, Function<Page, P> wrap) {
+    return read(
+        left -> port.scan(cursor, left), new Progress(cursor.topic(), "", 0, 0), wait, wrap);
+  }
+
+  /// As [TopicPort#release], on another thread.
+  public CompletableFuture<Void> release(Progress progress) {
+    return scheduler.supply(
+        () -> {
+          port.release(progress, Group.TIMEOUT);
+          return null;
+        });
+  }
+
+  /// Releases a reader that began with a page which its caller never gets: only the page would have
+  /// told the caller what the reader is called.
+  CompletableFuture<Void> discard(Progress before, Page page) {
+    return before.reader() == 0 && page.reader() != 0
+        ? release(new Progress(before.topic(), before.subscriber(), page.reader(), 0))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  private <P> CompletableFuture<P> read(
+      Read read, Progress before, Duration wait, Function<Page, P> wrap) {
+    CompletableFuture<P> wanted = new CompletableFuture<>();
+    Thread waiter =
+        scheduler.start(
+            "dcore-reader",
+            () -> {
+              try {
+                Page page = awaitNews(read, before.reader(), wait);
+                if (!wanted.complete(wrap.apply(page))) {
+                  var _ = discard(before, page);
+                }
+              } catch (Throwable e) {
+                wanted.completeExceptionally(Failures.causeOf(e));
+              }
+            });
+    var _ =
+        wanted.whenComplete(
+            (_, _) -> {
+              if (!waiter.equals(Thread.currentThread())) {
+                waiter.interrupt();
+              }
+            });
+    return wanted;
+  }
+
+  /// An agent ends a long wait early.
+  private Page awaitNews(Read read, long reader, Duration wait)
+      throws DcoreException, InterruptedException {
+    long begun = scheduler.nanoTime();
+    Duration left = wait;
+    while (true) {
+      Page page = read.within(left);
+      left = wait.minusNanos(scheduler.nanoTime() - begun);
+      boolean news = !page.messages().isEmpty() || page.reader() != reader;
+      if (news || left.toMillis() <= 0 || stop.hasBegun()) {
+        return page;
+      }
+    }
+  }
+}

@@ -1,0 +1,672 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.Dcore.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.ReadLevel;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// What a program can rely on from a [Dcore], whether it is a member or a client.
+abstract class DcoreContract {
+  static final Duration LONG = Duration.ofMinutes(1);
+
+  record Mail(String to) {}
+
+  record Other(int to) {}
+
+  record Price(String item, int cents) {}
+
+  /// One of three programs, each at or in the agent of this number.
+  abstract Dcore at(int agent);
+
+  /// A further program, for the test to close.
+  abstract Dcore another() throws Exception;
+
+  /// For what only a member can set up.
+  abstract Node member();
+
+  /// Gives a member the handlers that these tests ask.
+  static void answerAt(Node node) {
+    node.messages().on(Price.class, (price, _) -> price.cents() / Math.min(1, price.cents()) * 2);
+    node.resources()
+        .type(
+            "room",
+            new ResourceHandler() {
+              @Override
+              public void start(OwnedResource resource, byte[] state) {}
+
+              @Override
+              public Object handle(OwnedResource resource, ResourceRequest request)
+                  throws IOException {
+                return request.name() + " " + request.as(Mail.class).to();
+              }
+            });
+  }
+
+  /// Both sides share the cluster.
+  private String own(String name) {
+    return getClass().getSimpleName() + "-" + name;
+  }
+
+  private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
+    T next = seen.poll(30, TimeUnit.SECONDS);
+    assertTrue(next != null, "nothing came");
+    return next;
+  }
+
+  private static void assertFails(
+      Class<? extends DcoreException> type, ErrorCode code, Executable call) {
+    DcoreException failed = assertThrows(type, call);
+    assertEquals(code, failed.code(), failed::getMessage);
+  }
+
+  // ---------------------------------------------------------------------------------- shared state
+
+  @Test
+  void membersBeginWithTheOneThatIsAsked() throws Exception {
+    List<String> names = at(2).members().stream().map(Member::name).toList();
+
+    assertEquals("n2", names.getFirst());
+    assertTrue(names.containsAll(List.of("n1", "n3")), names::toString);
+    assertNotEquals(at(1).name(), at(2).name());
+  }
+
+  @Test
+  void keysAreWrittenComparedAndWatched() throws Exception {
+    TextKeyValues keys = at(1).keyValues();
+    String key = own("keys/tea & <cake>");
+    keys.put(key, "1 % ü");
+    try (Watch<KeyChange> watch = at(2).keyValues().watch(own("keys/"))) {
+      assertEquals(new KeyChange.Snapshot(new TreeMap<>(Map.of(key, "1 % ü"))), watch.poll(LONG));
+
+      assertEquals(
+          new TextKeyValues.Compared(false, Optional.of("1 % ü")), keys.putIfAbsent(key, "2"));
+      assertTrue(keys.compareAndSet(key, "1 % ü", "2").set());
+      assertEquals("2", assertInstanceOf(KeyChange.Put.class, watch.poll(LONG)).value());
+      assertEquals(Map.of(key, "2"), at(3).keyValues().list(own("keys/")));
+      assertArrayEquals(
+          "2".getBytes(UTF_8), await(keys.bytes().get(key.getBytes(UTF_8))).orElseThrow().value());
+
+      assertTrue(keys.delete(key));
+      assertEquals(key, assertInstanceOf(KeyChange.Deleted.class, watch.poll(LONG)).key());
+    }
+    assertFalse(keys.delete(key));
+    assertEquals(Optional.empty(), keys.get(key));
+  }
+
+  @Test
+  void aTransactionRunsAgainWhenAnotherWriteCameBetween() throws Exception {
+    String key = own("seats");
+    at(1).keyValues().put(key, "20");
+    List<String> seen = new ArrayList<>();
+
+    at(1)
+        .keyValues()
+        .transact(
+            keys -> {
+              seen.add(keys.get(key).orElseThrow());
+              if (seen.size() == 1) {
+                at(2).keyValues().put(key, "7");
+              }
+              keys.put(key, seen.getLast() + " taken");
+              return seen;
+            });
+
+    assertEquals(List.of("20", "7"), seen);
+    assertEquals(Optional.of("7 taken"), at(3).keyValues().get(key));
+  }
+
+  @Test
+  void refusalsOfKeysHaveTheirCodes() throws Exception {
+    TextKeyValues keys = at(1).keyValues();
+    KeptLease ended = keys.lease(LONG);
+    keys.put(own("leased"), "1", ended);
+    ended.close();
+
+    assertEquals(Optional.empty(), Awaited.value(() -> keys.get(own("leased")), Optional::isEmpty));
+    assertFails(GroupFailed.class, ErrorCode.NOT_FOUND, () -> keys.put(own("leased"), "2", ended));
+    assertFails(
+        GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> keys.put("k", "v".repeat(600 << 10)));
+  }
+
+  @Test
+  void aLockHasOneHolderAndAnElectionOneLeader() throws Exception {
+    String name = own("lock");
+    assertSame(at(1).locks(), at(1).locks());
+    long first;
+    try (Grant grant = at(1).locks().lock(name).acquire(LONG)) {
+      first = grant.fencingToken();
+      assertFails(
+          KvStoreFailed.class,
+          ErrorCode.TIMEOUT,
+          () -> at(2).locks().lock(name).acquire(Duration.ofMillis(50)));
+    }
+    try (Grant grant = at(2).locks().lock(name).acquire(LONG)) {
+      assertTrue(grant.fencingToken() > first);
+    }
+    try (Grant _ = at(3).locks().election(name).lead(LONG)) {
+      assertEquals(at(3).name(), at(1).locks().election(name).leader().orElseThrow().name());
+    }
+  }
+
+  @Test
+  void aSettingReachesOtherPrograms() throws Exception {
+    assertSame(at(1).configuration(), at(1).configuration());
+    Setting<Integer> read = at(2).configuration().setting(own("limit"), Integer.class, 1);
+    assertEquals(1, read.get());
+
+    at(1).configuration().setting(own("limit"), Integer.class, 1).set(5);
+
+    assertEquals(5, Awaited.value(read::get, value -> value == 5));
+    assertEquals(1, at(3).configuration().history(own("limit")).size());
+  }
+
+  @Test
+  void aServiceIsFoundWhileItIsRegistered() throws Exception {
+    String web = own("web").toLowerCase(Locale.ROOT);
+    Catalogue other = at(2).services();
+
+    var _ = at(1).services().register(web, 8080, () -> true);
+    var found = Awaited.value(() -> other.healthy(web), all -> !all.isEmpty());
+    assertEquals("127.0.0.1:8080", found.getFirst().registration().address().toString());
+
+    assertTrue(at(1).services().remove(web));
+    assertEquals(List.of(), Awaited.value(() -> other.instances(web), List::isEmpty));
+  }
+
+  // ------------------------------------------------------------------ requests and state machines
+
+  @Test
+  void aMemberAnswersARequest() throws Exception {
+    Requests requests = at(1).requests();
+    Price tea = new Price("tea", 350);
+
+    assertEquals(700, await(requests.toMember("n2", tea, Integer.class, LONG)));
+    assertEquals(700, await(requests.toMember("n3", "Price", tea, Integer.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.NOT_FOUND,
+        () -> await(requests.toMember("n7", tea, Integer.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.UNSUPPORTED,
+        () -> await(requests.toMember("n2", new Other(1), Integer.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.INDETERMINATE,
+        () ->
+            await(requests.toMember("n2", new Price("its handler fails", 0), Integer.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.INDETERMINATE,
+        () -> await(requests.toMember("n2", tea, Mail.class, LONG)));
+  }
+
+  @Test
+  void aResourceAnswersARequest() throws Exception {
+    var _ = member().resources().create(own("room"), ResourceSpec.of("room"));
+    Requests requests = at(2).requests();
+    Mail ann = new Mail("ann");
+
+    assertEquals("Mail ann", await(requests.toResource(own("room"), ann, String.class, LONG)));
+    assertEquals("hi ann", await(requests.toResource(own("room"), "hi", ann, String.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.NOT_FOUND,
+        () -> await(requests.toResource("none", ann, String.class, LONG)));
+  }
+
+  @Test
+  void aStateMachineExecutesEachCommandOnce() throws Exception {
+    ReplicatedMachine words = at(1).stateMachine("words");
+    ReplicatedMachine other = at(2).stateMachine("words");
+    byte[] word = own("word").getBytes(UTF_8);
+
+    String all = new String(await(words.submit(word)), UTF_8);
+
+    assertTrue(all.contains(own("word")), all);
+    assertTrue(new String(await(other.query(new byte[0])), UTF_8).contains(own("word")));
+    assertTrue(new String(await(other.query(word, ReadLevel.LOCAL)), UTF_8).contains(own("word")));
+    assertTrue(new String(await(other.askLeader(new byte[3])), UTF_8).startsWith("3 "));
+    assertFails(GroupFailed.class, ErrorCode.FAILED_PRECONDITION, () -> await(other.submit(word)));
+    assertThrows(IllegalArgumentException.class, () -> at(1).stateMachine(""));
+  }
+
+  // ---------------------------------------------------------------------------------------- queues
+
+  @Test
+  void workersThatWaitGetEachJobOnce() throws Exception {
+    List<CompletableFuture<List<Job<Mail>>>> waiting = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      waiting.add(at(1 + i % 3).queue(own("mails"), Mail.class).take(1, LONG, LONG));
+    }
+    for (int i = 0; i < 30; i++) {
+      var _ = at(1 + i % 2).queue(own("mails"), Mail.class).put(new Mail("m" + i)).get();
+    }
+    TreeSet<String> got = new TreeSet<>();
+    for (CompletableFuture<List<Job<Mail>>> each : waiting) {
+      Job<Mail> job = each.get(30, TimeUnit.SECONDS).getFirst();
+      assertTrue(got.add(job.body().to()));
+      assertTrue(job.ack().get());
+      assertFalse(job.ack().get());
+    }
+    assertEquals(30, got.size());
+  }
+
+  @Test
+  void waitEndsWhenADelayOrTheTimeOfAnotherWorkerIsOver() throws Exception {
+    JobQueue<byte[]> queue = at(3).queue(own("delayed"), byte[].class);
+    CompletableFuture<List<Job<byte[]>>> first = queue.take(1, Duration.ofMillis(300), LONG);
+    JobOptions later = JobOptions.DEFAULT.withDelay(Duration.ofMillis(300));
+    long number = queue.put(new byte[] {7}, later).get();
+
+    assertEquals(number, first.get(30, TimeUnit.SECONDS).getFirst().number());
+    Job<byte[]> second = queue.take(1, LONG, LONG).get(30, TimeUnit.SECONDS).getFirst();
+
+    assertEquals(number, second.number());
+    assertEquals(2, second.attempt());
+    assertTrue(second.ack().get());
+    for (int millis : new int[] {1, 50}) {
+      Duration wait = Duration.ofMillis(millis);
+      assertEquals(List.of(), queue.take(1, LONG, wait).get(30, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void deadJobsAreListedRetriedAndDeleted() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("failing"), String.class);
+    for (String each : List.of("a", "b")) {
+      var _ = queue.put(each, JobOptions.DEFAULT.withAttempts(1)).get();
+    }
+    for (Job<String> job : queue.take(2, LONG, LONG).get()) {
+      assertTrue(job.release(Duration.ZERO).get());
+    }
+    assertEquals(2, queue.list(true, new byte[0], 10).get().jobs().size());
+    long first = queue.list(true, new byte[0], 1).get().jobs().getFirst().number();
+
+    assertTrue(queue.retry(first).get());
+    assertFalse(queue.retry(first).get());
+    assertEquals(1, queue.deleteDead().get());
+    assertEquals(first, queue.take(1, LONG, LONG).get().getFirst().number());
+  }
+
+  @Test
+  void jobOfAnotherTypeAndWhatIsTooMuchAreSaidInOneSentence() throws Exception {
+    JobQueue<Other> others = at(1).queue(own("others"), Other.class);
+    var _ = at(1).queue(own("others"), Mail.class).put(new Mail("me")).get();
+    Job<Other> job = others.take(1, LONG, LONG).get().getFirst();
+    assertThrows(IOException.class, job::body);
+
+    CompletableFuture<Boolean> strange = others.ack("strange");
+    CompletionException failed = assertThrows(CompletionException.class, strange::join);
+    assertTrue(
+        assertInstanceOf(GroupFailed.class, failed.getCause()).getMessage().contains("receipt"));
+  }
+
+  @Test
+  void workersDoEachJobUntilItSucceeds() throws Exception {
+    Map<String, Integer> done = new ConcurrentSkipListMap<>();
+    CountDownLatch all = new CountDownLatch(20);
+    List<Subscription> workers = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      JobQueue<Mail> queue = at(1 + i % 3).queue(own("worked"), Mail.class);
+      workers.add(
+          queue.work(
+              (mail, job) -> {
+                if (mail.to().endsWith("7") && job.attempt() == 1) {
+                  throw new IOException("the first attempt fails");
+                }
+                done.merge(mail.to(), 1, Integer::sum);
+                all.countDown();
+              }));
+    }
+    for (int i = 0; i < 20; i++) {
+      var _ = at(2).queue(own("worked"), Mail.class).put(new Mail("m" + i)).get();
+    }
+    assertTrue(all.await(30, TimeUnit.SECONDS));
+    workers.forEach(Subscription::close);
+    assertEquals(20, done.size());
+    assertEquals(20, done.values().stream().mapToInt(each -> each).sum());
+  }
+
+  @Test
+  void anotherWorkerGetsTheJobOfADeadOneAfterItsTime() throws Exception {
+    JobQueue<Mail> queue = at(1).queue(own("deserted"), Mail.class);
+    var _ = queue.put(new Mail("a")).get();
+    Job<Mail> lost = queue.take(1, Duration.ofSeconds(1), LONG).get().getFirst();
+    CompletableFuture<Job<Mail>> next = new CompletableFuture<>();
+    JobQueue<Mail> atWorker = at(2).queue(own("deserted"), Mail.class);
+    try (Subscription _ = atWorker.work((_, job) -> next.complete(job), Duration.ofSeconds(1))) {
+      assertTrue(next.get(30, TimeUnit.SECONDS).fencingToken() > lost.fencingToken());
+    }
+    assertThrows(
+        IllegalArgumentException.class, () -> atWorker.work((_, _) -> {}, Duration.ofMillis(1)));
+  }
+
+  @Test
+  void aClosedWorkerAndACancelledTakeLeaveTheNextJobItsAttempt() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("closed"), String.class);
+    BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+    Subscription worker = queue.work((text, _) -> handled.add(text));
+    var _ = queue.put("first").get();
+    assertEquals("first", handled.take());
+    assertTrue(Awaited.value(() -> isEmpty(queue), empty -> empty));
+    CompletableFuture<List<Job<String>>> cancelled = queue.take(1, LONG, LONG);
+
+    worker.close();
+    cancelled.cancel(false);
+    var _ = queue.put("second", JobOptions.DEFAULT.withAttempts(1)).get();
+
+    assertEquals("second", queue.take(1, LONG, LONG).get().getFirst().body());
+    assertEquals(List.of(), List.copyOf(handled));
+  }
+
+  @Test
+  void aHandlerIsInterruptedWhenItsJobIsLostButNotWhenItHasEndedItItself() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("lost"), String.class);
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    CountDownLatch over = new CountDownLatch(1);
+    JobHandler<String> handler =
+        (text, job) -> {
+          if (text.equals("acked")) {
+            assertTrue(queue.ack(job.receipt()).get());
+          }
+          said.add(text);
+          try {
+            over.await();
+            said.add(text + " ends");
+          } catch (InterruptedException _) {
+            said.add(text + " is interrupted");
+          }
+        };
+    Duration time = Duration.ofSeconds(1);
+    var _ = queue.put("acked").get();
+    try (Subscription _ = queue.work(handler, time)) {
+      assertEquals("acked", said.take());
+    }
+    long number = queue.put("deleted").get();
+    try (Subscription _ = queue.work(handler, time)) {
+      assertEquals("deleted", said.take());
+      assertTrue(queue.delete(number).get());
+      assertEquals("deleted is interrupted", said.poll(30, TimeUnit.SECONDS));
+    } finally {
+      over.countDown();
+    }
+    assertEquals("acked ends", said.take());
+  }
+
+  private static boolean isEmpty(JobQueue<?> queue) {
+    return queue.list(false, new byte[0], 1).join().jobs().isEmpty();
+  }
+
+  @Test
+  void aJobIsPutOnceAndKeepsTheAttemptThatIsGivenBack() throws Exception {
+    JobQueue<Mail> queue = at(1).queue(own("once"), Mail.class);
+    JobOptions once = JobOptions.DEFAULT.withId("a").withAttempts(1);
+    long number = await(queue.put(new Mail("a"), once));
+    assertFalse(await(queue.add(new Mail("b"), once)).added());
+
+    Job<Mail> first = await(queue.take(5, LONG, LONG)).getFirst();
+    assertEquals(List.of(number, "a", 1), List.of(first.number(), first.id(), first.attempts()));
+    assertTrue(await(first.extend(LONG)));
+    assertTrue(await(first.giveBack()));
+    assertFalse(await(first.extend(LONG)));
+
+    assertEquals(1, await(queue.take(1, LONG, LONG)).getFirst().attempt());
+    assertEquals(1, await(queue.deleteAll()));
+  }
+
+  @Test
+  void refusalsOfQueuesAndTopicsHaveTheirCodes() {
+    JobQueue<byte[]> queue = at(1).queue(own("refused"), byte[].class);
+    KeptTopic<byte[]> topic = at(1).durableTopic(own("refused"), byte[].class);
+    byte[] large = new byte[2 << 20];
+    for (CompletableFuture<?> call :
+        List.of(
+            queue.ack("strange"),
+            queue.put(new byte[1], JobOptions.DEFAULT.withAttempts(0)),
+            queue.put(new byte[1], JobOptions.DEFAULT.withDelay(Duration.ofSeconds(-1))),
+            queue.take(0, LONG, LONG),
+            at(1).queue("", byte[].class).put(new byte[1]),
+            at(1).durableTopic("", byte[].class).publish(new byte[1]),
+            topic.retention(LONG, 1))) {
+      assertFails(GroupFailed.class, ErrorCode.INVALID_ARGUMENT, () -> await(call));
+    }
+    assertFails(GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> await(queue.put(large)));
+    assertFails(GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> await(topic.publish(large)));
+    assertThrows(
+        IllegalArgumentException.class, () -> at(1).queue("", Mail.class).work((_, _) -> {}));
+    assertThrows(IllegalArgumentException.class, () -> topic.subscribe("", (_, _) -> {}));
+  }
+
+  // -------------------------------------------------------------------------------- durable topics
+
+  @Test
+  void subscriberResumesInAnotherProgramWhereItStopped() throws Exception {
+    List<CompletableFuture<Long>> kept = new ArrayList<>();
+    KeptTopic<Price> published = at(1).durableTopic(own("prices"), Price.class);
+    for (int i = 1; i <= 3_000; i++) {
+      kept.add(published.publish(new Price("tea", i)));
+    }
+    for (int i = 1; i <= 3_000; i++) {
+      assertEquals(i, kept.get(i - 1).get(30, TimeUnit.SECONDS));
+    }
+    BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
+    KeptHandler<Price> handler = (price, _) -> seen.add(price.cents());
+    try (Subscription _ = at(2).durableTopic(own("prices"), Price.class).subscribe("r", handler)) {
+      for (int i = 1; i <= 3_000; i++) {
+        assertEquals(i, next(seen));
+      }
+      var _ = published.publish(new Price("tea", 3_001)).get();
+      assertEquals(3_001, next(seen));
+    }
+
+    try (Subscription _ = at(3).durableTopic(own("prices"), Price.class).subscribe("r", handler)) {
+      var _ = published.publish(new Price("tea", 3_002)).get();
+      assertEquals(3_002, next(seen));
+      published.seek("r", Instant.EPOCH).get();
+      for (int i = 1; i <= 3_002; i++) {
+        assertEquals(i, next(seen));
+      }
+    }
+  }
+
+  @Test
+  void whatHangsOnOneMessageMayWaitForTheNext() throws Exception {
+    KeptTopic<String> topic = at(1).durableTopic(own("chained"), String.class);
+    var _ = topic.publish("goes alone");
+    CompletableFuture<Long> second = topic.publish("goes with the next");
+    CompletableFuture<Long> third = topic.publish("c");
+
+    assertEquals(3, second.thenApply(_ -> third.join()).get(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void oneReaderOfASubscriberGetsEachMessageUntilItSucceeds() throws Exception {
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    AtomicBoolean failed = new AtomicBoolean();
+    List<Subscription> readers = new ArrayList<>();
+    for (int i = 1; i <= 3; i++) {
+      KeptTopic<String> topic = at(i).durableTopic(own("shared"), String.class);
+      readers.add(
+          topic.subscribe(
+              "s",
+              (text, _) -> {
+                seen.add(text);
+                if (text.equals("2") && !failed.getAndSet(true)) {
+                  throw new IOException("the first time fails");
+                }
+              }));
+    }
+    KeptTopic<String> topic = at(1).durableTopic(own("shared"), String.class);
+    for (String text : List.of("1", "2", "3")) {
+      var _ = topic.publish(text).get();
+    }
+    for (String text : List.of("1", "2", "2", "3")) {
+      assertEquals(text, next(seen));
+    }
+    readers.forEach(Subscription::close);
+  }
+
+  @Test
+  void readerWithoutANameBeginsAtATimeAndIsToldWhatIsGone() throws Exception {
+    KeptTopic<byte[]> topic = at(1).durableTopic(own("large"), byte[].class);
+    topic.retention(LONG, 1 << 20).get();
+    byte[] large = new byte[400 << 10];
+    var _ = topic.publish(large).get();
+    Instant later = Instant.now().plusMillis(1);
+    while (!Instant.now().isAfter(later)) {
+      Thread.onSpinWait();
+    }
+    var _ = topic.publish(new byte[] {2}).get();
+    BlockingQueue<KeptMessage> seen = new LinkedBlockingQueue<>();
+    try (Subscription _ = topic.subscribe(later, (_, message) -> seen.add(message))) {
+      assertEquals(2, next(seen).number());
+    }
+    KeptPage first = topic.read("slow", 0, 0, LONG, LONG).get();
+    assertEquals(2, first.messages().size());
+    for (int i = 0; i < 3; i++) {
+      var _ = topic.publish(large).get();
+    }
+    KeptPage second = topic.read("slow", first.reader(), 1, LONG, LONG).get();
+
+    KeptMessage next = second.messages().getFirst();
+    assertEquals(4, next.number());
+    assertEquals(2, next.lost());
+  }
+
+  @Test
+  void readerWithoutANameReadsATopicThatWasMadeAgainFromItsBeginning() throws Exception {
+    KeptTopic<String> topic = at(1).durableTopic(own("again"), String.class);
+    var _ = topic.publish("a").get();
+    var _ = topic.publish("b").get();
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    KeptHandler<String> handler =
+        (text, _) -> {
+          if (text.equals("b")) {
+            topic.delete().join();
+            for (String each : List.of("c", "d", "e")) {
+              topic.publish(each).join();
+            }
+          }
+          seen.add(text);
+        };
+    try (Subscription _ = topic.subscribe(Instant.EPOCH, handler)) {
+      for (String text : List.of("a", "b", "c", "d", "e")) {
+        assertEquals(text, next(seen));
+      }
+    }
+  }
+
+  @Test
+  void topicWithAnIllegalNameIsRefusedAtOnce() {
+    KeptTopic<String> topic = at(1).durableTopic("", String.class);
+    assertThrows(IllegalArgumentException.class, () -> topic.subscribe("r", (_, _) -> {}));
+  }
+
+  @Test
+  void waitThatIsCancelledTakesNoSubscriber() throws Exception {
+    KeptTopic<String> topic = at(1).durableTopic(own("cancelled"), String.class);
+    long first = topic.read("s", 0, 0, LONG, LONG).get().reader();
+    assertTrue(topic.read("s", 0, 0, LONG, LONG).cancel(true));
+    topic.release("s", first, 0).get();
+    assertTrue(topic.read("s", 0, 0, LONG, LONG.dividedBy(2)).get().reader() > first);
+  }
+
+  // ----------------------------------------------------------------------------------------- close
+
+  @Test
+  void closingLetsHandlersEndBeforeItReleasesLocksAndThenRefusesCalls() throws Exception {
+    String name = own("closing");
+    Dcore dcore = another();
+    TextKeyValues keys = dcore.keyValues();
+    JobQueue<String> queue = dcore.queue(name, String.class);
+    KeptTopic<String> topic = dcore.durableTopic(name, String.class);
+    Requests requests = dcore.requests();
+    ReplicatedMachine words = dcore.stateMachine("words");
+    Grant grant = dcore.locks().lock(name).acquire(LONG);
+    keys.put(name, "leased", keys.lease(Duration.ofHours(1)));
+    for (String text : List.of("first", "second")) {
+      var _ = await(queue.put(text));
+      var _ = await(topic.publish(text));
+    }
+    CountDownLatch running = new CountDownLatch(2);
+    BlockingQueue<String> ended = new LinkedBlockingQueue<>();
+    Executable handler =
+        () -> {
+          running.countDown();
+          running.await();
+          dcore.close(); // In a handler this only begins the stop.
+          ended.add(grant.held() + " " + keys.get(name).orElse("revoked"));
+        };
+    var _ = queue.work((_, _) -> assertDoesNotThrow(handler));
+    var _ = topic.subscribe("s", (_, _) -> assertDoesNotThrow(handler));
+
+    assertEquals("true leased", next(ended));
+    dcore.close();
+
+    assertEquals(List.of("true leased"), List.copyOf(ended));
+    at(1).locks().lock(name).acquire(Duration.ofSeconds(5)).close();
+    assertEquals(Optional.empty(), at(1).keyValues().get(name));
+    JobQueue<String> left = at(1).queue(name, String.class);
+    assertEquals(1, await(left.list(false, new byte[0], 10)).jobs().size());
+    Job<String> job = await(left.take(1, LONG, Duration.ZERO)).getFirst();
+    assertEquals(List.of("second", 1), List.of(job.body(), job.attempt()));
+    KeptPage rest =
+        await(at(1).durableTopic(name, String.class).read("s", 0, 0, LONG, Duration.ZERO));
+    assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
+
+    for (Executable call :
+        List.<Executable>of(
+            () -> keys.get(name),
+            () -> keys.put(name, ""),
+            () -> await(queue.put("")),
+            () -> await(queue.take(1, LONG, LONG)),
+            () -> queue.work((_, _) -> {}),
+            () -> await(topic.publish("")),
+            () -> await(topic.read(1, LONG)),
+            () -> topic.subscribe("s", (_, _) -> {}),
+            () -> await(requests.toMember("n1", new Price("tea", 1), Integer.class, LONG)),
+            () -> await(requests.toResource("any", new Mail(""), String.class, LONG)),
+            () -> await(words.submit(new byte[1])),
+            dcore::locks,
+            dcore::configuration,
+            dcore::services)) {
+      assertThrows(IllegalStateException.class, call);
+    }
+  }
+}

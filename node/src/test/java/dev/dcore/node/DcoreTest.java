@@ -1,0 +1,100 @@
+package dev.dcore.node;
+
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.client.DcoreClient;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the [DcoreContract] against members and against clients of one cluster of three agents.
+class DcoreTest {
+  private static final List<Agent> AGENTS = new ArrayList<>();
+  private static final List<DcoreClient> CLIENTS = new ArrayList<>();
+
+  @TempDir private static Path directory;
+
+  @BeforeAll
+  static void start() throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    for (String name : List.of("n1", "n2", "n3")) {
+      AGENTS.add(Agent.start(builder(name), directory.resolve(name), any));
+      CLIENTS.add(DcoreClient.connect(directory.resolve(name)));
+    }
+    for (Agent agent : AGENTS) {
+      DcoreContract.answerAt(awaitStore(agent.node()));
+    }
+  }
+
+  private static NodeBuilder builder(String name) {
+    return Node.builder()
+        .name(name)
+        .bind("127.0.0.1:0")
+        .seeds(AGENTS.stream().map(each -> each.node().address().toString()).toArray(String[]::new))
+        .expect(3)
+        .stateMachine("words", new NamedMachineTest.Asked());
+  }
+
+  private static Node awaitStore(Node node) throws Exception {
+    node.awaitUp(DcoreContract.LONG);
+    var _ =
+        Awaited.value(
+            () -> node.keyValues().bytes().get(new byte[1]).handle((_, why) -> why == null).get(),
+            answers -> answers);
+    return node;
+  }
+
+  @AfterAll
+  static void stop() {
+    CLIENTS.forEach(DcoreClient::close);
+    AGENTS.stream()
+        .map(agent -> CompletableFuture.runAsync(agent::close, Thread::startVirtualThread))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  @Nested
+  class AsMember extends DcoreContract {
+    @Override
+    Dcore at(int agent) {
+      return AGENTS.get(agent - 1).node();
+    }
+
+    @Override
+    Dcore another() throws Exception {
+      Path home = Files.createTempDirectory(directory, "guest");
+      String name = String.valueOf(home.getFileName());
+      return awaitStore(builder(name).dataDirectory(home).start());
+    }
+
+    @Override
+    Node member() {
+      return AGENTS.getFirst().node();
+    }
+  }
+
+  @Nested
+  class AsClient extends DcoreContract {
+    @Override
+    Dcore at(int agent) {
+      return CLIENTS.get(agent - 1);
+    }
+
+    @Override
+    Dcore another() throws Exception {
+      return DcoreClient.connect(directory);
+    }
+
+    @Override
+    Node member() {
+      return AGENTS.getFirst().node();
+    }
+  }
+}

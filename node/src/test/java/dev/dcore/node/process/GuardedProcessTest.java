@@ -1,0 +1,92 @@
+package dev.dcore.node.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.Awaited;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class GuardedProcessTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(50);
+
+  private static final String CLEANS_UP =
+      "trap 'sleep 0.3; echo cleaned >>$0; exit' TERM; echo started >$0;"
+          + " for i in $(seq 600); do sleep 0.1; done";
+
+  @TempDir private Path directory;
+
+  @Test
+  void aStoppedScriptRunsNoFurtherLineAndItsChildMayCleanUp() throws Exception {
+    GuardedProcess command = start("sh -c \"$1\" $0; echo next >>$0", CLEANS_UP);
+
+    assertEquals(128 + 15, command.stop(PATIENCE));
+    assertEquals(List.of("started", "cleaned"), said());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aProcessWhoseParentHasEndedIsStoppedToo() throws Exception {
+    GuardedProcess command = start("sh -c \"$1\" $0 & exit 3", CLEANS_UP);
+    command.process().waitFor();
+
+    assertEquals(3, command.stop(PATIENCE));
+    assertEquals(List.of("started", "cleaned"), said());
+  }
+
+  @Test
+  void anOrphanWithoutTheEnvironmentIsFoundByItsProcessGroup() throws Exception {
+    String leader =
+        "(env -i PATH=\"$PATH\" sh -c \"$1\" $0.own &); until [ -s $0.own ]; do sleep 0.05; done;"
+            + " echo started >$0; sleep 60";
+    String script =
+        "exec bash -c 'set -m; sh -c \"$2\" $0 \"$1\" & wait' $0 \"$1\" '" + leader + "'";
+    GuardedProcess command = start(script, CLEANS_UP);
+
+    assertEquals(128 + 15, command.stop(PATIENCE));
+    assertEquals(List.of("started", "cleaned"), Files.readAllLines(directory.resolve("said.own")));
+  }
+
+  @Test
+  void whatIgnoresTermIsKilled() throws Exception {
+    GuardedProcess command = start("trap '' TERM; echo started >$0; sleep 60", "");
+
+    assertEquals(128 + 9, command.stop(Duration.ZERO));
+  }
+
+  @Test
+  void aDaemonOutlivesACommandThatIsDetached() throws Exception {
+    String daemon = "echo started >$0; until [ -e $0.go ]; do sleep 0.05; done; echo lives >>$0";
+    GuardedProcess command = start("timeout 60 sh -c \"$1\" $0 &", daemon);
+    command.process().waitFor();
+
+    command.detach();
+
+    Files.createFile(directory.resolve("said.go"));
+    assertEquals(List.of("started", "lives"), Awaited.value(this::said, all -> all.size() == 2));
+  }
+
+  /// Returns when the script has written its first line to the file `$0`.
+  private GuardedProcess start(String script, String argument) throws Exception {
+    Path said = Files.createFile(directory.resolve("said"));
+    List<String> command = List.of("sh", "-c", script, said.toString(), argument);
+    GuardedProcess started =
+        GuardedProcess.start(
+            GuardedProcess.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+    assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
+    return started;
+  }
+
+  private List<String> said() throws IOException {
+    return Files.readAllLines(directory.resolve("said"));
+  }
+}
