@@ -1,6 +1,6 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
@@ -51,10 +51,8 @@ final class DcoreServers implements KvServers {
 
   @Override
   public Role role(int node, Child server) throws TestbedFailed {
-    JsonObject group = agents.get(node).group();
-    return group.get("leader") instanceof String
-        ? Role.of("leader".equals(group.get("role")))
-        : Role.NONE;
+    GroupStatus group = agents.get(node).group();
+    return group.leader() == null ? Role.NONE : Role.of(group.leads());
   }
 
   @Override

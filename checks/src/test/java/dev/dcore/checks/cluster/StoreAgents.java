@@ -1,6 +1,6 @@
 package dev.dcore.checks.cluster;
 
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.cluster.Place;
@@ -119,12 +119,10 @@ final class StoreAgents implements AutoCloseable {
     long highest = 0;
     for (Agent agent : agents.values()) {
       try {
-        JsonObject group = agent.group();
-        if ("leader".equals(group.get("role"))
-            && group.get("term") instanceof Number term
-            && term.longValue() > highest) {
+        GroupStatus group = agent.group();
+        if (group.leads() && group.term() > highest) {
           leader = agent.name();
-          highest = term.longValue();
+          highest = group.term();
         }
       } catch (TestbedFailed _) {
         // It does not answer.

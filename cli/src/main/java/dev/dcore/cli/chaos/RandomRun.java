@@ -4,10 +4,12 @@ import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.node.store.KvApi;
 import dev.dcore.sim.history.HistoryPicture;
 import dev.dcore.sim.history.KeyValueModel;
 import dev.dcore.sim.history.Linearizability;
 import dev.dcore.sim.history.Verdict;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -156,9 +158,10 @@ final class RandomRun {
   }
 
   private void clean(String space) throws CommandFailed, InterruptedException {
+    var all = new KvApi.DeleteAll(space.getBytes(StandardCharsets.UTF_8));
     boolean more = true;
     while (more) {
-      more = agents.askKeys(agent -> agent.delete("/v1/kv/list", "prefix", space).flag("more"));
+      more = agents.callKeys(KvApi.DELETE_ALL, all).more();
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.store.GroupApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,8 +31,7 @@ public final class Readiness {
     String missing = "the store has no leader yet";
     for (RecordedNode node : nodes) {
       try {
-        if (node.client(dataDirectory).within(TIMEOUT).get("/v1/group").textOrNull("leader")
-            != null) {
+        if (caller(node).call(GroupApi.STATUS).leader() != null) {
           return null;
         }
       } catch (IOException _) {

@@ -26,6 +26,8 @@ import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.ViewMember;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.monitoring.Sample;
+import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.store.GroupApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,11 +151,7 @@ final class AgentChecks {
       view.stream().filter(MemberInfo::alive).map(MemberInfo::id).forEach(alive::add);
     }
     store.leader();
-    try {
-      store.voters(ids, alive, (id, majority) -> remedy(id, majority, allRun));
-    } catch (IOException e) {
-      found.add(Finding.note("store", "what the store says cannot be read: " + e.getMessage()));
-    }
+    store.voters(ids, alive, (id, majority) -> remedy(id, majority, allRun));
   }
 
   /// Advice about a voter that is not alive.
@@ -204,16 +202,18 @@ final class AgentChecks {
   }
 
   /// An agent that `up` did not start says itself whether it shares a store.
-  private void replica(String check, String who, AdminClient client) throws IOException {
+  private void replica(String check, String who, Caller agent) throws IOException {
     try {
-      store.replica(who, client.get("/v1/group"));
+      store.replica(who, Output.shown(agent.call(GroupApi.STATUS)));
     } catch (AdminClient.Refused e) {
       if (!alone) {
         throw e;
       }
-      if (e.code() == ErrorCode.UNAVAILABLE) {
+      var coordinator = agent.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
+      // An agent of 0.2 sends no code; with Raft, it refuses only while its store is unavailable.
+      if (e.code() == ErrorCode.UNAVAILABLE || coordinator.coordinator().equals("raft")) {
         found.add(Finding.wrong(check, who + ": " + e.getMessage()));
-      } else if (!client.get("/v1/coordinator").flag("shared")) {
+      } else if (!coordinator.shared()) {
         found.add(
             Finding.note(
                 check,
@@ -252,7 +252,7 @@ final class AgentChecks {
       stableView(caller);
       alerts(check, who, client);
       if (replicated || alone) {
-        replica(check, who, client);
+        replica(check, who, caller);
       }
       found.add(
           Readiness.takesPart(phase)

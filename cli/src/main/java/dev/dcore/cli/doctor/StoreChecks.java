@@ -2,8 +2,7 @@ package dev.dcore.cli.doctor;
 
 import dev.dcore.cli.store.StoreView;
 import dev.dcore.kernel.store.Client;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -15,7 +14,7 @@ final class StoreChecks {
   private final List<Finding> found;
 
   /// The replica that knows the latest voters.
-  private @Nullable JsonObject newest;
+  private @Nullable GroupStatus newest;
 
   /// Whether any that answers leads, or hears a leader.
   private boolean led;
@@ -25,18 +24,17 @@ final class StoreChecks {
   }
 
   /// @param who its name and process
-  /// @param group what its `/v1/group` says
-  void replica(String who, JsonObject group) throws IOException {
-    String check = group.text("name");
-    String stopped = group.textOrNull("stopped");
-    String notes = group.textOrNull("notes");
+  void replica(String who, GroupStatus group) {
+    String check = group.name();
+    String stopped = group.stopped();
+    String notes = group.notes();
     if (stopped != null) {
       String mended =
           "; if it has lost files, repair it with `dcore backup FILE`, `dcore down` and `dcore"
               + " restore FILE`";
       found.add(
           Finding.wrong(check, who + " has stopped its replica of the store: " + stopped + mended));
-    } else if (group.textOrNull("failing") != null) {
+    } else if (group.failing() != null) {
       found.add(
           Finding.wrong(check, "the store of " + who + ": " + notes + "; look at its directory"));
     } else if (notes != null && notes.startsWith(Client.WRITES_WAIT)) {
@@ -47,13 +45,13 @@ final class StoreChecks {
     } else if (notes != null) {
       found.add(Finding.note(check, "the store of " + who + ": " + notes));
     }
-    String conflict = group.textOrNull("conflict");
+    String conflict = group.conflict();
     if (conflict != null) {
       found.add(Finding.wrong(check, who + " sees that " + conflict));
     }
-    led |= stopped == null && group.textOrNull("leader") != null;
-    JsonObject known = newest;
-    if (stopped == null && (known == null || group.number("commit") > known.number("commit"))) {
+    led |= stopped == null && group.leader() != null;
+    GroupStatus known = newest;
+    if (stopped == null && (known == null || group.commit() > known.commit())) {
       newest = group;
     }
   }
@@ -73,14 +71,13 @@ final class StoreChecks {
   /// @param recorded the ids of the agents that `dcore up` starts
   /// @param alive the ids of all agents that live
   /// @param remedy what to do about a voter with this id, and whether a majority lives
-  void voters(Set<String> recorded, Set<String> alive, BiFunction<String, Boolean, String> remedy)
-      throws IOException {
-    JsonObject group = newest;
+  void voters(Set<String> recorded, Set<String> alive, BiFunction<String, Boolean, String> remedy) {
+    GroupStatus group = newest;
     if (group == null) {
       return;
     }
-    List<String> ids = group.textsOrNone("voterIds");
-    List<String> names = group.texts("voters");
+    List<String> ids = group.voterIds();
+    List<String> names = group.voters();
     long living = ids.stream().filter(alive::contains).count();
     int needed = ids.size() / 2 + 1;
     if (living == ids.size()) {

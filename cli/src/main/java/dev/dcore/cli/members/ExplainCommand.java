@@ -9,6 +9,7 @@ import dev.dcore.node.api.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.OfMember;
 import dev.dcore.node.members.MembersApi.Verdict;
+import dev.dcore.node.messaging.MessagingApi;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -43,12 +44,13 @@ public final class ExplainCommand extends AskingCommand {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     if (message != null) {
+      var numbered = new MessagingApi.Numbered(message);
       return AgentOptions.ask(
           agents.any(),
           agent ->
               output.line(
-                  agent.get("/v1/message/explain", "number", message),
-                  said -> "message " + said.number("number") + ": " + said.text("where")),
+                  Caller.of(agent).call(MessagingApi.EXPLAIN, numbered),
+                  said -> "message " + said.number() + ": " + said.where()),
           AgentOptions::refused);
     }
     if (node.isEmpty()) {

@@ -1,13 +1,11 @@
 package dev.dcore.cli.members;
 
-import dev.dcore.cli.agents.AgentOptions;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
-import dev.dcore.node.api.Caller;
 import dev.dcore.node.members.MembersApi;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,9 +29,7 @@ public final class OverviewCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentOptions.ask(
-        agents.any(),
-        agent -> output.lines(Caller.of(agent).call(MembersApi.OVERVIEW), OverviewCommand::text));
+    return output.lines(agents.call(MembersApi.OVERVIEW), OverviewCommand::text);
   }
 
   static String text(Overview overview) {

@@ -6,7 +6,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.Reachability;
-import dev.dcore.node.api.Caller;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.None;
 import dev.dcore.node.members.NetworkApi;
 import dev.dcore.node.members.NetworkApi.PathInfo;
 import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
@@ -35,12 +36,9 @@ public final class ReachabilityCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentOptions.ask(
-        agents.any(),
-        agent ->
-            output.lines(
-                Caller.of(agent.within(TIMEOUT)).call(NetworkApi.REACHABILITY),
-                ReachabilityCommand::text));
+    AdminClient agent = agents.any().within(TIMEOUT);
+    return output.lines(
+        AgentOptions.call(agent, NetworkApi.REACHABILITY, None.NONE), ReachabilityCommand::text);
   }
 
   static String text(ReachabilityInfo reachability) {

@@ -5,7 +5,8 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.api.Caller;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.None;
 import dev.dcore.node.members.NetworkApi;
 import dev.dcore.node.members.NetworkApi.Place;
 import dev.dcore.node.members.NetworkApi.Position;
@@ -40,11 +41,9 @@ public final class TopologyCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return AgentOptions.ask(
-        agents.any(),
-        agent ->
-            output.lines(
-                Caller.of(agent.within(TIMEOUT)).call(NetworkApi.TOPOLOGY), TopologyCommand::text));
+    AdminClient agent = agents.any().within(TIMEOUT);
+    return output.lines(
+        AgentOptions.call(agent, NetworkApi.TOPOLOGY, None.NONE), TopologyCommand::text);
   }
 
   static String text(TopologyInfo topology) {

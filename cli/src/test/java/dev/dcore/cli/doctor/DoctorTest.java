@@ -8,9 +8,9 @@ import dev.dcore.cli.CommandLineTest;
 import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.cluster.ClusterPlan;
+import dev.dcore.cli.store.GroupStatuses;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.members.MembersApi.ViewInfo;
@@ -141,11 +141,11 @@ class DoctorTest {
         {"name": "%s", "commit": %d, "notes": %s, "failing": %s, "stopped": %s,
          "voters": ["n1", "n2", "n3"], "voterIds": ["0a", "0b", "0c"]}
         """;
-    checks.replica("n1", JsonObject.parse(group.formatted("n1", 7, null, null, null)));
-    checks.replica("n2", JsonObject.parse(group.formatted("n2", 7, "\"full\"", "\"full\"", null)));
-    checks.replica("n3", JsonObject.parse(group.formatted("n3", 9, null, null, "\"damaged\"")));
+    checks.replica("n1", GroupStatuses.of(group.formatted("n1", 7, null, null, null)));
+    checks.replica("n2", GroupStatuses.of(group.formatted("n2", 7, "\"full\"", "\"full\"", null)));
+    checks.replica("n3", GroupStatuses.of(group.formatted("n3", 9, null, null, "\"damaged\"")));
     assertTrue(found.getLast().sentence().contains("dcore restore"), found::toString);
-    checks.replica("n3", JsonObject.parse(group.formatted("n3", 9, null, null, "\"full\"")));
+    checks.replica("n3", GroupStatuses.of(group.formatted("n3", 9, null, null, "\"full\"")));
     assertTrue(found.removeLast().sentence().endsWith("full"), found::toString);
     BiFunction<String, Boolean, String> remedy = (id, majority) -> id + " " + majority;
     checks.voters(Set.of("0a", "0b", "0c"), Set.of("0a", "0b", "0d"), remedy);
@@ -228,7 +228,7 @@ class DoctorTest {
     new StoreChecks(found)
         .replica(
             "n1",
-            JsonObject.parse(
+            GroupStatuses.of(
                 """
                 {"name": "n1", "commit": 1, "failing": null, "stopped": null, "leader": "n1",
                  "notes": "writes wait: the policy wants voters of 2 zones"}
@@ -243,7 +243,7 @@ class DoctorTest {
     StoreChecks checks = new StoreChecks(found);
     checks.replica(
         "n1",
-        JsonObject.parse(
+        GroupStatuses.of(
             """
             {"name": "n1", "commit": 1, "notes": null, "failing": null, "stopped": null,
              "leader": %s}

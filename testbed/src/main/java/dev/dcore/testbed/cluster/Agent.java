@@ -8,7 +8,9 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,7 +128,7 @@ public record Agent(Path root, Place place, String name, Path home, String addre
   }
 
   /// How its replica of the store stands.
-  public JsonObject group() throws TestbedFailed {
-    return ask(agent -> agent.get("/v1/group"));
+  public GroupStatus group() throws TestbedFailed {
+    return ask(agent -> Caller.of(agent).call(GroupApi.STATUS));
   }
 }
