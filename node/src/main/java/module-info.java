@@ -37,6 +37,8 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.resources to
       dev.dcore.cli;
+  exports dev.dcore.node.security to
+      dev.dcore.cli;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

@@ -19,6 +19,7 @@ import dev.dcore.node.queue.QueueFeature;
 import dev.dcore.node.reconciliation.ReconciliationFeature;
 import dev.dcore.node.remote.RemoteFeature;
 import dev.dcore.node.resources.ResourcesFeature;
+import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.topics.TopicsFeature;
 import dev.dcore.node.tracing.EntryTimes;
@@ -37,6 +38,7 @@ final class Features implements Feature {
   final StoreFeature store;
   final MembersFeature members;
   final ChaosFeature chaos;
+  final SecurityFeature security;
   final TracingFeature tracing;
   final ReconciliationFeature reconciliation;
   final QueueFeature queues;
@@ -57,7 +59,8 @@ final class Features implements Feature {
       @Nullable Faults faults,
       Node node,
       @Nullable Coordinator<?> coordinator,
-      Deployment deployment) {
+      Deployment deployment,
+      List<String> hosts) {
     this.context = context;
     store = add(new StoreFeature(context, options.group(), loop.state().name()));
     this.messaging = add(messaging);
@@ -65,6 +68,7 @@ final class Features implements Feature {
     all.addFirst(new StoppingMembers(context, store, messaging.messages())); // It stops last.
     chaos = add(new ChaosFeature(context, store, messaging.messages(), faults));
     add(new DiagnosticsFeature(context));
+    security = add(new SecurityFeature(context, loop, options, messaging.messages(), hosts));
     tracing = add(new TracingFeature(context, store, messaging.messages(), times));
     reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));

@@ -16,6 +16,7 @@ import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
 import dev.dcore.node.resources.ResourcesFeature;
+import dev.dcore.node.security.Secured;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
 import dev.dcore.node.store.StorePort;
@@ -104,5 +105,10 @@ final class HandleFactory extends Handles {
   @Override
   public ReplicatedMachine stateMachine(StorePort store, String name) {
     return new ReplicatedMachine(store, name);
+  }
+
+  @Override
+  public Security security(Secured parts) {
+    return new Security(parts);
   }
 }

@@ -16,7 +16,6 @@ import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.secrets.Protection;
-import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
@@ -76,7 +75,6 @@ public final class Node implements Dcore {
   private final Chaos chaos;
   private final WriteTraces writeTraces;
   private final AtomicBoolean stopped = new AtomicBoolean();
-  private volatile @Nullable Security security;
   private final AtomicBoolean leaving = new AtomicBoolean();
 
   /// Done when the node holds no locks and leases any more.
@@ -93,13 +91,14 @@ public final class Node implements Dcore {
       EntryTimes times,
       @Nullable Faults faults,
       @Nullable Coordinator<?> coordinator,
-      Deployment deployment) {
+      Deployment deployment,
+      List<String> hosts) {
     this.name = options.name();
     this.loop = loop;
     this.deliveries = deliveries;
     this.features =
         new Features(
-            options, loop, context, messaging, times, faults, this, coordinator, deployment);
+            options, loop, context, messaging, times, faults, this, coordinator, deployment, hosts);
     this.context = context;
     this.messages = messaging.messages();
     this.store = features.store;
@@ -334,38 +333,19 @@ public final class Node implements Dcore {
   ///
   /// @throws IllegalStateException when this node has none (see [NodeBuilder#credentials])
   public Security security() {
-    Security own = security;
-    if (own == null) {
-      throw new IllegalStateException(
-          name
-              + " has no credentials, so its traffic is not encrypted: start the cluster as"
-              + " docs/security.md says");
-    }
-    return own;
+    return features.security.handle();
   }
 
   /// The directory of this node's credentials; empty when it has none.
   public Optional<Path> credentials() {
-    return Optional.ofNullable(security).map(Security::directory);
+    return features.security.credentials();
   }
 
   /// Changes how far a node with credentials insists on encryption (see [NodeBuilder#protection]).
   ///
   /// @throws IllegalStateException when it has none
   public void protect(Protection protection) {
-    security().protect(protection);
-    loop.protect(protection);
-    if (protection == Protection.COMPLETE) {
-      // From now on it is safe to send secrets.
-      var _ = ask(new SecretSharing.Begin());
-    }
-  }
-
-  /// Called once, before anything else uses the node.
-  void secure(Path credentials, Protection protection, List<String> hosts) {
-    Security own = new Security(this, credentials, protection, hosts, loop);
-    security = own;
-    loop.enrol(own::enrol);
+    features.security.protect(protection);
   }
 
   /// The id of the node that keeps its data in this directory; one that has none gets it now, so

@@ -579,15 +579,18 @@ public final class NodeBuilder {
     Deployment deployment = new Deployment(socket.getHostString(), applications, specs, supervisor);
     Node node =
         new Node(
-            options, loop, deliveries, context, messaging, times, faults, coordinator, deployment);
+            options,
+            loop,
+            deliveries,
+            context,
+            messaging,
+            times,
+            faults,
+            coordinator,
+            deployment,
+            hosts());
     listeners.forEach(node::subscribe);
-    if (certified != null) {
-      node.secure(certified, protection, hosts());
-    }
     boot(node);
-    if (certified != null) {
-      node.security().begin();
-    }
     if (closeOnShutdown) {
       node.closeOnShutdown();
     }

@@ -1,15 +1,13 @@
 package dev.dcore.cli.security;
 
-import dev.dcore.cli.agents.AgentOptions;
-import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Role;
-import java.io.IOException;
+import dev.dcore.node.api.None;
+import dev.dcore.node.security.SecurityApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +43,7 @@ public final class AccessCommand extends CommandGroup {
             + "keys, certificates and access. The token is shown this once, and ends the one that "
             + "NAME had."
       })
-  static final class Grant extends AskingCommand {
+  static final class Grant extends SecurityCommand {
     @Parameters(
         index = "0",
         paramLabel = "NAME",
@@ -65,39 +63,28 @@ public final class AccessCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      Duration lasts = expires;
-      Long millis = lasts == null ? null : lasts.toMillis();
-      return AgentOptions.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  agent.post("/v1/access", "name", name, "role", role, "expires", millis),
-                  granted -> granted.text("token")),
-          AgentOptions::refused);
+      var asked = new SecurityApi.GrantAccess(name, role, expires);
+      return output.line(
+          call(agents.any(), SecurityApi.GRANT_ACCESS, asked), SecurityApi.Granted::token);
     }
   }
 
   /// `dcore access list`.
   @Command(name = "list", description = "Lists who has access, with which role.")
-  static final class ListAccess extends AskingCommand {
+  static final class ListAccess extends SecurityCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(),
-          agent -> output.lines(agent.get("/v1/access"), ListAccess::text),
-          AgentOptions::refused);
+      return output.lines(call(agents.any(), SecurityApi.LIST_ACCESS, None.NONE), ListAccess::text);
     }
 
-    private static String text(JsonObject answer) throws IOException {
-      List<JsonObject> all = answer.list("access");
-      if (all.isEmpty()) {
+    private static String text(SecurityApi.Holders answer) {
+      if (answer.access().isEmpty()) {
         return "no access was granted\n";
       }
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("NAME", "ROLE", "ENDS"));
-      for (JsonObject each : all) {
-        rows.add(
-            List.of(each.text("name"), each.text("role"), Output.orDash(each.textOrNull("ends"))));
+      for (SecurityApi.Holder each : answer.access()) {
+        rows.add(List.of(each.name(), each.role().toString(), Output.orDash(each.ends())));
       }
       return Output.table(rows);
     }
@@ -105,7 +92,7 @@ public final class AccessCommand extends CommandGroup {
 
   /// `dcore access revoke`.
   @Command(name = "revoke", description = "Ends a token, on all agents within a moment.")
-  static final class Revoke extends AskingCommand {
+  static final class Revoke extends SecurityCommand {
     @Parameters(
         index = "0",
         paramLabel = "NAME",
@@ -115,13 +102,9 @@ public final class AccessCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  agent.delete("/v1/access", "name", name),
-                  revoked -> revoked.text("revoked") + " has no access any more"),
-          AgentOptions::refused);
+      return output.line(
+          call(agents.any(), SecurityApi.REVOKE_ACCESS, new SecurityApi.RevokeAccess(name)),
+          answer -> answer.revoked() + " has no access any more");
     }
   }
 }

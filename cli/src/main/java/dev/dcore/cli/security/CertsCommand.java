@@ -1,7 +1,5 @@
 package dev.dcore.cli.security;
 
-import dev.dcore.cli.agents.AgentOptions;
-import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
@@ -12,6 +10,8 @@ import dev.dcore.io.identity.Peer;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.None;
+import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,26 +52,23 @@ public final class CertsCommand extends CommandGroup {
         "Lists the certificates of members, and when they end.",
         "ISSUES says which members have the authority's key, and sign those of others."
       })
-  static final class Show extends AskingCommand {
+  static final class Show extends SecurityCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(),
-          agent -> output.lines(agent.get("/v1/certificates"), Show::text),
-          AgentOptions::refused);
+      return output.lines(call(agents.any(), SecurityApi.CERTIFICATES, None.NONE), Show::text);
     }
 
-    private static String text(JsonObject answer) throws IOException {
+    private static String text(SecurityApi.CertificateList answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("MEMBER", "ENDS", "STATE", "ISSUES", "SERIAL"));
-      for (JsonObject each : answer.list("certificates")) {
+      for (SecurityApi.Certificate each : answer.certificates()) {
         rows.add(
             List.of(
-                each.text("member"),
-                each.text("ends"),
-                each.flag("revoked") ? "revoked" : "good",
-                each.flag("issues") ? "yes" : "no",
-                each.text("serial")));
+                each.member(),
+                each.ends().toString(),
+                each.revoked() ? "revoked" : "good",
+                each.issues() ? "yes" : "no",
+                each.serial()));
       }
       return Output.table(rows);
     }
@@ -84,19 +81,15 @@ public final class CertsCommand extends CommandGroup {
         "Gives agents other certificates while they run.",
         "They do it by themselves when two thirds of the time are over."
       })
-  static final class Renew extends AskingCommand {
+  static final class Renew extends SecurityCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       List<AdminClient> all = agents.meanOne() ? List.of(agents.one()) : agents.recorded();
       for (AdminClient each : all) {
         int _ =
-            AgentOptions.ask(
-                each,
-                agent ->
-                    output.line(
-                        agent.post("/v1/certificates/renew"),
-                        answer -> answer.text("renewed") + " has another certificate"),
-                AgentOptions::refused);
+            output.line(
+                call(each, SecurityApi.RENEW, None.NONE),
+                answer -> answer.renewed() + " has another certificate");
       }
       return 0;
     }
@@ -110,7 +103,7 @@ public final class CertsCommand extends CommandGroup {
         "That holds for later certificates too, until `dcore certs admit`. The agent still knows "
             + "the keys of datagrams: replace these with `dcore keys`."
       })
-  static final class Revoke extends AskingCommand {
+  static final class Revoke extends SecurityCommand {
     @Parameters(
         index = "0",
         paramLabel = "NAME|SERIAL",
@@ -125,18 +118,10 @@ public final class CertsCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(certificate),
-          agent ->
-              output.line(
-                  agent.post(
-                      "/v1/certificates/revoke",
-                      "certificate",
-                      certificate,
-                      "unseen",
-                      unseen ? "true" : null),
-                  answer -> text(answer.texts("revoked"))),
-          AgentOptions::refused);
+      var asked = new SecurityApi.Revoke(certificate, unseen);
+      return output.line(
+          call(agents.any(certificate), SecurityApi.REVOKE, asked),
+          answer -> text(answer.revoked()));
     }
 
     private String text(List<String> serials) {
@@ -151,7 +136,7 @@ public final class CertsCommand extends CommandGroup {
         "Lets a revoked name in again, with a certificate issued from now on.",
         "Its earlier certificates stay revoked."
       })
-  static final class Admit extends AskingCommand {
+  static final class Admit extends SecurityCommand {
     @Parameters(
         index = "0",
         paramLabel = "NAME",
@@ -169,13 +154,9 @@ public final class CertsCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(name),
-          agent ->
-              output.line(
-                  agent.post("/v1/certificates/admit", "name", name, "serial", serial),
-                  answer -> answer.text("admitted") + " may join again with a new certificate"),
-          AgentOptions::refused);
+      return output.line(
+          call(agents.any(name), SecurityApi.ADMIT, new SecurityApi.Admit(name, serial)),
+          answer -> answer.admitted() + " may join again with a new certificate");
     }
   }
 

@@ -1,12 +1,10 @@
 package dev.dcore.cli.security;
 
-import dev.dcore.cli.agents.AgentOptions;
-import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.api.None;
+import dev.dcore.node.security.SecurityApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,25 +35,23 @@ public final class KeysCommand extends CommandGroup {
 
   /// `dcore keys list`.
   @Command(name = "list", description = "Lists the keys, and which members have them.")
-  static final class ListKeys extends AskingCommand {
+  static final class ListKeys extends SecurityCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any().within(TIMEOUT),
-          agent -> output.lines(agent.get("/v1/keys"), ListKeys::text),
-          AgentOptions::refused);
+      return output.lines(
+          call(agents.any().within(TIMEOUT), SecurityApi.KEYS, None.NONE), ListKeys::text);
     }
 
-    private static String text(JsonObject answer) throws IOException {
+    private static String text(SecurityApi.KeyList answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("KEY", "USED", "MEMBERS", "MISSING"));
-      for (JsonObject key : answer.list("keys")) {
-        List<String> missing = key.texts("missing");
+      for (SecurityApi.Key key : answer.keys()) {
+        List<String> missing = key.missing();
         rows.add(
             List.of(
-                String.valueOf(key.number("number")),
-                key.flag("used") ? "yes" : "no",
-                String.valueOf(key.texts("members").size()),
+                String.valueOf(key.number()),
+                key.used() ? "yes" : "no",
+                String.valueOf(key.members().size()),
                 missing.isEmpty() ? "-" : String.join(", ", missing)));
       }
       return Output.table(rows);
@@ -66,49 +62,44 @@ public final class KeysCommand extends CommandGroup {
   @Command(
       name = "install",
       description = "Makes another key and gives it to all members; prints its number.")
-  static final class Install extends AskingCommand {
+  static final class Install extends SecurityCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any().within(TIMEOUT),
-          agent ->
-              output.line(
-                  agent.post("/v1/keys"), answer -> String.valueOf(answer.number("number"))),
-          AgentOptions::refused);
+      return output.line(
+          call(agents.any().within(TIMEOUT), SecurityApi.INSTALL_KEY, None.NONE),
+          key -> String.valueOf(key.number()));
     }
   }
 
   /// `dcore keys use`.
   @Command(name = "use", description = "Encrypts with this key; all members must have it.")
-  static final class Use extends AskingCommand {
+  static final class Use extends SecurityCommand {
     @Parameters(index = "0", paramLabel = "NUMBER", description = "Number of the key.")
     private int number;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any().within(TIMEOUT),
-          agent ->
-              output.line(
-                  agent.post("/v1/keys/use", "number", number), _ -> "key " + number + " is used"),
-          AgentOptions::refused);
+      return output.line(
+          call(
+              agents.any().within(TIMEOUT), SecurityApi.USE_KEY, new SecurityApi.KeyNumber(number)),
+          _ -> "key " + number + " is used");
     }
   }
 
   /// `dcore keys remove`.
   @Command(name = "remove", description = "Forgets a key that is not used.")
-  static final class Remove extends AskingCommand {
+  static final class Remove extends SecurityCommand {
     @Parameters(index = "0", paramLabel = "NUMBER", description = "Number of the key.")
     private int number;
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any().within(TIMEOUT),
-          agent ->
-              output.line(
-                  agent.delete("/v1/keys", "number", number), _ -> "key " + number + " is removed"),
-          AgentOptions::refused);
+      return output.line(
+          call(
+              agents.any().within(TIMEOUT),
+              SecurityApi.REMOVE_KEY,
+              new SecurityApi.KeyNumber(number)),
+          _ -> "key " + number + " is removed");
     }
   }
 }

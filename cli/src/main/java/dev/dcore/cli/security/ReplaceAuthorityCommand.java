@@ -10,7 +10,8 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,19 +39,19 @@ final class ReplaceAuthorityCommand extends AskingCommand {
     return AgentOptions.ask(
         agent.within(TIMEOUT),
         asked -> {
-          JsonObject answer = asked.post("/v1/certificates/authority");
+          var answer = Caller.of(asked).call(SecurityApi.REPLACE_AUTHORITY);
           if (recorded.isPresent()) {
-            share(recorded.get(), answer.text("issuer"), answer.texts("renewed"));
+            share(recorded.get(), answer.issuer(), answer.renewed());
           }
           return output.line(answer, ReplaceAuthorityCommand::text);
         },
         AgentOptions::refused);
   }
 
-  private static String text(JsonObject answer) throws IOException {
-    return answer.text("issuer")
+  private static String text(SecurityApi.NewAuthority answer) {
+    return answer.issuer()
         + " has the key of the new authority, which has certified "
-        + String.join(", ", answer.texts("renewed"));
+        + String.join(", ", answer.renewed());
   }
 
   /// The directory of `up` and all its agents have the authority's key. Those that are stopped get

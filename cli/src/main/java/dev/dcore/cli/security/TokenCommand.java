@@ -1,10 +1,9 @@
 package dev.dcore.cli.security;
 
-import dev.dcore.cli.agents.AgentOptions;
-import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.SpanConverter;
+import dev.dcore.node.security.SecurityApi;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +28,7 @@ public final class TokenCommand extends CommandGroup {
         "Prints a token.",
         "A machine that has it can join the cluster until it expires: keep it like a password."
       })
-  static final class Create extends AskingCommand {
+  static final class Create extends SecurityCommand {
     @Option(
         names = "--expires",
         paramLabel = "TIME",
@@ -40,13 +39,9 @@ public final class TokenCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return AgentOptions.ask(
-          agents.any(),
-          agent ->
-              output.line(
-                  agent.post("/v1/tokens", "expires", expires.toMillis()),
-                  answer -> answer.text("token")),
-          AgentOptions::refused);
+      return output.line(
+          call(agents.any(), SecurityApi.CREATE_TOKEN, new SecurityApi.CreateToken(expires)),
+          SecurityApi.JoinToken::token);
     }
   }
 }

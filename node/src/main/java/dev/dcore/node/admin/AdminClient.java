@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.api.Tokens;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -409,7 +410,7 @@ public record AdminClient(
   /// A token crosses the network in the clear only to an agent that runs with `--insecure`. One
   /// with credentials answers a plain request with 400, so a request without the token tells.
   void requireInsecure() throws IOException {
-    if (token.startsWith(Access.GRANTED)) {
+    if (token.startsWith(Tokens.GRANTED)) {
       throw needsAuthority();
     }
     long now = System.nanoTime();

@@ -2,16 +2,18 @@ package dev.dcore.node.admin;
 
 import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
-import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.api.OpenApi;
 import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Tokens;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.monitoring.AgentMetrics;
+import dev.dcore.node.security.Access;
+import dev.dcore.node.security.SecurityFeature;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;
@@ -30,12 +32,10 @@ public final class AdminServer implements AutoCloseable {
   /// Name of the token's file in the data directory.
   public static final String TOKEN_FILE = "token";
 
-  private static final int TOKEN_BYTES = 16;
   static final String MADE = "start-";
 
   /// Each class registers its own routes.
-  private static final List<Routes.Subject> SUBJECTS =
-      List.of(NodeRoutes::new, SecurityRoutes::new);
+  private static final List<Routes.Subject> SUBJECTS = List.of(NodeRoutes::new);
 
   private final HttpPort port;
   private final Routes routes;
@@ -76,14 +76,20 @@ public final class AdminServer implements AutoCloseable {
   /// @param more those of the application
   public static Routes routes(
       Node node, String token, AgentFacts facts, List<Routes.Subject> more) {
-    Access access = new Access(node, token);
+    List<Feature> features = Handles.make().features(node);
+    Access access =
+        features.stream()
+            .filter(SecurityFeature.class::isInstance)
+            .map(security -> ((SecurityFeature) security).access(token))
+            .findFirst()
+            .orElseThrow();
     AgentMetrics metrics = new AgentMetrics(node);
     Routes routes =
         new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics, new InFlight(node));
-    AccessRoutes _ = new AccessRoutes(access, routes);
+    routes.server().serve(ProofApi.PROOF, asked -> AgentProof.answer(facts, asked.challenge()));
     DashboardRoutes _ = new DashboardRoutes(node, routes, access);
     SUBJECTS.forEach(each -> each.register(node, routes));
-    for (Feature feature : Handles.make().features(node)) {
+    for (Feature feature : features) {
       if (feature instanceof Served served) {
         String in = feature.getClass().getPackageName();
         served.serve(routes.server(in.substring(in.lastIndexOf('.') + 1)));
@@ -105,13 +111,9 @@ public final class AdminServer implements AutoCloseable {
     } catch (NoSuchFileException _) {
       // The first start.
     }
-    String token = MADE + randomToken();
+    String token = MADE + Tokens.random();
     PrivateFiles.replace(file, token + "\n");
     return token;
-  }
-
-  static String randomToken() {
-    return JoinToken.random(TOKEN_BYTES);
   }
 
   /// Takes the port of an admin API before there is a node: a port in use is known before the node

@@ -3,6 +3,8 @@ package dev.dcore.node.admin;
 import dev.dcore.io.identity.Enrolment;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Tokens;
 import dev.dcore.node.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,13 +21,10 @@ import java.security.MessageDigest;
 ///
 /// Agents of release 0.2 write no key. For them the recorded process has to run.
 final class AgentProof {
-  static final String PATH = "/v1/proof";
-
   private static final String KEY_FIELD = "proofKey";
-  private static final String PROOF_FIELD = "proof";
 
   /// Of all agents of this process.
-  private static final String KEY = AdminServer.randomToken();
+  private static final String KEY = Tokens.random();
 
   /// Sends a request without the token, on the connection that is to carry the token.
   @FunctionalInterface
@@ -41,8 +40,8 @@ final class AgentProof {
     return own ? facts.json().with(KEY_FIELD, KEY) : facts.json();
   }
 
-  static JsonObject answer(AgentFacts facts, String challenge) {
-    return new JsonObject().with(PROOF_FIELD, proof(KEY, Address.parse(facts.admin()), challenge));
+  static ProofApi.Proof answer(AgentFacts facts, String challenge) {
+    return new ProofApi.Proof(proof(KEY, Address.parse(facts.admin()), challenge));
   }
 
   /// Checks a connection that is already open.
@@ -75,9 +74,14 @@ final class AgentProof {
   }
 
   private static boolean proves(Listener listener, String key, Address address) throws IOException {
-    String challenge = AdminServer.randomToken();
-    return listener.get(PATH + "?challenge=" + challenge).get(PROOF_FIELD) instanceof String given
-        && MessageDigest.isEqual(Bytes.utf8(given), Bytes.utf8(proof(key, address, challenge)));
+    String challenge = Tokens.random();
+    JsonObject answer = listener.get(ProofApi.PROOF.target(new ProofApi.Challenge(challenge)));
+    try {
+      String given = Json.read(ProofApi.Proof.class, answer).proof();
+      return MessageDigest.isEqual(Bytes.utf8(given), Bytes.utf8(proof(key, address, challenge)));
+    } catch (IOException _) {
+      return false; // Another program has answered.
+    }
   }
 
   /// A process in another container cannot be seen. Its token may still be sent if the recorded

@@ -2,6 +2,7 @@ package dev.dcore.node.admin;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.node.security.Access;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -16,6 +16,7 @@ import dev.dcore.node.api.Json;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.members.MemberRoutes;
 import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.security.Access;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

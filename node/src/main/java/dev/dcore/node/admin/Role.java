@@ -18,15 +18,4 @@ public enum Role {
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
   }
-
-  /// @throws IllegalArgumentException in one sentence for people
-  static Role parse(String text) {
-    for (Role role : values()) {
-      if (role.toString().equals(text)) {
-        return role;
-      }
-    }
-    throw new IllegalArgumentException(
-        "a role is read, operate or administer, not \"" + Routes.cut(text) + "\"");
-  }
 }

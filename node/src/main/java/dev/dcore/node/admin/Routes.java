@@ -15,6 +15,7 @@ import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.api.OpenApi;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.monitoring.AgentMetrics;
+import dev.dcore.node.security.Access;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -16,6 +16,7 @@ import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
 import dev.dcore.node.ResourceRequest;
 import dev.dcore.node.Resources;
+import dev.dcore.node.Security;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.applications.ApplicationRuns;
 import dev.dcore.node.catalogue.ServiceRegistry;
@@ -28,6 +29,7 @@ import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
 import dev.dcore.node.resources.ResourcesFeature;
+import dev.dcore.node.security.Secured;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.Replica;
 import dev.dcore.node.store.StorePort;
@@ -94,4 +96,6 @@ public abstract class Handles {
   public abstract Requests requests(RequestPort members, RequestPort resources, Payloads payloads);
 
   public abstract ReplicatedMachine stateMachine(StorePort store, String name);
+
+  public abstract Security security(Secured parts);
 }

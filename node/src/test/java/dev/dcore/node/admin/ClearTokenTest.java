@@ -10,6 +10,7 @@ import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.api.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ final class ClearTokenTest {
   void insecureAgentGetsItsOwnTokenButNeverAGrantedOne() throws IOException {
     check(200, "start-1");
 
-    assertThrows(IOException.class, () -> check(200, Access.GRANTED + "1"));
+    assertThrows(IOException.class, () -> check(200, Tokens.GRANTED + "1"));
     assertEquals(List.of("null"), received);
   }
 

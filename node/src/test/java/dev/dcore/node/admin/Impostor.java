@@ -59,8 +59,8 @@ final class Impostor implements RequestHandler, AutoCloseable {
       tokens.add(token);
     }
     return Routes.json(
-        request.path().equals(AgentProof.PATH)
-            ? agent.get(AgentProof.PATH, "challenge", request.text("challenge"))
+        request.path().equals(ProofApi.PROOF.path())
+            ? agent.get(ProofApi.PROOF.path(), "challenge", request.text("challenge"))
             : new JsonObject());
   }
 

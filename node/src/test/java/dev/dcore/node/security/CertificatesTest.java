@@ -1,14 +1,15 @@
-package dev.dcore.node;
+package dev.dcore.node.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.node.Security;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class SecurityTest {
+final class CertificatesTest {
   @Test
   void formerMembersAboveTheLimitAreDroppedByExpiry() {
     List<Security.Certificate> all = new ArrayList<>();
@@ -19,6 +20,6 @@ final class SecurityTest {
       all.add(new Security.Certificate("p" + i, "", "", Instant.ofEpochSecond(i), false, false));
     }
 
-    assertEquals(List.of("p2", "p1"), Security.surplus(all, Set.of("member")));
+    assertEquals(List.of("p2", "p1"), Certificates.surplus(all, Set.of("member")));
   }
 }

@@ -1,13 +1,17 @@
-package dev.dcore.node;
+package dev.dcore.node.security;
 
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
+import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.node.Messages;
+import dev.dcore.node.NodeFailed;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,7 +25,7 @@ import java.util.concurrent.CompletionException;
 /// a certificate of the new one, and trusts only the new one. So the members trust each other
 /// wherever the change stops, and another change can begin there. A member follows only the change
 /// that reached it last, so two at once cannot divide the cluster.
-final class AuthorityChange {
+public final class AuthorityChange {
   private static final String SUBJECT = "dcore-authority";
 
   /// A member asks this node for its certificate meanwhile.
@@ -29,6 +33,9 @@ final class AuthorityChange {
 
   /// The last step closes the streams of the old certificates, also the one with its answer.
   private static final int ATTEMPTS = 5;
+
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);
+  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
   private static final String TRUST_BOTH = "trust both";
   private static final String RENEW = "renew";
@@ -49,8 +56,12 @@ final class AuthorityChange {
     }
   }
 
-  private final Node node;
-  private final Security security;
+  private final NodeContext context;
+  private final Messages messages;
+  private final SharedSecrets secrets;
+  private final Certificates certificates;
+  private final Issuance issuance;
+  private final String cluster;
   private final Path directory;
 
   /// Held during a change that this node runs: a second one would overwrite its key.
@@ -59,31 +70,40 @@ final class AuthorityChange {
   /// The authority of the change that this node follows.
   private String pending = "";
 
-  AuthorityChange(Node node, Security security, Path directory) {
-    this.node = node;
-    this.security = security;
-    this.directory = directory;
+  AuthorityChange(
+      NodeContext context,
+      Messages messages,
+      SharedSecrets secrets,
+      Certificates certificates,
+      Issuance issuance,
+      SecurityFeature.Setup setup) {
+    this.context = context;
+    this.messages = messages;
+    this.secrets = secrets;
+    this.certificates = certificates;
+    this.issuance = issuance;
+    this.cluster = setup.cluster();
+    this.directory = setup.directory();
   }
 
   /// Takes the steps that other members ask for. The answer is a refusal, or empty.
-  void serve() {
-    var _ =
-        node.messages().on(SUBJECT, byte[].class, (step, from) -> Bytes.utf8(onStep(step, from)));
+  void start() {
+    var _ = messages.on(SUBJECT, byte[].class, (step, from) -> Bytes.utf8(onStep(step, from)));
   }
 
   /// @return the names of the members that have a certificate of the new authority
-  List<String> run() throws NodeFailed {
+  public List<String> replace() throws NodeFailed {
     synchronized (running) {
-      return replace();
+      return takeSteps();
     }
   }
 
-  private List<String> replace() throws NodeFailed {
+  private List<String> takeSteps() throws NodeFailed {
     List<String> members = living();
     try {
-      Authority next = Authority.generate(node.cluster().label());
+      Authority next = Authority.generate(cluster);
       everywhere(members, TRUST_BOTH, next);
-      security.endJoinTokens();
+      certificates.endJoinTokens();
       next.copyTo(directory);
       everywhere(members, RENEW, next);
       if (!members.containsAll(living())) {
@@ -102,7 +122,7 @@ final class AuthorityChange {
 
   /// This node first.
   private List<String> living() {
-    return node.members().stream()
+    return context.members().stream()
         .filter(member -> member.state().participates())
         .map(Member::name)
         .toList();
@@ -110,10 +130,10 @@ final class AuthorityChange {
 
   private void everywhere(List<String> members, String action, Authority next)
       throws IOException, NodeFailed {
-    String proof = Enrolment.proof(security.secrets(), Step.proved(action, next.pem()));
+    String proof = Enrolment.proof(secrets.read(), Step.proved(action, next.pem()));
     Step step = new Step(action, next.pem(), proof);
     for (String member : members) {
-      String refusal = member.equals(node.name()) ? take(step, member) : ask(member, step);
+      String refusal = member.equals(context.name()) ? take(step, member) : ask(member, step);
       if (!refusal.isEmpty()) {
         throw new IOException(member + " failed (" + refusal + ")");
       }
@@ -123,10 +143,14 @@ final class AuthorityChange {
   private String ask(String member, Step step) {
     String failure = "";
     byte[] body = Step.CODEC.encode(step);
+    Backoff backoff = context.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
     for (int i = 0; i < (step.action().equals(TRUST_NEW) ? ATTEMPTS : 1); i++) {
+      if (i > 0) {
+        context.scheduler().pause(backoff.next());
+      }
       try {
         return new String(
-            node.messages().request(member, SUBJECT, body, byte[].class, TIMEOUT).join(),
+            messages.request(member, SUBJECT, body, byte[].class, TIMEOUT).join(),
             StandardCharsets.UTF_8);
       } catch (CompletionException e) {
         failure = String.valueOf(Failures.causeOf(e).getMessage());
@@ -139,7 +163,7 @@ final class AuthorityChange {
     try {
       Step step = Step.CODEC.decode(bytes);
       byte[] proved = Step.proved(step.action(), step.authority());
-      return Enrolment.isProof(step.proof(), security.secrets(), proved)
+      return Enrolment.isProof(step.proof(), secrets.read(), proved)
           ? take(step, from.name())
           : "only a member can replace the authority";
     } catch (MalformedFrame e) {
@@ -153,7 +177,7 @@ final class AuthorityChange {
   /// @return why the step was not taken, or empty
   private synchronized String take(Step step, String issuer) {
     try {
-      security.requireComplete();
+      issuance.requireComplete();
       if (step.action().equals(TRUST_BOTH)) {
         if (Credentials.load(directory).node().cluster().isEmpty()) {
           return "its certificate is from an authority of your own, so replace its files yourself";
@@ -163,10 +187,10 @@ final class AuthorityChange {
       } else if (!step.authority().equals(pending)) {
         return "it has restarted, or another agent replaces the authority too";
       } else if (step.action().equals(RENEW)) {
-        if (!issuer.equals(node.name())) {
+        if (!issuer.equals(context.name())) {
           Authority.removeFrom(directory);
         }
-        security.renewAt(List.of(issuer));
+        issuance.renewAt(List.of(issuer));
       } else if (step.action().equals(TRUST_NEW)) {
         // A renewal at a member that still had the old key may have come in between.
         if (!Credentials.load(directory).isSignedBy(pending)) {
@@ -176,7 +200,7 @@ final class AuthorityChange {
       } else {
         return "it does not know the step " + step.action();
       }
-      security.reload();
+      issuance.reload();
       return "";
     } catch (IOException | NodeFailed e) {
       return String.valueOf(e.getMessage());

@@ -1,0 +1,242 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.identity.JoinToken;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.secrets.Announced;
+import dev.dcore.kernel.secrets.Revocations;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.Security;
+import dev.dcore.node.Security.Certificate;
+import dev.dcore.node.context.NodeContext;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lists, revokes and admits the certificates of members. [dev.dcore.node.Security] describes the
+/// public methods.
+public final class Certificates {
+  /// Certificates of former members that stay listed, since each passing program leaves one. Of
+  /// more, those that expire first are dropped.
+  private static final int FORMER_MEMBERS_MAX = 1_000;
+
+  private static final int STAMP_BYTES = 4;
+  private static final int HEXADECIMAL = 16;
+  private static final Logger LOG = LoggerFactory.getLogger(Security.class);
+
+  private final NodeContext context;
+  private final SharedSecrets secrets;
+
+  Certificates(NodeContext context, SharedSecrets secrets) {
+    this.context = context;
+    this.secrets = secrets;
+  }
+
+  public List<Certificate> list() throws NodeFailed {
+    Secrets known = secrets.read();
+    Revocations revocations = new Revocations(known);
+    List<Certificate> all = new ArrayList<>();
+    for (Announced each : Announced.in(known)) {
+      try {
+        Instant ends = Instant.parse(each.expiry());
+        all.add(
+            new Certificate(
+                each.member(),
+                each.id(),
+                each.serial(),
+                ends,
+                each.issues(),
+                revocations.covers(each)));
+      } catch (DateTimeParseException _) {
+        LOG.warn("What {} says of its certificate cannot be read", each.member());
+      }
+    }
+    return all;
+  }
+
+  public List<String> revoke(String memberOrSerial) throws NodeFailed {
+    List<Announced> all = Announced.in(secrets.read());
+    if (all.stream().anyMatch(each -> each.member().equals(memberOrSerial))
+        || context.members().stream().anyMatch(each -> each.name().equals(memberOrSerial))) {
+      return revokeName(memberOrSerial);
+    }
+    String serial = serial(memberOrSerial);
+    List<Announced> meant = all.stream().filter(each -> each.serial().equals(serial)).toList();
+    if (meant.isEmpty()) {
+      throw new NodeFailed(
+          "no member \""
+              + memberOrSerial
+              + "\" has shown a certificate: if the name is right, revoke it with --unseen");
+    }
+    return revoke(meant, new TreeMap<>());
+  }
+
+  public List<String> revokeName(String name) throws NodeFailed {
+    requireName(name);
+    List<Announced> all = Announced.in(secrets.read());
+    List<Announced> meant = all.stream().filter(each -> each.member().equals(name)).toList();
+    String now = now();
+    String stamp = JoinToken.random(STAMP_BYTES);
+    SortedMap<String, byte[]> changes = Revocations.ofName(name, stamp);
+    for (Announced each : meant) {
+      requireUnshared(each, all);
+      changes.putAll(Revocations.ofName(each.subject(), stamp));
+      changes.putAll(Revocations.ofNode(each.id(), now));
+    }
+    // What was announced may be the certificate of an earlier disk.
+    context.members().stream()
+        .filter(each -> each.name().equals(name))
+        .forEach(each -> changes.putAll(Revocations.ofNode(each.id().toString(), now)));
+    return revoke(meant, changes);
+  }
+
+  private List<String> revoke(List<Announced> meant, SortedMap<String, byte[]> changes)
+      throws NodeFailed {
+    meant.forEach(each -> changes.put(Secrets.REVOKED + each.serial(), Bytes.utf8(each.id())));
+    // The machine may have one, and would come back with it.
+    changes.putAll(withoutJoinTokens());
+    secrets.change(changes);
+    return meant.stream().map(Announced::serial).toList();
+  }
+
+  private void requireUnshared(Announced revoked, List<Announced> all) throws NodeFailed {
+    Set<String> others = new TreeSet<>();
+    context.members().stream()
+        .filter(member -> member.state().participates() && !member.name().equals(revoked.member()))
+        .forEach(member -> others.add(member.name()));
+    List<String> sharing =
+        all.stream()
+            .filter(
+                each ->
+                    each.subject().equals(revoked.subject())
+                        || each.serial().equals(revoked.serial()))
+            .map(Announced::member)
+            .filter(others::contains)
+            .toList();
+    if (!sharing.isEmpty()) {
+      throw new NodeFailed(
+          revoked.member()
+              + " shares the name in its certificate with "
+              + String.join(", ", sharing)
+              + ", which would be shut out too: first give these certificates with their own"
+              + " names. If it has a certificate to itself, `dcore certs revoke "
+              + revoked.serial()
+              + "` revokes that one now, though not a renewal");
+    }
+  }
+
+  public void admit(String name) throws NodeFailed {
+    admitWith(name, "");
+  }
+
+  public void admit(String name, String serial) throws NodeFailed {
+    String number = serial(serial);
+    if (number.isEmpty()) {
+      throw new NodeFailed(
+          "a certificate's number has hexadecimal digits, unlike \"" + serial + "\"");
+    }
+    if (secrets.read().get(Secrets.REVOKED + number) != null) {
+      throw new NodeFailed("the certificate " + number + " is revoked for good: get a new one");
+    }
+    admitWith(name, number);
+  }
+
+  private void admitWith(String name, String serial) throws NodeFailed {
+    SortedMap<String, byte[]> changes = admission(name, serial, secrets.read());
+    if (changes.isEmpty()) {
+      throw new NodeFailed(
+          "the name \"" + name + "\" is not revoked, so any good certificate lets it in");
+    }
+    secrets.change(changes);
+  }
+
+  SortedMap<String, byte[]> admission(String name, String serial, Secrets known) {
+    Revocations revocations = new Revocations(known);
+    SortedMap<String, byte[]> changes = revocations.admission(name, now(), serial);
+    Announced.in(known).stream()
+        .filter(each -> each.member().equals(name))
+        .forEach(each -> changes.putAll(revocations.admission(each.subject(), now(), serial)));
+    return changes;
+  }
+
+  /// A number as openssl prints it, in the form of [Certificate#serial]; empty when it is none.
+  private static String serial(String typed) {
+    String digits = typed.replaceFirst("^serial=", "").replace(":", "");
+    return digits.matches("[0-9a-fA-F]{1,100}")
+        ? new BigInteger(digits, HEXADECIMAL).toString(HEXADECIMAL)
+        : "";
+  }
+
+  private static void requireName(String name) throws NodeFailed {
+    try {
+      MemberName.require("a member's name", name);
+    } catch (IllegalArgumentException e) {
+      throw new NodeFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private String now() {
+    return context.scheduler().now().truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /// The other members that have the authority's key.
+  List<String> issuers() throws NodeFailed {
+    return list().stream()
+        .filter(each -> each.issues() && !each.revoked() && !each.member().equals(context.name()))
+        .map(Certificate::member)
+        .toList();
+  }
+
+  void endJoinTokens() throws NodeFailed {
+    secrets.change(withoutJoinTokens());
+  }
+
+  private SortedMap<String, byte[]> withoutJoinTokens() throws NodeFailed {
+    SortedMap<String, byte[]> changes = new TreeMap<>();
+    secrets
+        .read()
+        .all(JoinToken.ABOUT)
+        .keySet()
+        .forEach(id -> changes.put(JoinToken.ABOUT + id, SharedSecrets.NONE));
+    return changes;
+  }
+
+  /// The living member with the lowest id does it for all.
+  void forgetFormerMembers() throws NodeFailed {
+    List<Member> members = context.members();
+    NodeId self = members.getFirst().id();
+    if (members.stream().noneMatch(each -> each.alive() && each.id().compareTo(self) < 0)) {
+      Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
+      SortedMap<String, byte[]> changes = new TreeMap<>();
+      surplus(list(), names)
+          .forEach(name -> changes.put(Secrets.CERTIFICATE + name, SharedSecrets.NONE));
+      if (!changes.isEmpty()) {
+        secrets.change(changes);
+      }
+    }
+  }
+
+  /// The former members above [#FORMER_MEMBERS_MAX]. Revoked ones and issuers stay listed.
+  static List<String> surplus(List<Certificate> all, Set<String> members) {
+    return all.stream()
+        .filter(each -> !members.contains(each.member()) && !each.revoked() && !each.issues())
+        .sorted(Comparator.comparing(Certificate::ends).reversed())
+        .skip(FORMER_MEMBERS_MAX)
+        .map(Certificate::member)
+        .toList();
+  }
+}

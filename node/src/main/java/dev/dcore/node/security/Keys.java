@@ -1,0 +1,111 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.identity.Keyring;
+import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.Security;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/// Rotates the keys that encrypt datagrams. [Security] describes the methods.
+public final class Keys {
+  /// How long an installation waits until all members have the key.
+  private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration BACKOFF_FIRST = Duration.ofMillis(20);
+  private static final Duration BACKOFF_MAX = Duration.ofMillis(500);
+
+  private final Scheduler scheduler;
+  private final SharedSecrets secrets;
+
+  Keys(Scheduler scheduler, SharedSecrets secrets) {
+    this.scheduler = scheduler;
+    this.secrets = secrets;
+  }
+
+  public List<Security.Key> list() throws NodeFailed {
+    List<SecretSharing.Holder> holders = secrets.ask(new SecretSharing.Compare());
+    Secrets own = secrets.read();
+    List<Security.Key> keys = new ArrayList<>();
+    for (int number : keyring(own).keys().keySet()) {
+      List<String> with = new ArrayList<>();
+      List<String> without = new ArrayList<>();
+      for (SecretSharing.Holder holder : holders) {
+        Secrets theirs = holder.secrets();
+        boolean has =
+            theirs != null
+                && Arrays.equals(theirs.get(Secrets.key(number)), own.get(Secrets.key(number)));
+        (has ? with : without).add(holder.member().name());
+      }
+      keys.add(new Security.Key(number, number == keyring(own).used(), with, without));
+    }
+    return keys;
+  }
+
+  public int install() throws NodeFailed {
+    Keyring keyring = keyring(secrets.read());
+    int number = keyring.keys().isEmpty() ? 1 : keyring.keys().lastKey() + 1;
+    for (int free = 1; number > Keyring.NUMBER_MAX && free <= Keyring.NUMBER_MAX; free++) {
+      number = keyring.keys().containsKey(free) ? number : free;
+    }
+    if (number > Keyring.NUMBER_MAX) {
+      throw new NodeFailed("the cluster has " + Keyring.NUMBER_MAX + " keys: remove some");
+    }
+    secrets.change(Map.of(Secrets.key(number), Credentials.newKey()));
+    awaitSpread(number);
+    return number;
+  }
+
+  private void awaitSpread(int number) throws NodeFailed {
+    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    long deadline = scheduler.nanoTime() + SPREAD_TIMEOUT.toNanos();
+    try {
+      while (!key(number).missing().isEmpty() && deadline - scheduler.nanoTime() > 0) {
+        scheduler.sleep(backoff.next(deadline - scheduler.nanoTime()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NodeFailed("the caller was interrupted", e);
+    }
+  }
+
+  public void use(int number) throws NodeFailed {
+    List<String> missing = key(number).missing();
+    if (!missing.isEmpty()) {
+      throw new NodeFailed(
+          "these members lack key "
+              + number
+              + " or do not answer: "
+              + String.join(", ", missing)
+              + ": they get it as soon as they can be reached");
+    }
+    secrets.change(Map.of(Secrets.KEY, Bytes.utf8(String.valueOf(number))));
+  }
+
+  public void remove(int number) throws NodeFailed {
+    if (key(number).used()) {
+      throw new NodeFailed("key " + number + " is in use: use another one first");
+    }
+    secrets.change(Map.of(Secrets.key(number), SharedSecrets.NONE));
+  }
+
+  private Security.Key key(int number) throws NodeFailed {
+    return list().stream()
+        .filter(key -> key.number() == number)
+        .findFirst()
+        .orElseThrow(() -> new NodeFailed("there is no key " + number));
+  }
+
+  private static Keyring keyring(Secrets known) {
+    return known.keyring(Protection.COMPLETE);
+  }
+}

@@ -1,0 +1,48 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.Messages;
+import dev.dcore.node.context.NodeContext;
+import java.util.Optional;
+
+/// The parts of a node with credentials, of which [dev.dcore.node.Security] is the public face.
+public record Secured(
+    NodeContext context,
+    NodeLoop loop,
+    SharedSecrets secrets,
+    Keys keys,
+    Certificates certificates,
+    Issuance issuance,
+    AuthorityChange authority) {
+
+  static Secured of(
+      NodeContext context, NodeLoop loop, Messages messages, SecurityFeature.Setup setup) {
+    SharedSecrets secrets = new SharedSecrets(context, loop);
+    Certificates certificates = new Certificates(context, secrets);
+    Issuance issuance = new Issuance(context, loop, messages, secrets, certificates, setup);
+    return new Secured(
+        context,
+        loop,
+        secrets,
+        new Keys(context.scheduler(), secrets),
+        certificates,
+        issuance,
+        new AuthorityChange(context, messages, secrets, certificates, issuance, setup));
+  }
+
+  public Optional<String> rejection() {
+    return loop.rejectedBy()
+        .filter(_ -> context.members().stream().skip(1).noneMatch(Member::alive))
+        .map(
+            peer ->
+                "the member at "
+                    + peer
+                    + " refuses the certificate of "
+                    + context.name()
+                    + ", which is revoked, has expired, or is from a replaced authority: `dcore"
+                    + " certs show` at another agent says which, and docs/security.md how to admit "
+                    + context.name()
+                    + " again");
+  }
+}

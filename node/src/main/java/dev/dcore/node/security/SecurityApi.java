@@ -1,0 +1,168 @@
+package dev.dcore.node.security;
+
+import static dev.dcore.node.admin.Role.ADMINISTER;
+
+import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on access tokens, certificates and the keys of datagrams.
+public final class SecurityApi {
+  static final long YEAR_MILLIS = 365L * 24 * 60 * 60 * 1_000;
+
+  private SecurityApi() {}
+
+  public static final Endpoint<None, Holders> LIST_ACCESS =
+      Endpoint.get("/v1/access", "Lists who has access to all agents.")
+          .returns(Holders.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<GrantAccess, Granted> GRANT_ACCESS =
+      Endpoint.post("/v1/access", "Makes a token for all agents, and ends the holder's last one.")
+          .takes(GrantAccess.class)
+          .returns(Granted.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<RevokeAccess, RevokedAccess> REVOKE_ACCESS =
+      Endpoint.delete("/v1/access", "Ends a token on all agents.")
+          .takes(RevokeAccess.class)
+          .returns(RevokedAccess.class)
+          .needs(ADMINISTER)
+          .refuses(404, "The name has no access.");
+
+  public record Holders(List<Holder> access) {}
+
+  public record Holder(
+      String name, Role role, @Field("When the token expires, if ever.") @Nullable Instant ends) {}
+
+  public record GrantAccess(
+      @Param("The person or program that gets the token.") String name,
+      Role role,
+      @Param(
+              value = "Without it, the token lasts until it is revoked.",
+              min = 1,
+              max = 10 * YEAR_MILLIS,
+              refusal = "expires must be a number of milliseconds, at most ten years")
+          @Nullable Duration expires) {}
+
+  public record Granted(
+      @Field(flat = true) Holder holder, @Field("No later answer has it.") String token) {}
+
+  public record RevokeAccess(String name) {}
+
+  public record RevokedAccess(@Field("The holder's name.") String revoked) {}
+
+  public static final Endpoint<None, CertificateList> CERTIFICATES =
+      Endpoint.get("/v1/certificates", "Lists the certificates of members and former members.")
+          .returns(CertificateList.class);
+
+  public static final Endpoint<None, Renewed> RENEW =
+      Endpoint.post("/v1/certificates/renew", "Gives this agent a new certificate.")
+          .returns(Renewed.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<Revoke, Revoked> REVOKE =
+      Endpoint.post("/v1/certificates/revoke", "Shuts out a member, and ends all join tokens.")
+          .takes(Revoke.class)
+          .returns(Revoked.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<Admit, Admitted> ADMIT =
+      Endpoint.post("/v1/certificates/admit", "Lets a revoked name in with a new certificate.")
+          .takes(Admit.class)
+          .returns(Admitted.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<None, NewAuthority> REPLACE_AUTHORITY =
+      Endpoint.post("/v1/certificates/authority", "Replaces the authority of the cluster.")
+          .returns(NewAuthority.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<CreateToken, JoinToken> CREATE_TOKEN =
+      Endpoint.post("/v1/tokens", "Makes a token with which machines join the cluster.")
+          .takes(CreateToken.class)
+          .returns(JoinToken.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<Level, Level> PROTECT =
+      Endpoint.post("/v1/protection", "Sets how far this agent insists on encryption.")
+          .takes(Level.class)
+          .returns(Level.class)
+          .needs(ADMINISTER)
+          .idempotent();
+
+  public record CertificateList(List<Certificate> certificates) {}
+
+  public record Certificate(
+      String member,
+      @Field("In hexadecimal digits.") String serial,
+      Instant ends,
+      @Field("Whether the member has the authority's key, and signs certificates.") boolean issues,
+      boolean revoked) {}
+
+  public record Renewed(@Field("This agent's name.") String renewed) {}
+
+  public record Revoke(
+      @Param("A member's name, or the serial number of one certificate.") String certificate,
+      @Param("Revokes a name that is not listed.") boolean unseen) {}
+
+  public record Revoked(@Field("The serial numbers.") List<String> revoked) {}
+
+  public record Admit(
+      String name, @Param("One older certificate that is admitted too.") @Nullable String serial) {}
+
+  public record Admitted(@Field("The name.") String admitted) {}
+
+  public record NewAuthority(
+      @Field("This agent, which has the key of the new authority.") String issuer,
+      @Field("The members that it has certified.") List<String> renewed) {}
+
+  public record CreateToken(
+      @Param(
+              min = 1,
+              max = YEAR_MILLIS,
+              refusal = "expires must be a number of milliseconds, at most a year")
+          Duration expires) {}
+
+  public record JoinToken(String token) {}
+
+  public record Level(Protection level) {}
+
+  public static final Endpoint<None, KeyList> KEYS =
+      Endpoint.get("/v1/keys", "Lists the keys that encrypt datagrams.").returns(KeyList.class);
+
+  public static final Endpoint<None, KeyNumber> INSTALL_KEY =
+      Endpoint.post("/v1/keys", "Makes a new key and gives it to all members.")
+          .returns(KeyNumber.class)
+          .needs(ADMINISTER);
+
+  public static final Endpoint<KeyNumber, KeyNumber> USE_KEY =
+      Endpoint.post("/v1/keys/use", "Encrypts with a key that all members have.")
+          .takes(KeyNumber.class)
+          .returns(KeyNumber.class)
+          .needs(ADMINISTER)
+          .idempotent();
+
+  public static final Endpoint<KeyNumber, KeyNumber> REMOVE_KEY =
+      Endpoint.delete("/v1/keys", "Removes a key that is not in use.")
+          .takes(KeyNumber.class)
+          .returns(KeyNumber.class)
+          .needs(ADMINISTER);
+
+  public record KeyList(List<Key> keys) {}
+
+  public record Key(
+      int number,
+      @Field("Whether it is the one that encrypts.") boolean used,
+      @Field("The members that have it.") List<String> members,
+      @Field("The members that lack it, or did not answer.") List<String> missing) {}
+
+  public record KeyNumber(@Param(refusal = "number must be the number of a key") int number) {}
+}

@@ -1,0 +1,105 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Security;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.NodeContext;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The credentials of a node. Without any, the agent's own token is all that opens its admin API.
+public final class SecurityFeature implements Feature, Served {
+  /// @param directory of the credentials
+  /// @param hosts the names that the node's certificate must have
+  record Setup(String cluster, Path directory, Protection protection, List<String> hosts) {}
+
+  private final NodeContext context;
+  private final @Nullable Path directory;
+  private final @Nullable Secured secured;
+  private final @Nullable Security handle;
+  private final Grants grants;
+
+  /// @param hosts the names that the node's certificate must have
+  public SecurityFeature(
+      NodeContext context,
+      NodeLoop loop,
+      NodeLoop.Options options,
+      Messages messages,
+      List<String> hosts) {
+    this.context = context;
+    directory = options.credentials();
+    if (directory == null) {
+      secured = null;
+      handle = null;
+      grants = new Grants(context, null);
+    } else {
+      Setup setup = new Setup(options.cluster(), directory, options.protection(), hosts);
+      secured = Secured.of(context, loop, messages, setup);
+      handle = Handles.make().security(secured);
+      grants = new Grants(context, secured.secrets());
+      loop.enrol(secured.issuance()::enrol);
+    }
+  }
+
+  @Override
+  public void start() {
+    if (secured != null) {
+      secured.authority().start();
+      secured.issuance().start();
+    }
+  }
+
+  @Override
+  public void serve(Server server) {
+    new SecurityRoutes(context, this, grants).serve(server);
+  }
+
+  /// @throws IllegalStateException when the node has no credentials
+  public Security handle() {
+    return required(handle);
+  }
+
+  /// The directory of the credentials; empty when the node has none.
+  public Optional<Path> credentials() {
+    return Optional.ofNullable(directory);
+  }
+
+  /// As [Security#rejection]; empty for a node without credentials.
+  public Optional<String> rejection() {
+    return secured == null ? Optional.empty() : secured.rejection();
+  }
+
+  /// @param token the agent's own
+  public Access access(String token) {
+    return new Access(grants, token);
+  }
+
+  /// @throws IllegalStateException when the node has no credentials
+  public void protect(Protection protection) {
+    Secured own = required(secured);
+    own.issuance().protect(protection);
+    own.loop().protect(protection);
+    if (protection == Protection.COMPLETE) {
+      // From now on it is safe to send secrets.
+      var _ = context.ask(new SecretSharing.Begin());
+    }
+  }
+
+  private <T> T required(@Nullable T part) {
+    if (part == null) {
+      throw new IllegalStateException(
+          context.name()
+              + " has no credentials, so its traffic is not encrypted: start the cluster as"
+              + " docs/security.md says");
+    }
+    return part;
+  }
+}

@@ -1,0 +1,157 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.Security;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.api.Tokens;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.security.Grants.Grant;
+import dev.dcore.node.security.SecurityApi.Admit;
+import dev.dcore.node.security.SecurityApi.Admitted;
+import dev.dcore.node.security.SecurityApi.Certificate;
+import dev.dcore.node.security.SecurityApi.CertificateList;
+import dev.dcore.node.security.SecurityApi.GrantAccess;
+import dev.dcore.node.security.SecurityApi.Granted;
+import dev.dcore.node.security.SecurityApi.Holder;
+import dev.dcore.node.security.SecurityApi.Holders;
+import dev.dcore.node.security.SecurityApi.KeyList;
+import dev.dcore.node.security.SecurityApi.KeyNumber;
+import dev.dcore.node.security.SecurityApi.Level;
+import dev.dcore.node.security.SecurityApi.NewAuthority;
+import dev.dcore.node.security.SecurityApi.Renewed;
+import dev.dcore.node.security.SecurityApi.Revoke;
+import dev.dcore.node.security.SecurityApi.RevokeAccess;
+import dev.dcore.node.security.SecurityApi.Revoked;
+import dev.dcore.node.security.SecurityApi.RevokedAccess;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/// Serves [SecurityApi].
+final class SecurityRoutes {
+  private final NodeContext context;
+  private final SecurityFeature feature;
+  private final Grants grants;
+
+  SecurityRoutes(NodeContext context, SecurityFeature feature, Grants grants) {
+    this.context = context;
+    this.feature = feature;
+    this.grants = grants;
+  }
+
+  void serve(Server server) {
+    server.serve(
+        SecurityApi.LIST_ACCESS,
+        _ -> new Holders(grants.list().stream().map(SecurityRoutes::holder).toList()));
+    server.serve(SecurityApi.GRANT_ACCESS, this::grantAccess);
+    server.serve(SecurityApi.REVOKE_ACCESS, this::revokeAccess);
+    serve(server, SecurityApi.CERTIFICATES, _ -> certificates());
+    serve(server, SecurityApi.RENEW, _ -> renew());
+    serve(server, SecurityApi.REVOKE, this::revoke);
+    serve(server, SecurityApi.ADMIT, this::admit);
+    serve(
+        server,
+        SecurityApi.REPLACE_AUTHORITY,
+        _ -> new NewAuthority(context.name(), security().replaceAuthority()));
+    serve(
+        server,
+        SecurityApi.CREATE_TOKEN,
+        asked -> new SecurityApi.JoinToken(security().createToken(asked.expires())));
+    serve(server, SecurityApi.PROTECT, this::protect);
+    serve(server, SecurityApi.KEYS, _ -> keys());
+    serve(server, SecurityApi.INSTALL_KEY, _ -> new KeyNumber(security().installKey()));
+    serve(server, SecurityApi.USE_KEY, this::useKey);
+    serve(server, SecurityApi.REMOVE_KEY, this::removeKey);
+  }
+
+  /// Serves an operation that needs credentials.
+  private static <Q, A> void serve(
+      Server server, Endpoint<Q, A> endpoint, Server.Handler<Q, A> handler) {
+    server.serve(
+        endpoint,
+        asked -> {
+          try {
+            return handler.answer(asked);
+          } catch (NodeFailed | IllegalStateException e) {
+            throw new RequestRefused(409, String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  private Security security() {
+    return feature.handle();
+  }
+
+  private static Holder holder(Grant grant) {
+    return new Holder(grant.name(), grant.role(), grant.ends());
+  }
+
+  private Granted grantAccess(GrantAccess asked) throws RequestRefused {
+    Duration expires = asked.expires();
+    Instant now = context.scheduler().now();
+    Instant ends = expires == null ? null : now.plus(expires).truncatedTo(ChronoUnit.MILLIS);
+    String token = Tokens.GRANTED + Tokens.random();
+    Grant grant = new Grant(asked.name(), asked.role(), Grants.hash(token), ends);
+    grants.add(grant);
+    return new Granted(holder(grant), token);
+  }
+
+  private RevokedAccess revokeAccess(RevokeAccess asked) throws RequestRefused {
+    grants.remove(asked.name());
+    return new RevokedAccess(asked.name());
+  }
+
+  private CertificateList certificates() throws NodeFailed {
+    return new CertificateList(
+        security().certificates().stream()
+            .map(
+                each ->
+                    new Certificate(
+                        each.member(), each.serial(), each.ends(), each.issues(), each.revoked()))
+            .toList());
+  }
+
+  private Renewed renew() throws NodeFailed {
+    security().renew();
+    return new Renewed(context.name());
+  }
+
+  private Revoked revoke(Revoke asked) throws NodeFailed {
+    String meant = asked.certificate();
+    return new Revoked(asked.unseen() ? security().revokeName(meant) : security().revoke(meant));
+  }
+
+  private Admitted admit(Admit asked) throws NodeFailed {
+    String serial = asked.serial();
+    if (serial == null) {
+      security().admit(asked.name());
+    } else {
+      security().admit(asked.name(), serial);
+    }
+    return new Admitted(asked.name());
+  }
+
+  private Level protect(Level asked) {
+    feature.protect(asked.level());
+    return asked;
+  }
+
+  private KeyList keys() throws NodeFailed {
+    return new KeyList(
+        security().keys().stream()
+            .map(key -> new SecurityApi.Key(key.number(), key.used(), key.holders(), key.missing()))
+            .toList());
+  }
+
+  private KeyNumber useKey(KeyNumber key) throws NodeFailed {
+    security().useKey(key.number());
+    return key;
+  }
+
+  private KeyNumber removeKey(KeyNumber key) throws NodeFailed {
+    security().removeKey(key.number());
+    return key;
+  }
+}

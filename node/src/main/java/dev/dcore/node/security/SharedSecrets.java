@@ -1,0 +1,77 @@
+package dev.dcore.node.security;
+
+import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/// This node's copy of the keys, revocations and tokens that all members share. Thread-safe.
+public final class SharedSecrets {
+  /// A value that deletes its entry.
+  static final byte[] NONE = {};
+
+  private static final Duration FILES_TIMEOUT = Duration.ofSeconds(30);
+
+  private final NodeContext context;
+  private final NodeLoop loop;
+
+  SharedSecrets(NodeContext context, NodeLoop loop) {
+    this.context = context;
+    this.loop = loop;
+  }
+
+  Secrets read() throws NodeFailed {
+    return ask(new SecretSharing.Read());
+  }
+
+  void change(Map<String, byte[]> changes) throws NodeFailed {
+    String refusal = ask(new SecretSharing.Change(new TreeMap<>(changes)));
+    if (!refusal.isEmpty()) {
+      throw new NodeFailed(refusal);
+    }
+    awaitSaved();
+  }
+
+  public void awaitSaved() throws NodeFailed {
+    String failure = await(loop.secretsSaved());
+    if (!failure.isEmpty()) {
+      throw new NodeFailed(
+          "the change is in effect, but "
+              + context.name()
+              + " cannot save it ("
+              + failure
+              + "): make its data directory writable, and repeat the change");
+    }
+  }
+
+  <A> A ask(Question<A> question) throws NodeFailed {
+    try {
+      return context.ask(question).join();
+    } catch (CompletionException e) {
+      throw new NodeFailed(String.valueOf(Failures.causeOf(e).getMessage()), e);
+    }
+  }
+
+  /// Waits for work on the credentials' files.
+  ///
+  /// @return why it failed, or empty
+  String await(CompletableFuture<String> outcome) {
+    try {
+      return context.scheduler().timeout(outcome.copy(), FILES_TIMEOUT).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        return "the node or its disk does not answer";
+      }
+      throw e;
+    }
+  }
+}
