@@ -71,7 +71,9 @@ class ForeignTextTest {
         Dcore.Ended hostile = run(command + form, HOSTILE);
         String said = hostile.out() + hostile.err();
         assertFalse(said.contains("internal error"), said);
-        assertFalse(said.contains("is missing or not"), () -> "complete the mock answer: " + said);
+        assertFalse(
+            said.contains("is missing or not"),
+            () -> "complete the mock answer for " + command + ": " + said);
         assertEquals(plain.exitCode(), hostile.exitCode(), said);
         // What a value is, its user has stored.
         if (!command.equals("kv get k")) {
@@ -203,16 +205,18 @@ class ForeignTextTest {
     answers.put("/v1/kv/cas", "{'name': ~, 'swapped': false, " + item + "}");
     answers.put(
         "/v1/queue",
-        "{'queues': [{'queue': ~, 'waiting': 1, 'delayed': 1, 'taken': 1, 'dead': 1, 'partial':"
-            + " true}], 'more': true}");
+        "{'name': ~, 'queues': [{'queue': ~, 'waiting': 1, 'delayed': 1, 'taken': 1, 'dead': 1,"
+            + " 'partial': true}], 'more': true}");
     answers.put(
         "/v1/queue/jobs",
-        "{'jobs': [{'job': 1, 'state': ~, 'attempt': 1, 'attempts': 5, 'ageMillis': 1, 'dueMillis':"
-            + " 1, 'body': ~, 'encoding': 'utf-8'}], 'next': ~}");
+        "{'name': ~, 'queue': ~, 'jobs': [{'job': 1, 'state': 'waiting', 'id': ~, 'attempt': 1,"
+            + " 'attempts': 5, 'ageMillis': 1, 'dueMillis': 1, 'body': ~, 'encoding': 'utf-8'}],"
+            + " 'next': ~}");
     answers.put(
         "/v1/topic",
-        "{'topics': [{'topic': ~, 'messages': 1, 'bytes': 1, 'keepMillis': 1, 'keepBytes': 1,"
-            + " 'subscribers': [{'subscriber': ~, 'unread': 1, 'lost': 1}]}], 'more': true}");
+        "{'name': ~, 'topics': [{'topic': ~, 'next': 1, 'messages': 1, 'bytes': 1, 'keepMillis': 1,"
+            + " 'keepBytes': 1, 'subscribers': [{'subscriber': ~, 'next': 1, 'unread': 1, 'lost':"
+            + " 1}]}], 'more': true}");
     answers.put(
         "/v1/lease",
         "{'name': ~, 'leases': [{'lease': 1, 'ttlMillis': 5, 'granted': 1, 'keys': 1}], 'more':"
