@@ -11,6 +11,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.coordination.CoordinationFeature;
 import dev.dcore.node.coordination.Sessions;
+import dev.dcore.node.dashboard.DashboardFeature;
 import dev.dcore.node.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.StoppingMembers;
@@ -68,6 +69,7 @@ final class Features implements Feature {
     all.addFirst(new StoppingMembers(context, store, messaging.messages())); // It stops last.
     chaos = add(new ChaosFeature(context, store, messaging.messages(), faults));
     add(new DiagnosticsFeature(context));
+    add(new DashboardFeature(context, store, messaging.messages(), members));
     security = add(new SecurityFeature(context, loop, options, messaging.messages(), hosts));
     tracing = add(new TracingFeature(context, store, messaging.messages(), times));
     reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));

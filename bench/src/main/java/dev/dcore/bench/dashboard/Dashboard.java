@@ -10,6 +10,8 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.dashboard.DashboardApi;
 import dev.dcore.testbed.browser.Browser;
 import dev.dcore.testbed.browser.SimulatedFeed;
 import dev.dcore.testbed.process.TestbedFailed;
@@ -121,9 +123,9 @@ public final class Dashboard {
       tab.await("window.shownAt");
       requireNoFailures(tab);
       Instant detected =
-          agent.list("/v1/dashboard/events").stream()
-              .filter(event -> "died".equals(event.get("kind")))
-              .map(event -> Instant.parse(String.valueOf(event.get("at"))))
+          Caller.of(agent).call(DashboardApi.EVENTS).stream()
+              .filter(event -> event.kind().equals("died"))
+              .map(event -> event.at())
               .findFirst()
               .orElseThrow(() -> new TestbedFailed("the agent has no event of the death"));
       return Double.parseDouble(String.valueOf(tab.value("shownAt"))) - detected.toEpochMilli();

@@ -1,8 +1,10 @@
 package dev.dcore.bench.redis;
 
+import dev.dcore.node.Overview;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.members.MembersApi;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
@@ -42,17 +44,14 @@ final class RedisLoad {
   private static Optional<RedisLoad> find(Path home) throws TestbedFailed {
     try {
       AgentFacts facts = AgentFacts.read(home).orElseThrow();
-      JsonObject overview = AdminClient.of(facts, home).get("/v1/overview");
-      for (JsonObject member : overview.list("members")) {
-        for (JsonObject each : member.list("applications")) {
-          if (member.text("name").equals(facts.name()) && each.text("state").equals("running")) {
-            String address = each.text("address");
-            int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-            return Optional.of(new RedisLoad(port));
-          }
-        }
-      }
-      return Optional.empty();
+      Overview overview = Caller.of(AdminClient.of(facts, home)).call(MembersApi.OVERVIEW);
+      return overview.members().stream()
+          .filter(member -> member.name().equals(facts.name()))
+          .flatMap(member -> member.applications().stream())
+          .filter(each -> each.state().equals("running"))
+          .map(each -> each.address().substring(each.address().lastIndexOf(':') + 1))
+          .map(port -> new RedisLoad(Integer.parseInt(port)))
+          .findFirst();
     } catch (IOException e) {
       throw new TestbedFailed("an agent does not say what it runs: " + e.getMessage(), e);
     }

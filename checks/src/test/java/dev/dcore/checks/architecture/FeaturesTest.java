@@ -27,7 +27,8 @@ class FeaturesTest {
 
   /// Built on a whole node, as their released signatures say.
   private static final Pattern ABOVE_NODE =
-      names("LocalCluster|admin.(AdminServer|AgentFacts|Routes)|(agent|junit|monitoring).*");
+      names(
+          "LocalCluster|admin.(AdminServer|AgentFacts|NodeRoutes|Routes)|(agent|junit|monitoring).*");
 
   /// Parts of features whose released signatures give a user's code the node.
   private static final Pattern GIVE_NODE = names("ApplicationContext|Coordinator|Coordinators");

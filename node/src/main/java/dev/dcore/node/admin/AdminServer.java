@@ -87,7 +87,6 @@ public final class AdminServer implements AutoCloseable {
     Routes routes =
         new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics, new InFlight(node));
     routes.server().serve(ProofApi.PROOF, asked -> AgentProof.answer(facts, asked.challenge()));
-    DashboardRoutes _ = new DashboardRoutes(node, routes, access);
     SUBJECTS.forEach(each -> each.register(node, routes));
     for (Feature feature : features) {
       if (feature instanceof Served served) {

@@ -179,7 +179,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
           declared.put(endpoint, subject);
           add(endpoint, handler);
         },
-        this::authenticate);
+        this::authenticate,
+        request -> {
+          Access.Holder holder = access.holder(request);
+          return new Server.Principal(holder.name(), holder.role());
+        });
   }
 
   private Server.Client authenticate(Request request) throws RequestRefused {

@@ -17,9 +17,20 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.MemberChange;
-import dev.dcore.node.admin.AdminServer;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.MemberJson;
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.dashboard.DashboardApi;
+import dev.dcore.node.dashboard.DashboardApi.AgentInfo;
+import dev.dcore.node.dashboard.DashboardApi.Details;
+import dev.dcore.node.dashboard.DashboardApi.Summary;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.MemberInfo;
+import dev.dcore.node.members.NetworkApi;
+import dev.dcore.node.members.NetworkApi.TopologyInfo;
+import dev.dcore.node.members.NetworkApi.ZonePair;
+import dev.dcore.node.store.GroupApi.Follower;
+import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.StoreApi;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;
@@ -101,21 +112,23 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   @Override
   public Answer answer(Request request) throws RequestRefused, IOException {
     String path = request.path();
-    return switch (path) {
-      case "/dashboard" -> file("page.html", "text/html; charset=utf-8");
-      case "/v1/events" -> Answer.events("application/x-ndjson", this::play);
-      case "/v1/members" -> json(MemberJson.list(members));
-      case "/v1/dashboard" -> json(summary());
-      case "/v1/dashboard/events" -> json(List.of());
-      case "/v1/topology" -> json(topology());
-      default -> {
-        if (!path.startsWith("/dashboard/")) {
-          throw new RequestRefused(404, "a simulated run has no " + path);
-        }
-        String name = path.substring("/dashboard/".length());
-        yield file(name, name.endsWith(".css") ? "text/css" : "text/javascript");
-      }
-    };
+    if (path.equals(DashboardApi.PAGE.path())) {
+      return file("page.html", "text/html; charset=utf-8");
+    } else if (path.startsWith(DashboardApi.FILE.prefix())) {
+      String name = path.substring(DashboardApi.FILE.prefix().length());
+      return file(name, name.endsWith(".css") ? "text/css" : "text/javascript");
+    } else if (path.equals(MembersApi.CHANGES.path())) {
+      return Answer.events("application/x-ndjson", this::play);
+    } else if (path.equals(MembersApi.MEMBERS.path())) {
+      return MembersApi.MEMBERS.answer(MemberInfo.listOf(members));
+    } else if (path.equals(DashboardApi.SUMMARY.path())) {
+      return DashboardApi.SUMMARY.answer(summary());
+    } else if (path.equals(DashboardApi.EVENTS.path())) {
+      return DashboardApi.EVENTS.answer(List.of());
+    } else if (path.equals(NetworkApi.TOPOLOGY.path())) {
+      return NetworkApi.TOPOLOGY.answer(topology());
+    }
+    throw new RequestRefused(404, "a simulated run has no " + path);
   }
 
   private void play(OutputStream out) throws IOException, InterruptedException {
@@ -141,56 +154,58 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   }
 
   /// A replica on each member, of which the first leads and the others lag a little.
-  private JsonObject summary() {
-    List<JsonObject> agents = new ArrayList<>();
-    List<JsonObject> followers = new ArrayList<>();
+  private Summary summary() {
+    List<Member> asked = members.stream().limit(200).toList();
     long now = System.nanoTime() / 1_000_000;
-    for (var member : members) {
-      String id = member.id().toString();
-      followers.add(new JsonObject().with("name", member.name()).with("lag", now % 7));
-      agents.add(
-          new JsonObject()
-              .with("name", member.name())
-              .with("diskFree", 80L << 30)
-              .with("diskTotal", 200L << 30)
-              .with(
-                  "group",
-                  new JsonObject()
-                      .with("name", member.name())
-                      .with("role", agents.isEmpty() ? "leader" : "follower")
-                      .with("term", 3)
-                      .with("applied", now)
-                      .with("checkpoint", now / 1_000 * 1_000)
-                      .with("keys", 1_000)
-                      .with("heldBytes", 40 << 20)
-                      .with("heldBytesMax", 320 << 20)
-                      .with("voterIds", List.of(id))
-                      .with("followers", agents.isEmpty() ? followers : List.of())));
-      if (agents.size() == 200) {
-        break;
-      }
+    List<Follower> followers = new ArrayList<>();
+    for (Member each : asked) {
+      followers.add(
+          new Follower(each.name(), each.id().toString(), true, "replicate", now, now % 7, 0, 0L));
     }
-    return new JsonObject()
-        .with("observer", "n1")
-        .with("cluster", "simulated")
-        .with("coordinator", "raft")
-        .with("holder", "owner")
-        .with("role", "read")
-        .with("agents", agents);
+    List<AgentInfo> agents = new ArrayList<>();
+    for (Member each : asked) {
+      GroupStatus group = replica(each, now, agents.isEmpty() ? followers : List.of());
+      Details details = new Details("", Instant.EPOCH, 80L << 30, 200L << 30, group, null);
+      agents.add(new AgentInfo(each.name(), details, null));
+    }
+    return new Summary("n1", "simulated", "raft", "owner", Role.READ, agents);
   }
 
-  private static JsonObject topology() {
-    List<JsonObject> pairs = new ArrayList<>();
+  private static GroupStatus replica(Member member, long position, List<Follower> followers) {
+    return new GroupStatus(
+        new StoreApi.Origin(member.name(), true),
+        followers.isEmpty() ? "follower" : "leader",
+        3,
+        "n1",
+        position,
+        position,
+        position,
+        position,
+        0,
+        position / 1_000 * 1_000,
+        "memory",
+        List.of(member.name()),
+        List.of(member.id().toString()),
+        followers,
+        1_000L,
+        40 << 20,
+        40 << 20,
+        320 << 20,
+        null,
+        null,
+        null,
+        null);
+  }
+
+  private static TopologyInfo topology() {
+    List<ZonePair> pairs = new ArrayList<>();
     for (int from = 0; from < ZONES; from++) {
       for (int to = from; to < ZONES; to++) {
-        pairs.add(
-            new JsonObject()
-                .with("from", zone(from))
-                .with("to", zone(to))
-                .with("millis", to == from ? 0.4 : 7.5 * (to - from) * (to + 1)));
+        double millis = to == from ? 0.4 : 7.5 * (to - from) * (to + 1);
+        pairs.add(new ZonePair(zone(from), zone(to), millis, 1));
       }
     }
-    return new JsonObject().with("observer", "n1").with("roundTrips", pairs);
+    return new TopologyInfo("n1", List.of(), pairs);
   }
 
   private static String zone(int number) {
@@ -198,7 +213,7 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   }
 
   private static Answer file(String name, String type) throws IOException {
-    try (InputStream in = AdminServer.class.getResourceAsStream("dashboard/" + name)) {
+    try (InputStream in = DashboardApi.class.getResourceAsStream(name)) {
       if (in == null) {
         throw new IOException("the page has no file " + name);
       }
@@ -210,10 +225,6 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   private static byte[] bytes(Object json) throws IOException {
     return (JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(json) + "\n")
         .getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static Answer json(Object json) throws IOException {
-    return Answer.of(200, "application/json", bytes(json));
   }
 
   @Override

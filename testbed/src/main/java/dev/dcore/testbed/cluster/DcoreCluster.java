@@ -1,7 +1,11 @@
 package dev.dcore.testbed.cluster;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.None;
+import dev.dcore.node.members.MembersApi;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
@@ -18,7 +22,7 @@ public final class DcoreCluster extends RealCluster {
   private static final int STARTING_MAX = Runtime.getRuntime().availableProcessors();
 
   private final List<Agent> agents;
-  private final Map<String, AdminClient.Events> watched = new ConcurrentHashMap<>();
+  private final Map<String, Events<Change>> watched = new ConcurrentHashMap<>();
 
   public DcoreCluster(List<Agent> agents) {
     this.agents = List.copyOf(agents);
@@ -87,7 +91,7 @@ public final class DcoreCluster extends RealCluster {
   @Override
   public void unwatch() {
     agents.forEach(agent -> board.forget(agent.name()));
-    watched.values().forEach(AdminClient.Events::close);
+    watched.values().forEach(Events::close);
     watched.clear();
   }
 
@@ -105,12 +109,13 @@ public final class DcoreCluster extends RealCluster {
             () -> {
               try {
                 awaitListening(agent);
-                try (AdminClient.Events events = agent.ask(client -> client.stream("/v1/events"))) {
+                try (Events<Change> events =
+                    agent.ask(client -> Caller.of(client).stream(MembersApi.CHANGES, None.NONE))) {
                   watched.put(agent.name(), events);
                   while (true) {
-                    String line = events.next(Long.MAX_VALUE);
-                    if (line != null) {
-                      take(agent.name(), JSON.std.mapFrom(line));
+                    Change change = events.next(Long.MAX_VALUE);
+                    if (change != null) {
+                      change.described().forEach(member -> see(agent.name(), member));
                     }
                   }
                 }
@@ -120,20 +125,7 @@ public final class DcoreCluster extends RealCluster {
             });
   }
 
-  /// A resync has `members`, a change `member`.
-  private void take(String observer, Map<String, Object> change) {
-    if (change.get("members") instanceof List<?> members) {
-      members.forEach(member -> see(observer, member));
-    }
-    see(observer, change.get("member"));
-  }
-
-  private void see(String observer, @Nullable Object member) {
-    if (member instanceof Map<?, ?> fields) {
-      board.saw(
-          observer,
-          String.valueOf(fields.get("name")),
-          Seen.of(String.valueOf(fields.get("state"))));
-    }
+  private void see(String observer, MemberInfo member) {
+    board.saw(observer, member.name(), Seen.of(member.state()));
   }
 }

@@ -1,0 +1,79 @@
+package dev.dcore.node.dashboard;
+
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.Media;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.Drained;
+import dev.dcore.node.store.GroupApi.GroupStatus;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The dashboard's page, and the operations by which it reaches all agents through one.
+public final class DashboardApi {
+  public static final Endpoint<None, Media> PAGE =
+      Endpoint.get("/dashboard", "Returns the page.").returnsMedia("text/html").open();
+
+  public static final Endpoint<PageFile, Media> FILE =
+      Endpoint.get("/dashboard/{name}", "Returns a script or the style sheet of the page.")
+          .takes(PageFile.class)
+          .returnsMedia("text/javascript")
+          .open()
+          .refuses(404, "The page has no such file.");
+
+  public static final Endpoint<None, Summary> SUMMARY =
+      Endpoint.get("/v1/dashboard", "Returns what each agent says of itself.")
+          .returns(Summary.class);
+
+  public static final Endpoint<None, List<Change>> EVENTS =
+      Endpoint.get("/v1/dashboard/events", "Returns the last 300 membership changes, newest first.")
+          .returnsList(Change.class);
+
+  public static final Endpoint<DrainMember, Drained> DRAIN =
+      Endpoint.post("/v1/dashboard/drain", "Marks any member as draining, or as up again.")
+          .takes(DrainMember.class)
+          .returns(Drained.class)
+          .idempotent();
+
+  public static final Endpoint<Lead, Leading> LEAD =
+      Endpoint.post("/v1/dashboard/lead", "Asks the leader to hand leadership to a voter.")
+          .takes(Lead.class)
+          .returns(Leading.class);
+
+  private DashboardApi() {}
+
+  public record PageFile(String name) {}
+
+  public record Summary(
+      String observer,
+      String cluster,
+      String coordinator,
+      @Field("Whom the request's token belongs to.") String holder,
+      @Field("The role of that token.") Role role,
+      @Field("At most 200.") List<AgentInfo> agents) {}
+
+  public record AgentInfo(
+      String name,
+      @Field(flat = true) @Nullable Details details,
+      @Field("Why the agent does not answer.") @Nullable String error) {}
+
+  /// Agents also send it to each other.
+  public record Details(
+      String admin,
+      Instant startedAt,
+      @Field("In bytes, like `diskTotal`.") long diskFree,
+      long diskTotal,
+      @Nullable GroupStatus group,
+      @Field(value = "Why its replica has no status.", optional = true) @Nullable String trouble) {}
+
+  public record DrainMember(
+      String member, @Param(refusal = "the parameter on must be true or false") Boolean on) {}
+
+  public record Lead(@Param("The voter's name.") String member) {}
+
+  public record Leading(String to) {}
+}

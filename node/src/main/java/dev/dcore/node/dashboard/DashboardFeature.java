@@ -1,0 +1,260 @@
+package dev.dcore.node.dashboard;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.MemberChange;
+import dev.dcore.node.Messages;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.dashboard.DashboardApi.AgentInfo;
+import dev.dcore.node.dashboard.DashboardApi.Details;
+import dev.dcore.node.dashboard.DashboardApi.Leading;
+import dev.dcore.node.dashboard.DashboardApi.Summary;
+import dev.dcore.node.members.MemberRoutes;
+import dev.dcore.node.members.MembersApi.Change;
+import dev.dcore.node.members.MembersApi.Drained;
+import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.StoreFeature;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/// Serves [DashboardApi]. A browser may reach one agent only, so that agent collects the details of
+/// the others and forwards changes to them. It does nothing until it is served. Thread-safe.
+public final class DashboardFeature implements Feature, Served {
+  /// More agents than this are not asked for their details: the answer would be slow and long.
+  private static final int ASKED_MAX = 200;
+
+  /// A silent agent delays the answer by this much.
+  private static final Duration DETAILS_TIMEOUT = Duration.ofMillis(1_500);
+
+  /// Many browsers together cause no more requests than one.
+  private static final long CACHE_NANOS = 900_000_000;
+
+  /// Longer than a change of the leader takes.
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
+
+  /// As many as the page keeps.
+  private static final int EVENTS_MAX = 300;
+
+  private static final String DETAILS = "dcore-details";
+  private static final String DRAIN = "dcore-drain";
+  private static final String LEAD = "dcore-lead";
+
+  private record Cached(long nanos, List<AgentInfo> agents) {}
+
+  /// The answer to a forwarded change that was refused.
+  ///
+  /// @param refused the status of HTTP; absent in any other answer
+  record Refusal(@Nullable Integer refused, @Nullable String error, @Nullable ErrorCode code) {}
+
+  private final NodeContext context;
+  private final StoreFeature store;
+  private final Messages messages;
+  private final MemberRoutes members;
+
+  /// Newest first, for pages that are opened later. Guarded by itself.
+  private final Deque<Change> events = new ArrayDeque<>();
+
+  private @Nullable Cached cached;
+
+  public DashboardFeature(
+      NodeContext context, StoreFeature store, Messages messages, MembersFeature members) {
+    this.context = context;
+    this.store = store;
+    this.messages = messages;
+    this.members = members.routes();
+  }
+
+  @Override
+  public void serve(Server server) {
+    server.respond(DashboardApi.PAGE, (_, _) -> Page.page(context.members()));
+    server.respond(DashboardApi.FILE, (asked, _) -> Page.file(asked.name()));
+    server.serve(DashboardApi.SUMMARY, (_, request) -> summary(server, request));
+    server.serve(DashboardApi.EVENTS, _ -> events());
+    server.serve(
+        DashboardApi.DRAIN,
+        asked -> forward(asked.member(), DRAIN, asked.on().toString(), Drained.class));
+    server.serve(
+        DashboardApi.LEAD, asked -> forward(leader(), LEAD, asked.member(), Leading.class));
+    messages.onUnordered(DETAILS, (_, _) -> bytes(details(server.facts())));
+    messages.onUnordered(DRAIN, (on, _) -> outcome(() -> members.drain(text(on).equals("true"))));
+    messages.onUnordered(LEAD, (to, _) -> outcome(() -> lead(text(to))));
+    if (!context.isStopped()) {
+      Subscription _ = context.subscribe(context.memberChanges(), this::remember);
+    }
+  }
+
+  private void remember(MemberChange change) {
+    if (!(change instanceof MemberChange.Resync)) {
+      synchronized (events) {
+        if (events.size() == EVENTS_MAX) {
+          events.removeLast();
+        }
+        events.addFirst(Change.of(change));
+      }
+    }
+  }
+
+  private List<Change> events() {
+    synchronized (events) {
+      return List.copyOf(events);
+    }
+  }
+
+  private Summary summary(Server server, Request request) throws RequestRefused {
+    Server.Principal principal = server.principal(request);
+    return new Summary(
+        context.name(),
+        server.facts().cluster(),
+        store.coordinator(),
+        principal.name(),
+        principal.role(),
+        agents());
+  }
+
+  private synchronized List<AgentInfo> agents() {
+    Cached last = cached;
+    if (last != null && context.scheduler().nanoTime() - last.nanos() < CACHE_NANOS) {
+      return last.agents();
+    }
+    String leader = leaderOrEmpty();
+    Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    context.members().stream()
+        .filter(Member::alive)
+        // Only the leader knows how far the replicas are.
+        .sorted(Comparator.comparing(member -> !member.id().toString().equals(leader)))
+        .limit(ASKED_MAX)
+        .forEach(member -> answers.put(member.name(), askForDetails(member)));
+    List<AgentInfo> agents = new ArrayList<>();
+    answers.forEach((name, answer) -> agents.add(agent(name, answer)));
+    cached = new Cached(context.scheduler().nanoTime(), agents);
+    return agents;
+  }
+
+  private CompletableFuture<byte[]> askForDetails(Member member) {
+    return messages.request(
+        member.id().toString(), DETAILS, new byte[0], byte[].class, DETAILS_TIMEOUT);
+  }
+
+  private static AgentInfo agent(String name, CompletableFuture<byte[]> answer) {
+    try {
+      return new AgentInfo(name, read(answer.join(), Details.class), null);
+    } catch (CompletionException e) {
+      return new AgentInfo(name, null, String.valueOf(Failures.causeOf(e).getMessage()));
+    } catch (IOException _) {
+      return new AgentInfo(name, null, "its answer cannot be read");
+    }
+  }
+
+  private Details details(AgentFacts facts) throws IOException, InterruptedException {
+    GroupStatus group = null;
+    String trouble = null;
+    try {
+      group = store.group().isEmpty() ? null : store.groupRoutes().status();
+    } catch (RequestRefused e) {
+      trouble = e.getMessage();
+    }
+    FileStore disk = Files.getFileStore(context.dataDirectory());
+    return new Details(
+        facts.admin(),
+        facts.startedAt(),
+        disk.getUsableSpace(),
+        disk.getTotalSpace(),
+        group,
+        trouble);
+  }
+
+  private String leader() throws RequestRefused {
+    NodeId leader = await(store.groupRoutes().group().status()).raft().leader();
+    if (leader == null) {
+      throw new RequestRefused(
+          409, ErrorCode.UNAVAILABLE, "the store has no leader now: try again when it has one");
+    }
+    return leader.toString();
+  }
+
+  private String leaderOrEmpty() {
+    try {
+      return leader();
+    } catch (RequestRefused _) {
+      return "";
+    }
+  }
+
+  private Leading lead(String to) throws RequestRefused {
+    Member member =
+        context.members().stream()
+            .filter(each -> each.name().equals(to))
+            .findFirst()
+            .orElseThrow(() -> members.unknown(to));
+    await(store.groupRoutes().group().transferLeadership(member.id()));
+    return new Leading(to);
+  }
+
+  private <A> A forward(String member, String name, String text, Class<A> type)
+      throws RequestRefused {
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    byte[] answer = await(messages.request(member, name, body, byte[].class, CHANGE_TIMEOUT));
+    try {
+      Refusal refusal = read(answer, Refusal.class);
+      Integer status = refusal.refused();
+      if (status == null) {
+        return read(answer, type);
+      }
+      ErrorCode code = Objects.requireNonNullElse(refusal.code(), RequestRefused.codeOf(status));
+      throw new RequestRefused(status, code, String.valueOf(refusal.error()));
+    } catch (IOException _) {
+      throw new RequestRefused(500, member + " gave an answer that cannot be read");
+    }
+  }
+
+  /// Makes a change for [#forward].
+  private static byte[] outcome(Callable<Record> change) throws Exception {
+    try {
+      return bytes(change.call());
+    } catch (RequestRefused e) {
+      return bytes(new Refusal(e.status(), e.getMessage(), e.code()));
+    }
+  }
+
+  private static byte[] bytes(Record record) throws IOException {
+    return JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asBytes(Json.object(record));
+  }
+
+  private static <A> A read(byte[] bytes, Class<A> type) throws IOException {
+    return Json.read(type, JsonObject.parse(text(bytes)));
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.dcore.node.dashboard;
+
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.cluster.Member;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The files of the page.
+final class Page {
+  private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]+");
+
+  private static final String STYLES = "page.css";
+  private static final Set<String> SCRIPTS =
+      Set.of("actions.js", "dom.js", "link.js", "map.js", "model.js", "page.js", "views.js");
+
+  /// The agents to which the page fails over: the browser refuses all other addresses.
+  private static final String PLACE_OF_OTHERS = "{others}";
+
+  private static final int OTHERS_MAX = 32;
+
+  private Page() {}
+
+  static Answer page(List<Member> members) throws IOException {
+    String others =
+        members.stream()
+            .map(member -> member.address().host())
+            .filter(host -> HOST.matcher(host).matches()) // Else it could be markup.
+            .distinct()
+            .limit(OTHERS_MAX)
+            .map(host -> " http://" + host + ":* https://" + host + ":*")
+            .collect(Collectors.joining());
+    String page = new String(read("page.html"), StandardCharsets.UTF_8);
+    return Answer.of(
+        200,
+        "text/html; charset=utf-8",
+        page.replace(PLACE_OF_OTHERS, others).getBytes(StandardCharsets.UTF_8));
+  }
+
+  static Answer file(String name) throws RequestRefused, IOException {
+    if (!name.equals(STYLES) && !SCRIPTS.contains(name)) {
+      throw new RequestRefused(404, "the page has no such file");
+    }
+    return Answer.of(200, name.equals(STYLES) ? "text/css" : "text/javascript", read(name));
+  }
+
+  private static byte[] read(String name) throws IOException {
+    try (InputStream in = Page.class.getResourceAsStream(name)) {
+      if (in == null) {
+        throw new IOException("the file " + name + " of the page is missing");
+      }
+      return in.readAllBytes();
+    }
+  }
+}
