@@ -5,10 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
 import dev.dcore.io.identity.Peer;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -18,6 +25,10 @@ import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Trust;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.Failover;
+import dev.dcore.node.remote.Remote;
+import dev.dcore.node.store.StorePort;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -30,6 +41,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -148,6 +161,35 @@ class AccessTest {
     HttpURLConnection connection = (HttpURLConnection) status.toURL().openConnection();
     connection.setRequestProperty("Authorization", authorization);
     return connection;
+  }
+
+  @Test
+  void eachCallOnAClientsConnectionNeedsItsRoleAndAValidToken() throws Exception {
+    List<AdminClient> reader = List.of(granted("caller", "read"));
+    Failover agent = new Failover(reader, () -> reader, Scheduler.SYSTEM);
+    try (Remote remote = new Remote(agent, Scheduler.SYSTEM)) {
+      byte[] key = {'k'};
+      KvStore keys = remote.connect(Remote.TIMEOUT);
+      StorePort store = remote.store(Remote.TIMEOUT);
+      for (Future<?> write :
+          List.of(
+              keys.execute(new KvOp.Put(key, key)),
+              keys.add(key, 1),
+              store.submit(QueueMachine.NAME, key),
+              store.askLeader("machine", key))) {
+        assertEquals(ErrorCode.PERMISSION_DENIED, code(write));
+      }
+      KvQuery get = new KvQuery.Get(key, 0);
+      assertEquals(List.of(), ((KvAnswer.Found) keys.ask(get, ReadLevel.LOCAL).get()).items());
+
+      at(first, null).delete("/v1/access", "name", "caller");
+      Dcore.await("n2 refuses it", SOON, () -> status(reader.getFirst()) == 401);
+      assertEquals(ErrorCode.UNAUTHENTICATED, code(keys.ask(get, ReadLevel.LOCAL)));
+    }
+  }
+
+  private static ErrorCode code(Future<?> call) {
+    return ErrorCode.of(assertThrows(ExecutionException.class, call::get));
   }
 
   @Test

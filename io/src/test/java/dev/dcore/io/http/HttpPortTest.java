@@ -84,6 +84,17 @@ class HttpPortTest {
                   streamEnded.countDown();
                 }
               });
+      case "/echo" -> {
+        BodyParts body = request.bodyParts();
+        yield Answer.events(
+            "text/plain",
+            out -> {
+              for (byte[] part = body.take(); part.length > 0; part = body.take()) {
+                out.write(part);
+                out.flush();
+              }
+            });
+      }
       case "/broken" ->
           Answer.written(
               "text/plain",
@@ -174,6 +185,16 @@ class HttpPortTest {
   }
 
   /// A byte-order mark is a part of what was sent.
+  @Test
+  void aBodyIsReadWhileItsAnswerIsWritten() throws Exception {
+    try (RawClient client =
+        ask("POST /echo" + HEAD + "Transfer-Encoding: chunked\r\n\r\n3\r\n<a>\r\n")) {
+      assertTrue(client.until("<a>").startsWith("HTTP/1.1 200"));
+      var _ = client.send("3\r\n<b>\r\n").until("<b>");
+      assertTrue(client.send("0\r\n\r\n").rest().endsWith("0\r\n\r\n"));
+    }
+  }
+
   @Test
   void bodiesAreAnyBytes() throws Exception {
     String body = "\u00ef\u00bb\u00bfx\0";

@@ -26,6 +26,8 @@ final class CallSocket implements AutoCloseable {
   /// Returns when the agent has accepted the stream, so a failure leaves no call in doubt.
   CallSocket(AdminClient agent) throws IOException {
     this.socket = agent.openChunked(RemoteApi.CALLS.target(None.NONE));
+    // Or a TLS socket's close would wait for a sender that a frozen agent blocks.
+    socket.setSoLinger(true, 0);
     this.chunks = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
   }
 

@@ -1,0 +1,142 @@
+package dev.dcore.node.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.admin.Routes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Which agent gets a call after the first has failed it.
+class FailoverTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final String PATH = "/call";
+
+  private final StoppedClock clock = new StoppedClock();
+  private final List<AdminClient> running = new CopyOnWriteArrayList<>();
+  private ScriptedAgent first;
+  private ScriptedAgent second;
+  private Failover failover;
+
+  @BeforeEach
+  void start() throws IOException {
+    first = new ScriptedAgent();
+    second = new ScriptedAgent();
+    first.routes.put(PATH, _ -> Routes.json(new JsonObject().with("by", "first")));
+    second.routes.put(PATH, _ -> Routes.json(new JsonObject().with("by", "second")));
+    running.addAll(List.of(first.client(), second.client()));
+    failover = new Failover(List.of(), () -> running, clock);
+  }
+
+  @AfterEach
+  void stop() {
+    failover.close();
+    first.close();
+    second.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "503, false, second",
+    "401, false, second",
+    "500, true, second",
+    "500, false, INDETERMINATE",
+    "404, true, NOT_FOUND"
+  })
+  void aCallMovesOnOnlyWhereThatIsSafe(int status, boolean idempotent, String expected) {
+    first.routes.put(
+        PATH,
+        _ -> {
+          throw new RequestRefused(status, "no");
+        });
+
+    assertEquals(expected, outcome(idempotent));
+  }
+
+  @Test
+  void aWriteWithoutAnAnswerIsNotRepeatedAndItsAgentIsLeft() {
+    first.routes.put(
+        PATH,
+        _ -> {
+          throw new IOException("it crashes");
+        });
+
+    assertEquals("INDETERMINATE", outcome(false));
+    assertEquals("second", outcome(false));
+  }
+
+  @Test
+  void aWithdrawnWaitDoesNotMoveTheClient() {
+    CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
+    first.routes.put(
+        "/wait",
+        request -> {
+          awaitEnd(request, withdrawn);
+          return Routes.json(new JsonObject());
+        });
+
+    assertThrows(
+        NoAnswer.class,
+        () -> failover.ask(withdrawn, TIMEOUT, agent -> agent.postUntil(withdrawn, "/wait")));
+    assertEquals("first", outcome(false));
+  }
+
+  private static void awaitEnd(Request request, CompletableFuture<Boolean> withdrawn) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    request.onAbandoned(true, () -> ended.complete(true));
+    withdrawn.complete(true);
+    var _ = ended.join();
+  }
+
+  @Test
+  void aRetryGoesOnUntilTheDirectoryHasAnAgent() throws InterruptedException {
+    running.clear();
+    List<ErrorCode> told = new ArrayList<>();
+
+    String by =
+        failover.retry(
+            TIMEOUT,
+            FailoverTest::call,
+            failure -> {
+              told.add(ErrorCode.of(failure));
+              running.add(second.client());
+            });
+
+    assertEquals("second", by);
+    assertEquals(List.of(ErrorCode.UNAVAILABLE), told);
+  }
+
+  @Test
+  void aClosedClientCallsNobody() {
+    failover.close();
+
+    assertThrows(IllegalStateException.class, () -> outcome(true));
+  }
+
+  /// Who answered, or the failure's code.
+  private String outcome(boolean idempotent) {
+    try {
+      return failover.ask(idempotent, TIMEOUT, FailoverTest::call);
+    } catch (IOException e) {
+      return ErrorCode.of(e).name();
+    }
+  }
+
+  private static String call(AdminClient agent) throws IOException {
+    return agent.post(PATH).text("by");
+  }
+}

@@ -1,0 +1,178 @@
+package dev.dcore.node.remote;
+
+import static dev.dcore.node.remote.CallPipelineTest.code;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAddition;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.admin.AdminClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A client of an agent that answers as those of release 0.2 do, and holds all commands at first.
+@Timeout(60)
+class LegacyCallsTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final long REFUSED_LEASE = 2;
+  private static final long HELD_LEASE = 3;
+  private static final byte[] KEY = {1};
+  private static final KvOp.Put PUT = new KvOp.Put(KEY, new byte[0]);
+  private static final KvAnswer STORED = new KvAnswer.Stored(1, 1);
+  private static final String COORDINATOR =
+      """
+      {"name": "n1", "coordinator": "raft", "shared": true, "reads": "LINEARIZABLE",
+       "transactionSteps": 1, "readsInWrites": true, "watches": "EVERY_CHANGE", "leases": "LEASES",
+       "durability": "MAJORITY"}
+      """;
+
+  private final Semaphore came = new Semaphore(0);
+  private final CountDownLatch released = new CountDownLatch(1);
+  private volatile Guarantees.Leases leases = Guarantees.Leases.SHARED;
+  private ScriptedAgent agent;
+  private Remote remote;
+  private KvStore keys;
+
+  @BeforeEach
+  void start() throws IOException {
+    agent = new ScriptedAgent();
+    agent.routes.clear();
+    agent.routes.put("/v1/coordinator", _ -> json(COORDINATOR.replace("LEASES", leases.name())));
+    agent.routes.put("/v1/coordinator/execute", this::execute);
+    agent.routes.put("/v1/coordinator/ask", _ -> stored());
+    agent.routes.put("/v1/coordinator/keep-alive", this::keepAlive);
+    remote = connect(agent.client());
+    keys = new RemoteKvStore(remote, PATIENCE, PATIENCE);
+  }
+
+  @AfterEach
+  void stop() {
+    released.countDown();
+    remote.close();
+    agent.close();
+  }
+
+  @Test
+  void keysUseTheOldRoutesAndStateMachinesAreUnsupported() throws Exception {
+    released.countDown();
+
+    assertEquals(STORED, keys.execute(PUT).get());
+    assertEquals(STORED, keys.ask(new KvQuery.Get(KEY, 0), ReadLevel.LOCAL).get());
+    assertEquals(OptionalLong.empty(), keys.add(KEY, 1).get());
+    assertEquals(ErrorCode.UNSUPPORTED, code(remote.store(PATIENCE).submit("machine", KEY)));
+  }
+
+  @Test
+  void aStateMachineIsReachedByAnAgentThatIsUpgraded() throws Exception {
+    try (ScriptedAgent upgraded = new ScriptedAgent();
+        Remote both = connect(agent.client(), upgraded.client())) {
+      Future<byte[]> answer = both.store(PATIENCE).submit("machine", KEY);
+      upgraded.echo(upgraded.calls.take());
+
+      assertEquals(1, answer.get().length);
+    }
+  }
+
+  @Test
+  void aCommandWaitsForItsTurnAndAKeepAliveDoesNot() throws Exception {
+    List<Future<KvAnswer>> puts = takeAllTurns();
+    puts.add(keys.execute(PUT));
+
+    assertEquals(STORED, keys.keepAlive(1).get());
+    assertEquals(0, came.availablePermits(), "commands beyond the limit");
+    released.countDown();
+    for (Future<KvAnswer> put : puts) {
+      assertEquals(STORED, put.get());
+    }
+  }
+
+  @Test
+  void commandsGoOnWhenTheAgentWasLeft() throws Exception {
+    var _ = takeAllTurns();
+    assertEquals(ErrorCode.UNAVAILABLE, code(keys.keepAlive(REFUSED_LEASE)));
+    var _ = keys.execute(PUT);
+
+    came.acquire();
+  }
+
+  @Test
+  void aSlowAgentIsLeftOnlyWhereAnotherCanKeepTheLease() throws Exception {
+    Duration brief = Duration.ofMillis(20);
+    try (var shared = new RemoteKvStore(remote, PATIENCE, brief);
+        var own = new RemoteKvStore(remote, PATIENCE, brief)) {
+      var _ = shared.describe();
+      leases = Guarantees.Leases.OWN;
+      Future<KvAnswer> kept = own.keepAlive(HELD_LEASE);
+      came.acquire();
+      assertEquals(ErrorCode.INDETERMINATE, code(shared.keepAlive(HELD_LEASE)));
+
+      released.countDown();
+      assertEquals(STORED, kept.get());
+    }
+  }
+
+  private static Remote connect(AdminClient... agents) {
+    StoppedClock clock = new StoppedClock();
+    return new Remote(new Failover(List.of(agents), () -> List.of(agents), clock), clock);
+  }
+
+  private List<Future<KvAnswer>> takeAllTurns() throws InterruptedException {
+    List<Future<KvAnswer>> puts = new ArrayList<>();
+    for (int i = 0; i < LegacyCalls.IN_FLIGHT_MAX; i++) {
+      puts.add(keys.execute(PUT));
+    }
+    came.acquire(LegacyCalls.IN_FLIGHT_MAX);
+    return puts;
+  }
+
+  private Answer execute(Request request) throws RequestRefused, IOException, InterruptedException {
+    if (KvAddition.isIn(request.body(1_000))) {
+      throw new RequestRefused(400, "the request cannot be read");
+    }
+    came.release();
+    released.await();
+    return stored();
+  }
+
+  private Answer keepAlive(Request request) throws RequestRefused, InterruptedException {
+    long lease = Long.parseLong(request.text("lease"));
+    if (lease == REFUSED_LEASE) {
+      throw new RequestRefused(503, "the node is stopping");
+    }
+    if (lease == HELD_LEASE) {
+      came.release();
+      released.await();
+    }
+    return stored();
+  }
+
+  private static Answer stored() {
+    String answer = Base64.getEncoder().encodeToString(KvMessages.ANSWERS.encode(STORED));
+    return json("{\"answer\": \"" + answer + "\"}");
+  }
+
+  private static Answer json(String text) {
+    return Answer.of(200, "application/json", text.getBytes(StandardCharsets.UTF_8));
+  }
+}

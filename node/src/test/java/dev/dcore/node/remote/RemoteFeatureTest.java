@@ -1,0 +1,163 @@
+package dev.dcore.node.remote;
+
+import static dev.dcore.node.remote.CallPipelineTest.code;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Awaited;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AdminServer;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.StorePort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The ports of a client at real agents.
+class RemoteFeatureTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @TempDir private static Path directory;
+  private static String voterId;
+  private static Agent voter;
+  private static Remote remote;
+
+  @BeforeAll
+  static void start() throws Exception {
+    voterId = Node.identity(directory.resolve("n1")).toString();
+    voter = start("n1", Node.builder().voters(voterId));
+    remote = connect(voter);
+  }
+
+  @AfterAll
+  static void stop() {
+    remote.close();
+    voter.close();
+  }
+
+  @Test
+  void anAgentThatLeavesLosesRepeatsAndReordersNoWrite() throws Exception {
+    byte[] key = {'o'};
+    String seed = voter.node().address().toString();
+    Agent leaver = start("n2", Node.builder().seeds(seed).clientOf(voterId));
+    try (leaver;
+        Remote both = connect(leaver, voter)) {
+      KvStore keys = both.connect(PATIENCE);
+      Thread closing = Thread.ofVirtual().unstarted(leaver::close);
+      Deque<Future<KvAnswer>> inFlight = new ArrayDeque<>();
+      long version = 0;
+      for (int afterwards = 0; afterwards < 2 * CallPipeline.IN_FLIGHT_MAX; ) {
+        afterwards += closing.getState() == Thread.State.TERMINATED ? 1 : 0;
+        inFlight.add(keys.execute(new KvOp.Put(key, key)));
+        if (inFlight.size() > CallPipeline.IN_FLIGHT_MAX) {
+          assertEquals(++version, ((KvAnswer.Stored) inFlight.remove().get()).version());
+          if (version == 1) {
+            closing.start();
+          }
+        }
+      }
+    }
+  }
+
+  /// Together they are more than the agent has room for.
+  @Test
+  void largeCallsAndAnswersTakeTurns() throws Exception {
+    KvStore keys = remote.connect(PATIENCE);
+    byte[] key = {'l'};
+    byte[] value = new byte[AdminServer.VALUE_BYTES_MAX];
+    value[value.length - 1] = 1;
+    var _ = keys.execute(new KvOp.Put(key, value)).get();
+    List<Future<byte[]>> reads = new ArrayList<>();
+    for (int i = 0; i < 80; i++) {
+      reads.add(
+          keys.ask(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE)
+              .thenApply(found -> ((KvAnswer.Found) found).items().getFirst().value()));
+    }
+
+    for (Future<byte[]> read : reads) {
+      assertArrayEquals(value, read.get());
+    }
+    byte[] tooLarge = new byte[CallFrames.BODY_BYTES_MAX + 1];
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, code(remote.store(PATIENCE).submit("m", tooLarge)));
+  }
+
+  @Test
+  void rawBytesReachOnlyNamedStateMachines() throws Exception {
+    StorePort store = remote.store(PATIENCE);
+    byte[] key = {'r'};
+    byte[] put = KvMessages.MUTATIONS.encode(new KvOp.Put(key, key));
+    byte[] named = NamedMachines.request(QueueMachine.NAME, key);
+
+    for (Future<byte[]> refused :
+        List.of(
+            store.submit(StorePort.KEYS, put),
+            store.submit(StorePort.KEYS, named),
+            store.askLeader(StorePort.KEYS, key),
+            store.submit(".other", key),
+            store.submit("x".repeat(65), put))) {
+      assertEquals(ErrorCode.INVALID_ARGUMENT, code(refused));
+    }
+    assertEquals(ErrorCode.UNSUPPORTED, code(store.submit(QueueMachine.NAME, new byte[] {-1})));
+    KvAnswer found = remote.connect(PATIENCE).ask(new KvQuery.Get(key, 0), ReadLevel.LOCAL).get();
+    assertEquals(List.of(), assertInstanceOf(KvAnswer.Found.class, found).items());
+  }
+
+  @Test
+  void aWriteIsAudited() throws Exception {
+    Path log = directory.resolve("n1").resolve("audit.log");
+    try (Remote own = connect(voter)) {
+      KvStore keys = own.connect(PATIENCE);
+      byte[] key = {'a'};
+      var _ = keys.ask(new KvQuery.Get(key, 0), ReadLevel.LOCAL).get();
+      var _ = client(voter).post("/v1/tags", "set", "audit=begins");
+      var _ = keys.execute(new KvOp.Put(key, key)).get();
+    }
+
+    var _ =
+        Awaited.value(
+            () -> Files.exists(log) ? Files.readString(log) : "",
+            lines -> lines.matches("(?s).*/v1/tags.*/v1/calls.*"));
+  }
+
+  private static Agent start(String name, NodeBuilder builder) throws Exception {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return Agent.start(builder.name(name).bind("127.0.0.1:0"), directory.resolve(name), any);
+  }
+
+  private static AdminClient client(Agent agent) throws IOException {
+    return AdminClient.of(agent.facts(), agent.node().dataDirectory());
+  }
+
+  private static Remote connect(Agent... agents) throws IOException {
+    List<AdminClient> all = new ArrayList<>();
+    for (Agent each : agents) {
+      all.add(client(each));
+    }
+    return new Remote(new Failover(all, () -> all, Scheduler.SYSTEM), Scheduler.SYSTEM);
+  }
+}
