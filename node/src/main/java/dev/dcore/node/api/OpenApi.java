@@ -97,7 +97,8 @@ public final class OpenApi {
         id.append(Character.toUpperCase(word.charAt(0))).append(word, 1, word.length());
       }
     }
-    return id.toString();
+    // A page may have the name of the operation that it shows.
+    return id.append(endpoint.mediaType.startsWith("text/html") ? "Page" : "").toString();
   }
 
   private JsonObject success(Endpoint<?, ?> endpoint) {
@@ -119,13 +120,15 @@ public final class OpenApi {
   }
 
   private JsonObject body(Part part) {
+    // Most generators use the first type, and several cannot send a binary body.
     JsonObject content =
-        part.type == byte[].class
-            ? content("application/octet-stream", binary())
-            : content(part.type.isRecord() ? "application/json" : "text/plain", schema(part.type));
-    return one("description", part.sentence.isEmpty() ? "The " + part.name + "." : part.sentence)
-        .with("x-bytes-max", part.bodyBytesMax)
-        .with("content", content);
+        part.type.isRecord()
+            ? content("application/json", schema(part.type))
+            : content("text/plain", typed("string"));
+    if (part.type == byte[].class) {
+      content.putAll(content("application/octet-stream", binary()));
+    }
+    return described(one("x-bytes-max", part.bodyBytesMax), part.sentence).with("content", content);
   }
 
   private JsonObject parameter(Part part, boolean inPath) {

@@ -26,9 +26,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -217,33 +214,10 @@ class AdminServerTest {
   }
 
   @Test
-  void thePageOfTheApiHasAllRoutes() throws Exception {
-    Map<String, String> onPage = new TreeMap<>();
-    for (String line : Files.readAllLines(Path.of("../docs/admin-api.md"))) {
-      Matcher route =
-          Pattern.compile("`((?:GET|PUT|POST|DELETE) /[a-z0-9/-]+)(?:NAME)?`").matcher(line);
-      while (route.find()) {
-        onPage.merge(route.group(1), line, String::concat);
-      }
-    }
-    String any = "any";
-    Map<String, List<String>> registered =
-        AdminServer.routes(agent.node(), any, agent.facts(), List.of()).parameters();
-    assertEquals(registered.keySet(), onPage.keySet());
-    registered.forEach(
-        (route, parameters) ->
-            parameters.forEach(
-                each ->
-                    assertTrue(
-                        onPage.get(route).matches(".*[`,] ?" + each + "[`=].*"),
-                        () -> route + " takes " + each)));
-  }
-
-  @Test
   void anUnknownPathIsOneSentence() throws Exception {
     Answer answer = ask("GET", "/v2/members");
     assertEquals(404, answer.status());
-    assertEquals(List.of("error"), List.copyOf(JSON.std.mapFrom(answer.body()).keySet()));
+    assertEquals(List.of("error", "code"), List.copyOf(JSON.std.mapFrom(answer.body()).keySet()));
   }
 
   @Test

@@ -1,0 +1,163 @@
+package dev.dcore.node.admin;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.node.Node;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.OpenApi;
+import dev.dcore.node.api.Param;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The server, the client, the OpenAPI document and the manual agree with the declarations.
+final class DeclaredRoutesTest {
+  private static final Path PAGE = Path.of("../docs/admin-api.md");
+
+  /// The rest of the page is generated.
+  private static final String GENERATED = "-Dtest=DeclaredRoutesTest -Ddcore.golden=rewrite`.\n";
+
+  record Echo(
+      String name,
+      byte[] key,
+      @Param(min = 1, max = 9, orElse = "3") int count,
+      @Nullable Duration pause,
+      @Nullable Role role,
+      boolean loud,
+      List<String> tag,
+      @Param(body = 4) String text) {
+    Echo {
+      if (name.isEmpty()) {
+        throw new IllegalArgumentException("the name is empty");
+      }
+    }
+  }
+
+  private static final Endpoint<Echo, Echo> ECHO =
+      Endpoint.post("/echo/{name}", "Returns the request.").takes(Echo.class).returns(Echo.class);
+
+  @TempDir private static Path directory;
+  private static Agent agent;
+  private static AdminClient client;
+  private static Set<String> shipped;
+  private static JsonObject document;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Routes.Subject echo =
+        (_, routes) -> {
+          shipped = new TreeSet<>(routes.parameters().keySet());
+          routes.server("test").serve(ECHO, asked -> asked);
+        };
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    agent = Agent.start(Node.builder().name("n1"), directory, anyPort, echo);
+    client = AdminClient.of(agent.facts(), directory);
+    document = client.get(OpenApi.DOCUMENT.path());
+    JsonObject paths = document.object("paths");
+    paths.remove(ECHO.path());
+    document.put("paths", paths);
+  }
+
+  @AfterAll
+  static void stop() {
+    agent.close();
+  }
+
+  @Test
+  void everyShippedRouteIsDeclaredUnderANameOfItsOwn() throws IOException {
+    Set<String> declared = new TreeSet<>();
+    List<String> names = new ArrayList<>();
+    JsonObject paths = document.object("paths");
+    for (String path : paths.keySet()) {
+      for (String method : paths.object(path).keySet()) {
+        declared.add(method.toUpperCase(Locale.ROOT) + " " + path.replaceFirst("\\{.*", ""));
+        names.add(paths.object(path).object(method).exact("operationId"));
+      }
+    }
+    Set<String> undeclared = new TreeSet<>(shipped);
+    undeclared.removeAll(declared);
+
+    assertEquals(Set.of(), undeclared, "declare each as an Endpoint, and serve it with a Server");
+    assertEquals(shipped.size(), Set.copyOf(names).size());
+  }
+
+  @Test
+  void theManualHasTheReference() throws IOException {
+    String written = Files.readString(PAGE);
+    String page =
+        written.substring(0, written.indexOf(GENERATED)) + GENERATED + ReferencePage.of(document);
+    if ("rewrite".equals(System.getProperty("dcore.golden"))) {
+      Files.writeString(PAGE, page);
+    }
+    assertEquals(Files.readString(PAGE), page, "to rewrite: `./dcore test -pl node " + GENERATED);
+  }
+
+  @Test
+  void aRequestArrivesAsItWasSent() throws IOException {
+    byte[] key = {0, -1, '+'};
+    List<String> tags = List.of("a=b", "ü &");
+    Echo sent = new Echo("a b+c", key, 9, Duration.ofSeconds(1), Role.READ, true, tags, "é");
+
+    Echo got = Caller.of(client).call(ECHO, sent);
+
+    assertArrayEquals(key, got.key());
+    assertEquals(
+        sent,
+        new Echo(
+            got.name(),
+            key,
+            got.count(),
+            got.pause(),
+            got.role(),
+            got.loud(),
+            got.tag(),
+            got.text()));
+  }
+
+  /// An older agent would refuse a parameter that it does not know.
+  @Test
+  void defaultsAreNotSent() throws IOException {
+    Echo plain = new Echo("a", new byte[0], 3, null, null, false, List.of(), "");
+
+    assertEquals("/echo/a?key=", ECHO.target(plain));
+    assertEquals(3, Caller.of(client).call(ECHO, plain).count());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a|the parameter key is missing",
+        "?key=k|the name is empty",
+        "a?key=k&count=10|count must be a number from 1 to 9",
+        "a?key=k&pause=-1|pause must be a number of milliseconds, 0 or more",
+        "a?key=k&pause=9223372036855|pause must be a number of milliseconds, 0 or more",
+        "a?key=k&role=boss|role must be read, operate or administer",
+        "a?key=k&loud=yes|loud must be true or false",
+        "a?text=t|unknown parameter \"text\": /echo/a takes key, count, pause, role, loud, tag"
+      })
+  void aWrongRequestIsRefusedInOneSentence(String target, String sentence) {
+    var refused = assertThrows(AdminClient.Refused.class, () -> client.post("/echo/" + target));
+
+    assertEquals("400 " + sentence, refused.status() + " " + refused.getMessage());
+  }
+}
