@@ -201,7 +201,7 @@ class StoreCommandsTest {
     CommandLineTest.run("restore", file, home.toString(), "--state", "RocksDB").says(0, "");
 
     try (Node node = Node.builder().name("on-disk").dataDirectory(home).voters().start()) {
-      assertEquals("rocksdb", node.state());
+      assertEquals("rocksdb", node.storageEngine());
       assertEquals(Optional.of("v"), node.keyValues().get("a/1"));
     }
   }

@@ -23,7 +23,6 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
-import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.store.GroupStore;
 import dev.dcore.node.store.KeyTimes;
 import dev.dcore.node.store.Replica;
@@ -90,12 +89,16 @@ public final class Group {
     return replica.ask(query.clone(), level, timeout);
   }
 
-  /// Another name of [#query(byte[], ReadLevel)].
+  /// @deprecated Use [#query(byte[], ReadLevel)].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level) {
     return query(query, level);
   }
 
-  /// Another name of [#query(byte[], ReadLevel, Duration)].
+  /// @deprecated Use [#query(byte[], ReadLevel, Duration)].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level, Duration timeout) {
     return query(query, level, timeout);
   }
@@ -170,8 +173,8 @@ public final class Group {
     return new Quorum(raft.configuration(), voters);
   }
 
-  /// Makes this the condition that writes must meet beside the majority. Fails when the voters that
-  /// are alive do not meet it.
+  /// Makes this the condition that writes must meet in addition to the majority. Fails when the
+  /// voters that are alive do not meet it.
   public CompletableFuture<Void> setPolicy(QuorumPolicy policy) {
     return setPolicy(policy, false);
   }
@@ -216,10 +219,10 @@ public final class Group {
     }
   }
 
-  /// All that this node's replica holds, for when a majority is gone for good: also the last writes
-  /// that it has heard of, which may not have been acknowledged. Writes that others acknowledged
-  /// without this replica are missing. A backup of it ([BackupFile#write]) says so. A replica that
-  /// has stopped has an answer too, when its state is whole. The caller closes it.
+  /// All that this node's replica holds, for when a majority is permanently lost: also the last
+  /// writes that it has heard of, which may not have been acknowledged. Writes that others
+  /// acknowledged without this replica are missing. A backup of it ([BackupFile#write]) says so. A
+  /// replica that has stopped has an answer too, when its state is intact. The caller closes it.
   public CompletableFuture<StateView> stateAlone() {
     CompletableFuture<StateView> state = new CompletableFuture<>();
     var _ =
@@ -241,16 +244,16 @@ public final class Group {
   ///
   /// @param file replaced if it exists
   /// @return what is odd about the replica, such as a damaged log, each one sentence
-  /// @throws IOException in one sentence: a node runs there, or there is no replica with a whole
+  /// @throws IOException in one sentence: a node runs there, or there is no replica with an intact
   ///   state
   public static List<String> backupOffline(Path dataDirectory, Path file)
       throws IOException, InterruptedException {
     return backupOffline(dataDirectory, file, Map.of());
   }
 
-  /// As [#backupOffline(Path, Path)], of a node with state machines beside keys and values. Without
-  /// them the backup ends before the first of their commands that is in no checkpoint, and a note
-  /// says so.
+  /// As [#backupOffline(Path, Path)], of a node with state machines in addition to keys and values.
+  /// Without them the backup ends before the first of their commands that is in no checkpoint, and
+  /// a note says so.
   ///
   /// @param machines by their names, as for [NodeBuilder#stateMachine(String, StateMachine)]
   public static List<String> backupOffline(
@@ -262,13 +265,17 @@ public final class Group {
     return ClosedReplica.backup(dataDirectory, file, all);
   }
 
-  /// Another name of [#backupOffline(Path, Path)].
+  /// @deprecated Use [#backupOffline(Path, Path)].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public static List<String> backupAlone(Path dataDirectory, Path file)
       throws IOException, InterruptedException {
     return backupOffline(dataDirectory, file);
   }
 
-  /// Another name of [#backupOffline(Path, Path, Map)].
+  /// @deprecated Use [#backupOffline(Path, Path, Map)].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public static List<String> backupAlone(
       Path dataDirectory, Path file, Map<String, ? extends StateMachine> machines)
       throws IOException, InterruptedException {
@@ -310,21 +317,5 @@ public final class Group {
 
   private CompletableFuture<Void> change(GroupRequest request) {
     return replica.request(request, GroupAnswer.Done.class).thenApply(_ -> null);
-  }
-
-  OrderlyStop orderlyStop() {
-    return replica.context().orderlyStop();
-  }
-
-  <T extends GroupAnswer> CompletableFuture<T> request(GroupRequest request, Class<T> type) {
-    return replica.request(request, type);
-  }
-
-  StateView snapshot() throws IOException, InterruptedException {
-    return replica.snapshot();
-  }
-
-  void endWatch(long watch) {
-    var _ = change(new GroupRequest.EndWatch(watch));
   }
 }

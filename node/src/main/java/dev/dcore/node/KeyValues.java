@@ -86,8 +86,8 @@ public final class KeyValues {
     return mutate(KvOp.Delete.of(key.clone()), KvAnswer.Deleted.class);
   }
 
-  /// Deletes all keys that begin so, in parts: others are served in between, and see some of them
-  /// gone and others not. When it fails, some may be gone.
+  /// Deletes all keys with this prefix, in parts: others are served in between, and see some of
+  /// them gone and others not. When it fails, some may be gone.
   ///
   /// @param keysMax after how many it stops
   /// @return how many there were, and the last revision; fewer than `keysMax` were all
@@ -172,7 +172,7 @@ public final class KeyValues {
         .thenApply(found -> found.items().stream().findFirst());
   }
 
-  /// Keys that begin so, in their order.
+  /// Keys with this prefix, in order.
   ///
   /// @param after only keys after this one, or null for all
   /// @param limit how many at most; a thousand is the most
@@ -183,9 +183,9 @@ public final class KeyValues {
     return query(new KvQuery.Scan(range, limit, false, 0), level);
   }
 
-  /// Keys that begin so, from the last one backwards.
+  /// Keys with this prefix, from the last one backwards.
   ///
-  /// @param before one that begins so, for the keys before it; null for all
+  /// @param before one with the prefix, for the keys before it; null for all
   /// @param limit as for [#list]
   public CompletableFuture<KvAnswer.Found> listBack(
       byte[] prefix, byte @Nullable [] before, int limit, ReadLevel level) {

@@ -19,9 +19,9 @@ public record NamedMachine(Group group, String name) {
     return group.submit(NamedMachines.request(name, command));
   }
 
-  /// As [Group#ask(byte[], ReadLevel)], for this state machine.
+  /// As [Group#query(byte[], ReadLevel)], for this state machine.
   public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level) {
-    return group.ask(NamedMachines.request(name, query), level);
+    return group.query(NamedMachines.request(name, query), level);
   }
 
   /// As [Group#askLeader], for the companion of this state machine.

@@ -315,7 +315,9 @@ public final class Node implements Dcore {
     return store.storageEngine();
   }
 
-  /// Another name of [#storageEngine].
+  /// @deprecated Use [#storageEngine].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public String state() {
     return storageEngine();
   }

@@ -79,7 +79,7 @@ public final class NodeStore {
         .thenApply(found -> found.map(NodeStore::entry));
   }
 
-  /// Keys that begin so, in their order.
+  /// Keys with this prefix, in order.
   ///
   /// @param after only keys after this one, or null for all
   /// @param limit how many at most; a thousand is the most
@@ -139,7 +139,7 @@ public final class NodeStore {
   /// Checks every byte of a backup, which may be one of a [Group]'s keys and values.
   ///
   /// @return how many keys it has
-  /// @throws IOException in one sentence, when it is not whole
+  /// @throws IOException in one sentence, when it is incomplete or damaged
   public static long verify(Path backup) throws IOException {
     return inspect(backup).keys();
   }
@@ -150,7 +150,7 @@ public final class NodeStore {
   }
 
   /// Replaces what a node that does not run keeps in its data directory. Nothing is touched unless
-  /// the backup is whole.
+  /// the backup is intact.
   ///
   /// @param cluster the node's cluster
   /// @return how many keys there are now

@@ -59,8 +59,8 @@ public final class TextKeyValues {
     return await(bytes.delete(Bytes.utf8(key))).keys() > 0;
   }
 
-  /// All keys that begin so, with their values. They are read a thousand at a time, with writes in
-  /// between.
+  /// All keys with this prefix, with their values. They are read a thousand at a time, with writes
+  /// in between.
   public SortedMap<String, String> list(String prefix) throws GroupFailed, InterruptedException {
     SortedMap<String, String> all = new TreeMap<>();
     byte @Nullable [] after = null;

@@ -31,7 +31,8 @@ public record WriteTrace(
   /// @param leads whether the replica led
   /// @param work `log`: until the disk had the entry; `apply`: from when the entry came until its
   ///   effect was there, which for the leader includes the wait for a majority
-  /// @param ended false when it went on when the trace was made, after the write was done
+  /// @param ended false when it was still in progress when the trace was made, after the write was
+  ///   done
   /// @param from the beginning, after that of the write
   public record Part(
       String node, boolean leads, String work, boolean ended, Duration from, Duration took) {}

@@ -47,11 +47,11 @@ public final class WriteTraces {
     return TraceContext.enter(traceparent);
   }
 
-  /// From now on tells of this share of the writes, and of all whose caller's trace is recorded.
+  /// From now on reports this share of the writes, and all whose caller's trace is recorded.
   ///
   /// @param share from 0 to 1
-  /// @param told not on the node's thread; further traces wait until it returns
-  public Subscription subscribe(double share, Consumer<WriteTrace> told) {
-    return tracing.subscribe(share, told);
+  /// @param listener not called on the node's thread; further traces wait until it returns
+  public Subscription subscribe(double share, Consumer<WriteTrace> listener) {
+    return tracing.subscribe(share, listener);
   }
 }

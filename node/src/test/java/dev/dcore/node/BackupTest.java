@@ -91,18 +91,18 @@ class BackupTest {
       var _ = group.keyValues().put(KEY, KEY).get(10, TimeUnit.SECONDS);
       var _ = group.checkpoint().get(10, TimeUnit.SECONDS);
       var _ = group.keyValues().put(new byte[] {1}, KEY).get(10, TimeUnit.SECONDS);
-      assertThrows(IOException.class, () -> Group.backupAlone(home, backup));
+      assertThrows(IOException.class, () -> Group.backupOffline(home, backup));
     }
     List<Object> before = contents(home);
 
-    assertEquals(List.of(), Group.backupAlone(home, backup));
+    assertEquals(List.of(), Group.backupOffline(home, backup));
 
     assertEquals(2, NodeStore.inspect(backup).keys());
     assertEquals(before, contents(home));
     Path own = directory.resolve("own");
     NodeId _ = Node.identity(own);
     String refusal =
-        assertThrows(IOException.class, () -> Group.backupAlone(own, backup)).getMessage();
+        assertThrows(IOException.class, () -> Group.backupOffline(own, backup)).getMessage();
     assertTrue(refusal.contains("holds no replica"), refusal);
   }
 
@@ -119,7 +119,7 @@ class BackupTest {
     String log = Files.readString(segment, StandardCharsets.ISO_8859_1);
     Files.writeString(segment, log.replace("damaged", "DAMAGED"), StandardCharsets.ISO_8859_1);
 
-    List<String> notes = Group.backupAlone(home, backup);
+    List<String> notes = Group.backupOffline(home, backup);
 
     assertTrue(notes.getFirst().contains("from there on may be missing"), notes::toString);
     assertFalse(NodeStore.inspect(backup).confirmed());

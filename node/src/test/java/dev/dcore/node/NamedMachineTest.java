@@ -79,11 +79,11 @@ class NamedMachineTest {
       var _ = group.keyValues().put(new byte[] {2}, ALL).get(20, TimeUnit.SECONDS);
     }
 
-    String note = String.join(" ", Group.backupAlone(home, backup));
+    String note = String.join(" ", Group.backupOffline(home, backup));
     assertTrue(note.contains("no state machine \"words\""), note);
     assertEquals(1, NodeStore.inspect(backup).keys());
 
-    assertEquals(List.of(), Group.backupAlone(home, backup, Map.of("words", new Words())));
+    assertEquals(List.of(), Group.backupOffline(home, backup, Map.of("words", new Words())));
     assertEquals(2, NodeStore.inspect(backup).keys());
   }
 

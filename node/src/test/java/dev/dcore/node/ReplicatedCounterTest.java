@@ -67,7 +67,7 @@ class ReplicatedCounterTest {
       for (CompletableFuture<byte[]> sum : sums) {
         assertTrue(Counter.number(sum.get(2, TimeUnit.MINUTES)) > 0);
       }
-      assertEquals(commands, Counter.number(group.ask(new byte[0], ReadLevel.LOCAL).join()));
+      assertEquals(commands, Counter.number(group.query(new byte[0], ReadLevel.LOCAL).join()));
     }
   }
 
@@ -104,7 +104,7 @@ class ReplicatedCounterTest {
               .getLast()
               .group()
               .orElseThrow()
-              .ask(new byte[0], ReadLevel.LINEARIZABLE)
+              .query(new byte[0], ReadLevel.LINEARIZABLE)
               .get(10, TimeUnit.SECONDS);
       assertEquals(5, Counter.number(sum));
     } finally {

@@ -84,13 +84,14 @@ class UserCodeTest {
         Group group = each.group().orElseThrow();
         await(group.submit(bytes("first")));
         for (ReadLevel level : ReadLevel.values()) {
-          assertFailed("boom in query", group.ask(bytes("query"), level));
-          assertFailed("StackOverflowError", group.ask(bytes("query too deep"), level));
+          assertFailed("boom in query", group.query(bytes("query"), level));
+          assertFailed("StackOverflowError", group.query(bytes("query too deep"), level));
         }
         assertFailed("boom in refusal", group.submit(bytes("refusal")));
         assertFailed("StackOverflowError", group.submit(bytes("refusal too deep")));
 
-        assertArrayEquals(bytes("first"), await(group.ask(bytes("what"), ReadLevel.LINEARIZABLE)));
+        assertArrayEquals(
+            bytes("first"), await(group.query(bytes("what"), ReadLevel.LINEARIZABLE)));
         assertEquals(Phase.UP, each.phase());
       }
     } finally {
@@ -103,7 +104,7 @@ class UserCodeTest {
     try (Node node = start(1).getFirst()) {
       Group group = node.group().orElseThrow();
 
-      assertFailed("it returned null", group.ask(bytes("empty"), ReadLevel.LINEARIZABLE));
+      assertFailed("it returned null", group.query(bytes("empty"), ReadLevel.LINEARIZABLE));
       await(group.submit(bytes("after")));
     }
   }
@@ -175,7 +176,7 @@ class UserCodeTest {
     try (Node node = builder(0, new Moody()).start()) {
       assertArrayEquals(
           bytes("first"),
-          await(node.group().orElseThrow().ask(bytes("what"), ReadLevel.LINEARIZABLE)));
+          await(node.group().orElseThrow().query(bytes("what"), ReadLevel.LINEARIZABLE)));
     }
   }
 

@@ -108,8 +108,8 @@ public final class QuorumCommand extends CommandGroup {
   @Command(
       name = "what-if",
       description = {
-        "Says whether writes go on after a loss.",
-        "It changes nothing. The exit code is 0 when they go on, and 1 when not."
+        "Says whether writes continue after a loss.",
+        "It changes nothing. The exit code is 0 when they continue, and 1 when not."
       })
   static final class WhatIf extends AskingCommand {
     @Option(
@@ -141,7 +141,7 @@ public final class QuorumCommand extends CommandGroup {
   @Command(
       name = "set",
       description = {
-        "Sets what a write needs beside a majority.",
+        "Sets what a write needs in addition to a majority.",
         "zones=2: voters of two zones. roles=db,archive: a voter of each role. weight=5: "
             + "voters whose weights reach 5; one without the tag weighs 1. "
             + "none: the majority is enough."

@@ -21,7 +21,7 @@ public final class StoreLeader {
 
   private StoreLeader() {}
 
-  /// @param others the agents that can be asked beside `asked`
+  /// @param others the other agents that can be asked
   /// @param waits whether to wait through an election, as long as a write would
   /// @return `asked` when there is no leader, or the leader is none of the others
   public static AdminClient find(AdminClient asked, List<AdminClient> others, boolean waits)

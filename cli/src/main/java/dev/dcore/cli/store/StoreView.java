@@ -62,7 +62,7 @@ public record StoreView(
     }
   }
 
-  /// The replica of one agent; null for values that no agent has told.
+  /// The replica of one agent; null for values that no agent has reported.
   ///
   /// @param lag how many entries it lacks that the leader has
   /// @param durable the last entry on its disk

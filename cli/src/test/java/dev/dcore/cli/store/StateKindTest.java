@@ -35,14 +35,14 @@ class StateKindTest {
     assertTrue(files("checkpoint").isEmpty(), "it is in one place");
     assertEquals(List.of(), PrivateFiles.openToOthers(directory));
     try (Node node = started(builder())) {
-      assertEquals("rocksdb", node.state(), "as before");
+      assertEquals("rocksdb", node.storageEngine(), "as before");
     }
     write(builder().state("memory"), "c");
     assertTrue(files("state").isEmpty(), "it is in one place");
     assertFalse(files("checkpoint").isEmpty());
 
     try (Node node = started(builder())) {
-      assertEquals("memory", node.state());
+      assertEquals("memory", node.storageEngine());
       for (String key : new String[] {"a", "b", "c"}) {
         assertTrue(get(node, key), key);
       }
@@ -86,12 +86,12 @@ class StateKindTest {
     Group.restore(backup, List.of(directory), List.of(Node.identity(directory)));
 
     try (Node node = started(builder())) {
-      assertEquals("rocksdb", node.state());
+      assertEquals("rocksdb", node.storageEngine());
       assertTrue(get(node, "a"));
     }
     Group.restore(backup, List.of(directory), List.of(Node.identity(directory)), "memory");
     try (Node node = started(builder())) {
-      assertEquals("memory", node.state());
+      assertEquals("memory", node.storageEngine());
       assertTrue(get(node, "a"));
     }
   }

@@ -34,7 +34,7 @@ final class OwnCopies {
   private static final String SHARED = "it shares its keys with other members";
   private static final int KEYS_MAX = 1_000;
 
-  /// Of a key beside its bytes, in a message.
+  /// The overhead of one key in a message.
   private static final int KEY_BYTES = 100;
 
   /// @param after the last key of the step before, or empty

@@ -93,12 +93,12 @@ final class StoreRoutes {
         backups.release();
       }
     }
-    Answer.Writer whole = readable;
+    Answer.Writer writer = readable;
     return Answer.written(
         "application/octet-stream",
         out -> {
           try {
-            whole.write(out);
+            writer.write(out);
           } finally {
             backups.release();
           }

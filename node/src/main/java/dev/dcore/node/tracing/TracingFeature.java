@@ -37,14 +37,14 @@ public final class TracingFeature implements Feature, Served {
   /// A write that is only slow is left out when so many wait: a stalled store makes all slow.
   private static final int SLOW_WAITING_MAX = 256;
 
-  private record Listener(double share, Consumer<WriteTrace> told) {
+  private record Listener(double share, Consumer<WriteTrace> consumer) {
     boolean wants(@Nullable Caller caller, Scheduler scheduler) {
       return (caller != null && caller.wants()) || scheduler.random().nextDouble() < share;
     }
 
     void tell(WriteTrace trace) {
       try {
-        told.accept(trace);
+        consumer.accept(trace);
       } catch (RuntimeException | Error e) {
         LOG.warn("a listener of write traces failed", e);
       }
@@ -58,7 +58,7 @@ public final class TracingFeature implements Feature, Served {
       @Nullable Caller caller,
       long position,
       boolean slow,
-      List<Listener> told) {}
+      List<Listener> interested) {}
 
   private final NodeContext context;
   private final ReplicaTimes replicas;
@@ -104,8 +104,8 @@ public final class TracingFeature implements Feature, Served {
   }
 
   /// As [dev.dcore.node.WriteTraces#subscribe].
-  public Subscription subscribe(double share, Consumer<WriteTrace> told) {
-    Listener listener = new Listener(share, told);
+  public Subscription subscribe(double share, Consumer<WriteTrace> consumer) {
+    Listener listener = new Listener(share, consumer);
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }
@@ -120,19 +120,19 @@ public final class TracingFeature implements Feature, Served {
     long now = context.loopNanos();
     long took = now - began;
     boolean slow = took > slowNanos || now - keptNanos > BAR_NANOS;
-    List<Listener> told = List.of();
+    List<Listener> interested = List.of();
     for (Listener each : listeners) {
       if (each.wants(caller, context.scheduler())) {
-        told = Stream.concat(told.stream(), Stream.of(each)).toList();
+        interested = Stream.concat(interested.stream(), Stream.of(each)).toList();
       }
     }
-    if (slow || !told.isEmpty()) {
-      add(new Write(began, took, caller, position, slow, told));
+    if (slow || !interested.isEmpty()) {
+      add(new Write(began, took, caller, position, slow, interested));
     }
   }
 
   private synchronized void add(Write write) {
-    boolean wanted = !write.told.isEmpty() || onlySlow++ < SLOW_WAITING_MAX;
+    boolean wanted = !write.interested.isEmpty() || onlySlow++ < SLOW_WAITING_MAX;
     if (wanted && waiting.size() < ReplicaTimes.ASKED_MAX) {
       waiting.add(write);
     }
@@ -162,7 +162,7 @@ public final class TracingFeature implements Feature, Served {
         if (write.slow) {
           keep(trace);
         }
-        write.told.forEach(each -> each.tell(trace));
+        write.interested.forEach(each -> each.tell(trace));
       }
     }
   }
