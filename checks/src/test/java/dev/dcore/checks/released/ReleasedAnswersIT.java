@@ -1,5 +1,10 @@
 package dev.dcore.checks.released;
 
+import dev.dcore.node.Resources;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.kernel.resources.ResourceSpec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.checks.released.Transcript.Api;
@@ -62,6 +67,7 @@ class ReleasedAnswersIT {
       offline(transcript);
       simulator(transcript);
       routes = ownStores(transcript);
+      requestToResource(transcript);
       new ClusterScenario(transcript).play();
       seen = transcript.seen();
     } finally {
@@ -163,6 +169,25 @@ class ReleasedAnswersIT {
       agent.ask(202, "POST /v1/join?member=" + stranger.address());
       events.await(".reason string");
       agent.ask("GET /v1/dashboard/events", ".[].reason string");
+    }
+  }
+
+  /// Only a program answers such a request, so this agent runs in this JVM.
+  private void requestToResource(Transcript dcore) throws Exception {
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Agent agent = Agent.start(Node.builder().name("r1").expect(1), directory.resolve("r1"), anyPort)) {
+      Resources resources = agent.node().awaitUp(Duration.ofMinutes(1)).resources();
+      resources.type("room", new ResourceHandler() {
+        @Override
+        public void start(OwnedResource resource, byte[] state) {}
+
+        @Override
+        public String handle(OwnedResource resource, ResourceRequest request) {
+          return resource.name();
+        }
+      });
+      resources.create("lobby", ResourceSpec.of("room"));
+      dcore.api("r1").ask("POST /v1/resources/request?resource=lobby&name=greet hello");
     }
   }
 

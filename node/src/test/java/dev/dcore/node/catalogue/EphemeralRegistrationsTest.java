@@ -1,0 +1,119 @@
+package dev.dcore.node.catalogue;
+
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.io.coordinators.MemoryStore;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.catalogue.CatalogueDuty;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.kernel.store.KvMutation;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
+
+/// What a client does when the key of its registration is gone.
+class EphemeralRegistrationsTest {
+  private static final Registration WEB = registration("client");
+
+  private final MemoryStore store = new MemoryStore();
+  private final EphemeralRegistrations duty =
+      new EphemeralRegistrations("client", new CatalogueDuty("client", _ -> {}), store, Scheduler.SYSTEM);
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private static Registration registration(String by) {
+    return new Registration("web", new Address("127.0.0.1", 80), List.of(), by, "", 1_000_000_000L);
+  }
+
+  private long grant() throws Exception {
+    var granted = store.execute(new KvMutation.GrantLease(0, TimeUnit.HOURS.toNanos(1)));
+    return StoreCalls.await(granted, KvAnswer.Granted.class).lease();
+  }
+
+  /// Reviews in a session, and executes what the duty writes.
+  ///
+  /// @return the number of its writes
+  private int review(long lease) {
+    AtomicInteger written = new AtomicInteger();
+    duty.review(0, new Duty.Writes() {
+      @Override public long lease() { return lease; }
+      @Override public boolean free(String subject) { return true; }
+      @Override public boolean isOver(String subject) { return true; }
+      @Override public void wakeAt(long nanos) {}
+      @Override public void write(String subject, KvMutation.Txn change) {
+        written.incrementAndGet();
+        store.execute(change).join();
+      }
+    });
+    return written.get();
+  }
+
+  private KvItem stored() throws Exception {
+    return StoreCalls.list(store, CatalogueKeys.ALL.from()).getFirst();
+  }
+
+  private KvItem register(long lease) throws Exception {
+    review(lease);
+    store.execute(duty.register(WEB, Duration.ZERO)).join();
+    duty.onKey(stored());
+    return stored();
+  }
+
+  private void delete(KvItem item, KvMutation how) {
+    store.execute(how).join();
+    duty.onKey(new KvItem(item.key(), new byte[0], 0, item.revision() + 1, 0, 0));
+  }
+
+  @Test
+  void itIsRegisteredAgainInTheNextSession() throws Exception {
+    long first = grant();
+    delete(register(first), new KvMutation.RevokeLease(first));
+    assertEquals(0, review(first) + review(0));
+
+    long second = grant();
+    assertEquals(1, review(second));
+    assertEquals(second, stored().lease());
+    assertEquals(WEB, CatalogueKeys.REGISTRATIONS.decode(stored().value()));
+    duty.onKey(stored());
+    assertEquals(0, review(second));
+  }
+
+  @Test
+  void oneThatAnOperatorRemovedStaysRemoved() throws Exception {
+    delete(register(grant()), CatalogueKeys.remove("web"));
+    assertEquals(0, review(grant()));
+  }
+
+  @Test
+  void oneThatTheClientRemovedBetweenTwoSessionsStaysRemoved() throws Exception {
+    long first = grant();
+    KvItem item = register(first);
+    delete(item, new KvMutation.RevokeLease(first));
+    duty.forget("web", _ -> true, item.revision() + 1);
+    assertEquals(0, review(grant()));
+  }
+
+  @Test
+  void itNeverReplacesTheRegistrationOfAnother() throws Exception {
+    long first = grant();
+    delete(register(first), new KvMutation.RevokeLease(first));
+    store.execute(CatalogueKeys.register(registration("n1"))).join();
+
+    long second = grant();
+    review(second); // Before the client has seen the other's write.
+    assertEquals("n1", CatalogueKeys.REGISTRATIONS.decode(stored().value()).agent());
+    duty.onKey(stored());
+    assertEquals(0, review(second));
+  }
+}
