@@ -18,7 +18,7 @@ import java.util.function.Function;
 /// tokens, roles and bounds before a handler runs, and writes the audit log.
 ///
 /// A handler runs on a virtual thread of its own, and may block. A [RequestRefused] that it throws
-/// is the answer. An `IllegalArgumentException` is a 400, and a failed call of the node is what
+/// is the answer. An `IllegalArgumentException` is a 400, and a failed call of the node, or an `IllegalStateException`, is what
 /// [Routes#await] makes of it.
 public final class Server {
   private static final int CITED_CHARS_MAX = 200;
@@ -134,7 +134,7 @@ public final class Server {
       case RequestRefused refused -> refused;
       case IllegalArgumentException wrong ->
           new RequestRefused(400, String.valueOf(wrong.getMessage()));
-      case RuntimeException bug -> throw bug;
+      case RuntimeException bug when !(bug instanceof IllegalStateException) -> throw bug;
       default -> Routes.await(CompletableFuture.<RequestRefused>failedFuture(failure));
     };
   }
