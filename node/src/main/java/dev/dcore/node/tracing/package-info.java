@@ -1,4 +1,4 @@
-/// Explains where the time of a write went, on all replicas.
+/// Explains where the time of a write went, on all replicas. Start with [TracingFeature].
 ///
 /// Invariant: this package never delays a write: a trace is assembled after its write has ended.
 @NullMarked
