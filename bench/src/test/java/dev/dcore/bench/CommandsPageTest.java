@@ -64,6 +64,6 @@ class CommandsPageTest {
         .append("\n\n```text\n")
         .append(command.getUsageMessage(Ansi.OFF))
         .append("```\n\n");
-    command.getSubcommands().values().forEach(each -> append(each, page));
+    command.getSubcommands().values().stream().distinct().forEach(each -> append(each, page));
   }
 }

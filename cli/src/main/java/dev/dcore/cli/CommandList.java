@@ -76,7 +76,7 @@ final class CommandList implements IHelpSectionRenderer {
   /// Reading a command's annotations costs more than running it, so its name stands here too.
   ///
   /// @param type null for a command of a [CommandProvider]
-  private record Entry(String name, @Nullable Class<?> type) {}
+  private record Entry(String name, @Nullable Class<?> type, String... aliases) {}
 
   private record Subject(String heading, Entry... commands) {}
 
@@ -141,8 +141,8 @@ final class CommandList implements IHelpSectionRenderer {
           new Subject(
               "Keys and access",
               new Entry("certs", CertsCommand.class),
-              new Entry("token", TokenCommand.class),
-              new Entry("keys", KeysCommand.class),
+              new Entry("join-token", TokenCommand.class, "token"),
+              new Entry("keyring", KeysCommand.class, "keys"),
               new Entry("access", AccessCommand.class)),
           new Subject(
               "One agent",
@@ -163,13 +163,16 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("version", VersionCommand.class),
               new Entry("completion", CompletionCommand.class)));
 
-  /// The commands of this module by name, in the order of the help.
+  /// The commands of this module by name and by alias, in the order of the help.
   static Map<String, Class<?>> commands() {
     Map<String, Class<?>> commands = new LinkedHashMap<>();
     for (Subject subject : SUBJECTS) {
       for (Entry entry : subject.commands()) {
         if (entry.type() != null) {
           commands.put(entry.name(), entry.type());
+          for (String alias : entry.aliases()) {
+            commands.put(alias, entry.type());
+          }
         }
       }
     }
@@ -178,7 +181,8 @@ final class CommandList implements IHelpSectionRenderer {
 
   @Override
   public String render(Help help) {
-    Map<String, Help> left = new LinkedHashMap<>(help.subcommands());
+    Map<String, Help> left = new LinkedHashMap<>();
+    help.subcommands().values().forEach(each -> left.put(each.commandSpec().name(), each));
     StringBuilder text = new StringBuilder();
     for (Subject subject : SUBJECTS) {
       Map<String, Help> commands = new LinkedHashMap<>();

@@ -1,5 +1,10 @@
 package dev.dcore.cli;
 
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.time.Duration;
+import dev.dcore.cli.command.SpanConverter;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 
 import dev.dcore.cli.agents.DataDirectory;
@@ -85,8 +90,7 @@ public final class Main extends HelpOption implements Runnable {
 
   /// All commands, also those of other modules.
   public static CommandLine commandLine() {
-    CommandLine commandLine = new CommandLine(new Main());
-    COMMANDS.values().forEach(commandLine::addSubcommand);
+    CommandLine commandLine = withOwn(new LinkedHashSet<>(COMMANDS.values()));
     for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
       commandLine.addSubcommand(provider.command());
     }
@@ -100,7 +104,14 @@ public final class Main extends HelpOption implements Runnable {
     Class<?> only = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
     return only == null
         ? commandLine()
-        : configured(new CommandLine(new Main()).addSubcommand(only));
+        : configured(withOwn(List.of(only)));
+  }
+
+  /// Commands of other modules are added afterwards, and keep their own format of durations.
+  private static CommandLine withOwn(Collection<Class<?>> commands) {
+    CommandLine commandLine = new CommandLine(new Main());
+    commands.forEach(commandLine::addSubcommand);
+    return commandLine.registerConverter(Duration.class, new SpanConverter());
   }
 
   private static CommandLine configured(CommandLine commandLine) {

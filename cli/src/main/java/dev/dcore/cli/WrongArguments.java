@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import picocli.CommandLine.ParseResult;
 import dev.dcore.cli.command.Spelling;
 import dev.dcore.kernel.base.ShownText;
 import java.util.ArrayList;
@@ -82,9 +83,23 @@ final class WrongArguments {
           + Spelling.suggestion(value, values);
     }
     // The library writes the one twice where an option is a pair, and begins a few with the other.
-    return String.valueOf(wrong.getMessage())
+    return asTyped(String.valueOf(wrong.getMessage()), wrong)
         .replace("option option", "option")
         .replaceFirst("^Error: M", "m");
+  }
+
+  /// The library names an option by its longest spelling, whichever was typed.
+  private static String asTyped(String sentence, ParameterException wrong) {
+    ParseResult parsed = wrong.getCommandLine().getParseResult();
+    if (parsed != null && wrong.getArgSpec() instanceof OptionSpec option) {
+      for (String argument : parsed.originalArgs()) {
+        String name = argument.replaceFirst("(?s)=.*", "");
+        if (name.startsWith("--") && List.of(option.names()).contains(name)) {
+          return sentence.replace("'" + option.longestName() + "'", "'" + name + "'");
+        }
+      }
+    }
+    return sentence;
   }
 
   private static String unknown(List<String> words, CommandSpec command) {

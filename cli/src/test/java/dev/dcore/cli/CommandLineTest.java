@@ -91,6 +91,28 @@ public final class CommandLineTest {
     assertEquals("", run("kv", "get", "a", "--data-dir", directory.toString()).out());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "queue take, --visibility-timeout, --time",
+    "queue take, --timeout, --wait",
+    "queue extend, --visibility-timeout, --time",
+    "queue work, --visibility-timeout, --time",
+    "lock, --timeout, --wait",
+    "elect, --timeout, --wait",
+    "sim run, --timeout, --limit",
+    "send, --ttl, --within",
+    "topic retention, --ttl, --time",
+    "topic keep, --ttl, --time",
+    "join-token create, --ttl, --expires",
+    "token create, --ttl, --expires",
+    "access grant, --ttl, --expires"
+  })
+  void anOptionHasTheCommonSpellingAndItsFormerOne(String command, String now, String former) {
+    for (String option : List.of(now, former)) {
+      run((command + " " + option + " soon").split(" ")).is(2, "option '" + option + "'");
+    }
+  }
+
   @Test
   void helpIsACommandToo() {
     assertEquals(run("--help").out(), run("help").out());

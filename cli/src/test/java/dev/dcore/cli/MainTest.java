@@ -11,7 +11,9 @@ class MainTest {
   void onlyTheCommandThatRunsIsReadAndItIsFoundByItsName() {
     Set<String> all = Main.commandLine().getSubcommands().keySet();
     for (String name : all) {
-      assertEquals(Set.of(name), Main.commandLine(name, "--help").getSubcommands().keySet());
+      var read = Main.commandLine(name, "--help").getSubcommands();
+      assertTrue(read.containsKey(name), name);
+      assertEquals(1, Set.copyOf(read.values()).size(), name);
     }
     assertTrue(all.contains("version"), "there is at least one command");
   }

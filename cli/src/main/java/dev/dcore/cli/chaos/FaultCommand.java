@@ -29,7 +29,6 @@ abstract class FaultCommand extends AskingCommand {
     @Option(
         names = "--for",
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         defaultValue = "1m",
         description = "When the fault ends by itself (default: ${DEFAULT-VALUE}).")
     private Duration lasts = Duration.ZERO;

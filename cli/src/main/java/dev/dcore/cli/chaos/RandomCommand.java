@@ -34,7 +34,6 @@ final class RandomCommand extends AskingCommand {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       defaultValue = "1m",
       description = "How long faults go on (default: ${DEFAULT-VALUE}).")
   private Duration lasts = Duration.ZERO;

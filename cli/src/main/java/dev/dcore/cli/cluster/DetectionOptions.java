@@ -22,7 +22,6 @@ final class DetectionOptions {
   @Option(
       names = "--detect-within",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "All members detect 99 of 100 crashes within this time, like 3s, 800ms or 1m.")
   private @Nullable Duration detectWithin;
 

@@ -71,7 +71,6 @@ public final class LogsCommand extends AskingCommand {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "Only lines of the last 10m, 2h or so.")
   private @Nullable Duration since;
 

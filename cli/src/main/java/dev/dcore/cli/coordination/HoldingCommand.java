@@ -51,7 +51,7 @@ abstract class HoldingCommand extends AskingCommand {
   private List<String> command = new ArrayList<>();
 
   @Option(
-      names = "--wait",
+      names = {"--timeout", "--wait"},
       paramLabel = "TIME",
       converter = Patience.class,
       description = "Gives up after this time, like 30s; 0 does not wait (default: never).")

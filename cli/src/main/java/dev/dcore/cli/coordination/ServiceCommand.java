@@ -91,7 +91,6 @@ public final class ServiceCommand extends CommandGroup {
     @Option(
         names = "--interval",
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         defaultValue = "5s",
         description = "Time between two checks (default: ${DEFAULT-VALUE}).")
     private Duration interval = Duration.ZERO;
@@ -184,9 +183,9 @@ public final class ServiceCommand extends CommandGroup {
     }
   }
 
-  /// `dcore service remove`.
+  /// `dcore service delete`.
   @Command(
-      name = "remove",
+      name = "delete", aliases = "remove",
       description = {
         "Removes all instances of a service, or one.",
         "They stay removed until they are registered again. Exits 1 if there is none."

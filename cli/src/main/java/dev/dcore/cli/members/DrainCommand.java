@@ -45,7 +45,6 @@ public final class DrainCommand extends AskingCommand {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       defaultValue = "5m",
       description = "How long to wait (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;

@@ -38,7 +38,7 @@ public final class ExplainCommand extends AskingCommand {
   @Option(
       names = "--message",
       paramLabel = "NUMBER",
-      description = "A message instead: its number, as `dcore send --within` prints it.")
+      description = "A message instead: its number, as `dcore send --ttl` prints it.")
   private @Nullable Long message;
 
   @Override

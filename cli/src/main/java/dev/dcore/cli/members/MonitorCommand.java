@@ -22,7 +22,6 @@ public final class MonitorCommand extends AskingCommand {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "Ends after this time, like 30s or 5m.")
   private @Nullable Duration time;
 

@@ -30,7 +30,7 @@ public final class PublishCommand extends AskingCommand {
   private String message = "";
 
   @Option(
-      names = "--keep",
+      names = {"--durable", "--keep"},
       description = {
         "Keeps the message in the store, for `dcore subscribe TOPIC --as NAME`.",
         "Returns when it is on the disks of a majority of the voters."
@@ -73,7 +73,7 @@ public final class PublishCommand extends AskingCommand {
       description = {
         "Sends a message to one member.",
         "`dcore subscribe inbox --agent MEMBER` prints it there.",
-        "With --within, it waits on the agent's disk until something reads it."
+        "With --ttl, it waits on the agent's disk until something reads it."
       })
   public static final class Send extends AskingCommand {
     @Parameters(index = "0", paramLabel = "MEMBER", description = "Name or id of the member.")
@@ -86,9 +86,8 @@ public final class PublishCommand extends AskingCommand {
     private String message = "";
 
     @Option(
-        names = "--within",
+        names = {"--ttl", "--within"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = {
           "How long the message waits for its receiver, like 10m or 1d.",
           "After that it is listed by `dcore dead-letters list`."

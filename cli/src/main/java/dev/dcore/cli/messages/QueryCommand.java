@@ -46,7 +46,6 @@ public final class QueryCommand extends AskingCommand {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       defaultValue = "5s",
       description = "How long to wait for answers (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;

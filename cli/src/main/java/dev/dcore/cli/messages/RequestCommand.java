@@ -40,7 +40,6 @@ public final class RequestCommand extends AskingCommand {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       defaultValue = "5s",
       description = "How long to wait for the answer (default: ${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the messages of a topic as they arrive at one agent.",
       "Runs until Ctrl-C, or until that agent stops.",
-      "With --as or --from it prints messages that were published with --keep, also earlier ones, "
+      "With --as or --from it prints messages that were published with --durable, also earlier ones, "
           + "and goes on when an agent stops."
     })
 public final class SubscribeCommand extends AskingCommand {
@@ -48,7 +48,6 @@ public final class SubscribeCommand extends AskingCommand {
   @Option(
       names = "--idle",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "With --as or --from: ends when there was no message for so long.")
   private @Nullable Duration idle;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     name = "topic",
     description = {
       "Lists and deletes topics that keep their messages.",
-      "`dcore publish TOPIC MESSAGE --keep` adds a message, and `dcore subscribe TOPIC --as NAME` "
+      "`dcore publish TOPIC MESSAGE --durable` adds a message, and `dcore subscribe TOPIC --as NAME` "
           + "reads them.",
       "Topics are in the store, as keys are."
     },
@@ -90,9 +90,9 @@ public final class TopicCommand extends CommandGroup {
     }
   }
 
-  /// `dcore topic keep`.
+  /// `dcore topic retention`.
   @Command(
-      name = "keep",
+      name = "retention", aliases = "keep",
       description = {
         "Says how long a topic keeps its messages.",
         "It removes the oldest ones, also those that a subscriber has not read."
@@ -102,9 +102,8 @@ public final class TopicCommand extends CommandGroup {
     private String topic = "";
 
     @Option(
-        names = "--time",
+        names = {"--ttl", "--time"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = "How long, up to a year (a new topic: 7d).")
     private @Nullable Duration time;
 
@@ -118,7 +117,7 @@ public final class TopicCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       if (time == null && size == null) {
-        throw CommandFailed.usage("give --time, --size or both");
+        throw CommandFailed.usage("give --ttl, --size or both");
       }
       var retention =
           new TopicApi.Retention(

@@ -82,7 +82,6 @@ public final class QueueCommand extends CommandGroup {
     @Option(
         names = "--delay",
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = "Time before a worker may take the job.")
     private Duration delay = Duration.ZERO;
 
@@ -153,18 +152,16 @@ public final class QueueCommand extends CommandGroup {
     private int max;
 
     @Option(
-        names = "--time",
+        names = {"--visibility-timeout", "--time"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         defaultValue = "30s",
         description =
             "When other workers may take it if it is not done (default: ${DEFAULT-VALUE}).")
     private Duration time = Duration.ZERO;
 
     @Option(
-        names = "--wait",
+        names = {"--timeout", "--wait"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = "How long to wait for a job (default: not at all).")
     private Duration wait = Duration.ZERO;
 
@@ -245,7 +242,6 @@ public final class QueueCommand extends CommandGroup {
     @Option(
         names = "--delay",
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = "Time before a worker may take it.")
     private Duration delay = Duration.ZERO;
 
@@ -261,9 +257,8 @@ public final class QueueCommand extends CommandGroup {
   @Command(name = "extend", description = "Keeps a job for longer.")
   static final class Extend extends OfReceipt {
     @Option(
-        names = "--time",
+        names = {"--visibility-timeout", "--time"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         defaultValue = "30s",
         description = "From now on, when other workers may take it (default: ${DEFAULT-VALUE}).")
     private Duration time = Duration.ZERO;

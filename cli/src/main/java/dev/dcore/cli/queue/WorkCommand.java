@@ -61,9 +61,8 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
   private List<String> command = new ArrayList<>();
 
   @Option(
-      names = "--time",
+      names = {"--visibility-timeout", "--time"},
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       defaultValue = "30s",
       description =
           "When another worker gets the job if this one dies (default: ${DEFAULT-VALUE}). While "
@@ -73,7 +72,6 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
   @Option(
       names = "--idle",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "Ends when there was no job for so long.")
   private @Nullable Duration idle;
 

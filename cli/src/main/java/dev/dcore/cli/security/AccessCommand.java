@@ -55,9 +55,8 @@ public final class AccessCommand extends CommandGroup {
     private Role role = Role.READ;
 
     @Option(
-        names = "--expires",
+        names = {"--ttl", "--expires"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description = "How long the token is good, like 30d (default: until it is revoked).")
     private @Nullable Duration expires;
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "certs",
     description = {
       "Shows, renews, revokes and issues the certificates of agents.",
-      "`dcore up` and `dcore token` do what most clusters need. `init` and `issue` are for an "
+      "`dcore up` and `dcore join-token` do what most clusters need. `init` and `issue` are for an "
           + "authority that is kept apart from them."
     },
     subcommands = {
@@ -101,7 +101,7 @@ public final class CertsCommand extends CommandGroup {
       description = {
         "Shuts out an agent: every certificate for its name is refused.",
         "That holds for later certificates too, until `dcore certs admit`. The agent still knows "
-            + "the keys of datagrams: replace these with `dcore keys`."
+            + "the keys of datagrams: replace these with `dcore keyring`."
       })
   static final class Revoke extends SecurityCommand {
     @Parameters(

@@ -11,13 +11,13 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// `dcore keys`.
+/// `dcore keyring`.
 @Command(
-    name = "keys",
+    name = "keyring", aliases = "keys",
     description = {
       "Lists and changes the keys that encrypt datagrams.",
-      "To replace the key of a running cluster: `dcore keys install`, which prints a number, "
-          + "`dcore keys use NUMBER`, and later `dcore keys remove` for the old one."
+      "To replace the key of a running cluster: `dcore keyring install`, which prints a number, "
+          + "`dcore keyring use NUMBER`, and later `dcore keyring remove` for the old one."
     },
     subcommands = {
       KeysCommand.ListKeys.class,
@@ -33,7 +33,7 @@ public final class KeysCommand extends CommandGroup {
     super("choose a command: list, install, use or remove");
   }
 
-  /// `dcore keys list`.
+  /// `dcore keyring list`.
   @Command(name = "list", description = "Lists the keys, and which members have them.")
   static final class ListKeys extends SecurityCommand {
     @Override
@@ -58,7 +58,7 @@ public final class KeysCommand extends CommandGroup {
     }
   }
 
-  /// `dcore keys install`.
+  /// `dcore keyring install`.
   @Command(
       name = "install",
       description = "Makes another key and gives it to all members; prints its number.")
@@ -71,7 +71,7 @@ public final class KeysCommand extends CommandGroup {
     }
   }
 
-  /// `dcore keys use`.
+  /// `dcore keyring use`.
   @Command(name = "use", description = "Encrypts with this key; all members must have it.")
   static final class Use extends SecurityCommand {
     @Parameters(index = "0", paramLabel = "NUMBER", description = "Number of the key.")
@@ -86,7 +86,7 @@ public final class KeysCommand extends CommandGroup {
     }
   }
 
-  /// `dcore keys remove`.
+  /// `dcore keyring remove`.
   @Command(name = "remove", description = "Forgets a key that is not used.")
   static final class Remove extends SecurityCommand {
     @Parameters(index = "0", paramLabel = "NUMBER", description = "Number of the key.")

@@ -8,9 +8,9 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `dcore token`.
+/// `dcore join-token`.
 @Command(
-    name = "token",
+    name = "join-token", aliases = "token",
     description = {
       "Makes tokens with which machines join a protected cluster.",
       "`dcore agent --join HOST:PORT --join-token-file FILE` uses one, and gets a certificate."
@@ -21,7 +21,7 @@ public final class TokenCommand extends CommandGroup {
     super("choose a command: create");
   }
 
-  /// `dcore token create`.
+  /// `dcore join-token create`.
   @Command(
       name = "create",
       description = {
@@ -30,9 +30,8 @@ public final class TokenCommand extends CommandGroup {
       })
   static final class Create extends SecurityCommand {
     @Option(
-        names = "--expires",
+        names = {"--ttl", "--expires"},
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         defaultValue = "1h",
         description = "How long machines can join with it (default: ${DEFAULT-VALUE}).")
     private Duration expires = Duration.ofHours(1);

@@ -96,9 +96,8 @@ final class RunCommand implements Callable<Integer> {
   private @Nullable Path report;
 
   @Option(
-      names = "--limit",
+      names = {"--timeout", "--limit"},
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description = "Real time that one run may take (default: 2m).")
   private Duration limit = Duration.ofMinutes(2);
 

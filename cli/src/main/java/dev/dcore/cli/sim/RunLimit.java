@@ -105,7 +105,7 @@ final class RunLimit implements AutoCloseable {
                         + SpanConverter.text(STANDSTILL.toMillis())
                     : "the run takes longer than "
                         + SpanConverter.text(longest.toMillis())
-                        + ": let less virtual time pass, or use --limit");
+                        + ": let less virtual time pass, or use --timeout");
       }
       run.thread.interrupt();
     }

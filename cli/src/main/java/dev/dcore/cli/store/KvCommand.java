@@ -455,7 +455,6 @@ public final class KvCommand extends CommandGroup {
     @Option(
         names = "--ttl",
         paramLabel = "TIME",
-        converter = SpanConverter.class,
         description =
             "Deletes the key after this time, like 10s or 1m30s. The time stops while the "
                 + "store has no leader, and starts again in full with the next one.")

@@ -39,7 +39,6 @@ public final class LeaseCommand extends CommandGroup {
         names = "--ttl",
         paramLabel = "TIME",
         required = true,
-        converter = SpanConverter.class,
         description = {
           "How long the lease lasts without renewal, like 30s, 500ms or 5m: 100 ms to a year.",
           "The full time starts again after a change of leader."

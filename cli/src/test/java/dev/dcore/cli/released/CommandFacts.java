@@ -30,7 +30,7 @@ public final class CommandFacts {
   /// Of a command and all its subcommands.
   public static Promises of(CommandLine command) {
     Promises promises = new Promises();
-    add(command.getCommandSpec(), promises);
+    add(command.getCommandSpec().qualifiedName(), command.getCommandSpec(), promises);
     return promises;
   }
 
@@ -57,8 +57,8 @@ public final class CommandFacts {
     return breaks;
   }
 
-  private static void add(CommandSpec command, Promises promises) {
-    String name = command.qualifiedName();
+  /// @param name as it is typed: a command has its facts under each of its aliases too
+  private static void add(String name, CommandSpec command, Promises promises) {
     promises.add(name, "exists");
     for (String alias : command.aliases()) {
       promises.add(name, "has the alias " + alias);
@@ -74,7 +74,7 @@ public final class CommandFacts {
             .forEach(each -> promises.add(name, each.longestName() + " replaces a parameter"));
       }
     }
-    command.subcommands().values().forEach(each -> add(each.getCommandSpec(), promises));
+    command.subcommands().forEach((word, each) -> add(name + " " + word, each.getCommandSpec(), promises));
   }
 
   private static List<String> facts(CommandSpec command, OptionSpec option) {
