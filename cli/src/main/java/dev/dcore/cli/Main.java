@@ -1,10 +1,5 @@
 package dev.dcore.cli;
 
-import java.util.Collection;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.time.Duration;
-import dev.dcore.cli.command.SpanConverter;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 
 import dev.dcore.cli.agents.DataDirectory;
@@ -12,12 +7,17 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.HelpOption;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
+import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Function;
@@ -102,9 +102,7 @@ public final class Main extends HelpOption implements Runnable {
   /// all.
   static CommandLine commandLine(String... arguments) {
     Class<?> only = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-    return only == null
-        ? commandLine()
-        : configured(withOwn(List.of(only)));
+    return only == null ? commandLine() : configured(withOwn(List.of(only)));
   }
 
   /// Commands of other modules are added afterwards, and keep their own format of durations.

@@ -1,6 +1,5 @@
 package dev.dcore.cli;
 
-import picocli.CommandLine.ParseResult;
 import dev.dcore.cli.command.Spelling;
 import dev.dcore.kernel.base.ShownText;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Says what is wrong with the arguments of a command, what may have been meant, and where its help

@@ -64,7 +64,7 @@ public final class ApplicationContext {
   /// Serves HTTP at [#listenAddress] until this run ends. A client is told of exceptions as
   /// `{"error": SENTENCE}`: of a [dev.dcore.io.http.RequestRefused] with its status, of an
   /// `IllegalArgumentException` with 400, of a [java.util.NoSuchElementException] with 404, and of
-  /// what the cluster has not done with 503. Pages of other sites are refused.
+  /// what the cluster has not done with 503 and its `code`. Pages of other sites are refused.
   public void serve(int firstPort, Answers answers) throws IOException {
     scope.serve(firstPort, answers);
   }

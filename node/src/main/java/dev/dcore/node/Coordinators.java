@@ -7,6 +7,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.coordination.GossipRegistry;
 import java.util.List;
 import java.util.Map;
@@ -123,11 +124,11 @@ public final class Coordinators {
       names.add(each.name());
     }
     throw new KvStoreFailed(
+        ErrorCode.UNSUPPORTED,
         "there is no coordinator "
             + system
             + (names.isEmpty()
                 ? ": add the module dcore-adapters to the class path"
-                : "; there are: " + String.join(", ", names)),
-        false);
+                : "; there are: " + String.join(", ", names)));
   }
 }

@@ -10,8 +10,4 @@ public final class GroupFailed extends DcoreException {
   public GroupFailed(ErrorCode code, String sentence) {
     super(code, sentence);
   }
-
-  GroupFailed(String sentence, boolean indeterminate) {
-    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
-  }
 }

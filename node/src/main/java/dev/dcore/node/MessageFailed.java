@@ -10,8 +10,4 @@ public final class MessageFailed extends DcoreException {
   public MessageFailed(ErrorCode code, String sentence) {
     super(code, sentence);
   }
-
-  MessageFailed(String sentence, boolean indeterminate) {
-    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
-  }
 }

@@ -160,10 +160,6 @@ public final class Messages {
     return Payloads.unsendable(name, why);
   }
 
-  static CompletionException failed(String reason, boolean indeterminate) {
-    return new CompletionException(new MessageFailed(reason, indeterminate));
-  }
-
   static String nameOf(Object message) {
     return Payloads.nameOf(message);
   }

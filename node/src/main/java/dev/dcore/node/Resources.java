@@ -200,7 +200,7 @@ public final class Resources {
     Kept left = await(name, stopTime(), now -> now.created() > revision);
     if (left != null && left.created() < revision) {
       String owner = Host.nameOf(left.resource().owner());
-      throw new KvStoreFailed(owner + " has not stopped it yet", true);
+      throw new KvStoreFailed(ErrorCode.INDETERMINATE, owner + " has not stopped it yet");
     }
   }
 
@@ -233,7 +233,7 @@ public final class Resources {
       boolean may =
           kept.resource().refused().contains(to.id()) || kept.resource().owner().equals(to.id());
       if (option.host().equals(to) && !option.refusal().isEmpty() && !may) {
-        throw new KvStoreFailed(option.refusal(), false);
+        throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, option.refusal());
       }
     }
     long token = look(inventory -> inventory.tokenAt(directory.reached()));
@@ -256,13 +256,13 @@ public final class Resources {
   private static ResourceView arrived(ResourceView now, String member) throws KvStoreFailed {
     if (now.target().equals(member)) {
       throw new KvStoreFailed(
+          ErrorCode.INDETERMINATE,
           "it is still moving from %s to %s: a handler or a request has not ended yet"
-              .formatted(now.owner(), member),
-          true);
+              .formatted(now.owner(), member));
     }
     if (!now.owner().equals(member)) {
       String place = now.owner().isEmpty() ? "it has no node now" : "it is on " + now.owner();
-      throw new KvStoreFailed(place + ": " + now.reason(), false);
+      throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, place + ": " + now.reason());
     }
     return now;
   }
@@ -276,7 +276,8 @@ public final class Resources {
         return found.get();
       }
       if (scheduler.nanoTime() > end) {
-        throw new KvStoreFailed(member + " takes no resources of type " + type, false);
+        throw new KvStoreFailed(
+            ErrorCode.FAILED_PRECONDITION, member + " takes no resources of type " + type);
       }
       scheduler.sleep(ResourceDirectory.RECHECK);
     }

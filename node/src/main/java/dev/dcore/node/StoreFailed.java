@@ -10,8 +10,4 @@ public final class StoreFailed extends DcoreException {
   public StoreFailed(ErrorCode code, String sentence) {
     super(code, sentence);
   }
-
-  StoreFailed(String sentence, boolean indeterminate) {
-    this(indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, sentence);
-  }
 }

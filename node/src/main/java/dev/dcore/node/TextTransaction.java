@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
@@ -144,7 +145,8 @@ public final class TextTransaction {
   void awaitNextAttempt() throws GroupFailed, InterruptedException {
     long now = store.scheduler().nanoTime();
     if (++conflicts > CONFLICTS_TOLERATED && now - deadlineNanos >= 0) {
-      throw new GroupFailed("others write the keys of this transaction all the time", false);
+      throw new GroupFailed(
+          ErrorCode.CONFLICT, "others write the keys of this transaction all the time");
     }
     contended.retainAll(read);
     read.clear();

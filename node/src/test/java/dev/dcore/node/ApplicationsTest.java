@@ -8,6 +8,7 @@ import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -241,7 +242,7 @@ class ApplicationsTest {
                       case "/here" -> Answer.of(200, "text/plain", new byte[] {'a'});
                       case "/wrong" -> throw new IllegalArgumentException("say \"what\"");
                       case "/broken" -> throw new IOException("a file cannot be read");
-                      case "/busy" -> throw new GroupFailed("no leader", true);
+                      case "/busy" -> throw new GroupFailed(ErrorCode.INDETERMINATE, "no leader");
                       default -> throw new RequestRefused(404, "no such page");
                     });
             said.add("serves");
@@ -260,7 +261,10 @@ class ApplicationsTest {
       assertEquals("503 {\"error\":\"a file cannot be read\"}", get(address, "/broken"));
       assertEquals("200 a", get(address, "/here", "Origin", "http://127.0.0.1:1"));
       assertTrue(get(address, "/here", "Origin", "http://example.org").startsWith("403"));
-      assertTrue(get(address, "/busy").startsWith("503 {\"error\":\"it is not known whether"));
+      assertEquals(
+          "503 {\"error\":\"it is not known whether it was done: no"
+              + " leader\",\"code\":\"INDETERMINATE\"}",
+          get(address, "/busy"));
       cluster.node(1).close();
       assertThrows(ConnectException.class, () -> get(address, "/here"));
     }

@@ -15,6 +15,7 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
@@ -178,6 +179,15 @@ class ErrorCodesTest {
           ErrorCode.STORE_FULL,
           assertThrows(ClientFailed.class, () -> client.put("k", LARGE)).code());
     }
+  }
+
+  @Test
+  void anErrorOfAReleasedAgentGetsItsCodeAtTheClient() {
+    assertEquals(ErrorCode.NOT_FOUND, new AdminClient.Refused(404, "there is no key").code());
+    assertEquals(ErrorCode.INDETERMINATE, new AdminClient.Refused(500, "the store is full").code());
+    assertEquals(ErrorCode.STORE_FULL, new AdminClient.Refused(409, "the store is full").code());
+    assertEquals(
+        ErrorCode.TIMEOUT, new AdminClient.Refused(409, "a new voter did not catch up").code());
   }
 
   /// It ends the cluster.

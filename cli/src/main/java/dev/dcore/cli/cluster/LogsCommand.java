@@ -6,7 +6,6 @@ import dev.dcore.cli.cluster.AgentCommand.LogLevel;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.monitoring.TraceEvent;

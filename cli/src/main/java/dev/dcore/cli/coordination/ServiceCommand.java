@@ -4,7 +4,6 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.node.api.None;
@@ -185,7 +184,8 @@ public final class ServiceCommand extends CommandGroup {
 
   /// `dcore service delete`.
   @Command(
-      name = "delete", aliases = "remove",
+      name = "delete",
+      aliases = "remove",
       description = {
         "Removes all instances of a service, or one.",
         "They stay removed until they are registered again. Exits 1 if there is none."

@@ -5,7 +5,6 @@ import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.context.Scheduler;
@@ -25,8 +24,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the messages of a topic as they arrive at one agent.",
       "Runs until Ctrl-C, or until that agent stops.",
-      "With --as or --from it prints messages that were published with --durable, also earlier ones, "
-          + "and goes on when an agent stops."
+      "With --as or --from it prints messages that were published with --durable, also earlier"
+          + " ones, and goes on when an agent stops."
     })
 public final class SubscribeCommand extends AskingCommand {
   @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
     name = "topic",
     description = {
       "Lists and deletes topics that keep their messages.",
-      "`dcore publish TOPIC MESSAGE --durable` adds a message, and `dcore subscribe TOPIC --as NAME` "
-          + "reads them.",
+      "`dcore publish TOPIC MESSAGE --durable` adds a message, and `dcore subscribe TOPIC --as"
+          + " NAME` reads them.",
       "Topics are in the store, as keys are."
     },
     subcommands = {
@@ -92,7 +92,8 @@ public final class TopicCommand extends CommandGroup {
 
   /// `dcore topic retention`.
   @Command(
-      name = "retention", aliases = "keep",
+      name = "retention",
+      aliases = "keep",
       description = {
         "Says how long a topic keeps its messages.",
         "It removes the oldest ones, also those that a subscriber has not read."

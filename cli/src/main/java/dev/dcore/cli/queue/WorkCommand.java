@@ -3,7 +3,6 @@ package dev.dcore.cli.queue;
 import dev.dcore.cli.agents.StoreSession;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.process.GuardedProcess;

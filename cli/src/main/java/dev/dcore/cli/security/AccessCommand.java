@@ -3,7 +3,6 @@ package dev.dcore.cli.security;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.api.None;

@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 
 /// `dcore keyring`.
 @Command(
-    name = "keyring", aliases = "keys",
+    name = "keyring",
+    aliases = "keys",
     description = {
       "Lists and changes the keys that encrypt datagrams.",
       "To replace the key of a running cluster: `dcore keyring install`, which prints a number, "

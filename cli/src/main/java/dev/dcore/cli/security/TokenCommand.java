@@ -2,7 +2,6 @@ package dev.dcore.cli.security;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.node.security.SecurityApi;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -10,7 +9,8 @@ import picocli.CommandLine.Option;
 
 /// `dcore join-token`.
 @Command(
-    name = "join-token", aliases = "token",
+    name = "join-token",
+    aliases = "token",
     description = {
       "Makes tokens with which machines join a protected cluster.",
       "`dcore agent --join HOST:PORT --join-token-file FILE` uses one, and gets a certificate."

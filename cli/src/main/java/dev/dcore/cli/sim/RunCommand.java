@@ -4,7 +4,6 @@ import static dev.dcore.cli.sim.PlanOptions.require;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultChoice.Strength;

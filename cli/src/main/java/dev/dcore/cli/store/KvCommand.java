@@ -6,7 +6,6 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;

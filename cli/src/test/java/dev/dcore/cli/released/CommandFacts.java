@@ -74,7 +74,9 @@ public final class CommandFacts {
             .forEach(each -> promises.add(name, each.longestName() + " replaces a parameter"));
       }
     }
-    command.subcommands().forEach((word, each) -> add(name + " " + word, each.getCommandSpec(), promises));
+    command
+        .subcommands()
+        .forEach((word, each) -> add(name + " " + word, each.getCommandSpec(), promises));
   }
 
   private static List<String> facts(CommandSpec command, OptionSpec option) {

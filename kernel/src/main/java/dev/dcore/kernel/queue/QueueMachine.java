@@ -7,7 +7,6 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.Companion;
-import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
@@ -49,10 +48,6 @@ public final class QueueMachine implements StateMachine {
   private static final int CANCELLATIONS_VERSION = 2;
 
   private static final String COMMAND = "a command to a queue";
-
-  public static boolean isUnsupported(String refusal) {
-    return refusal.startsWith("not all agents") || KvAddition.isUnsupported(refusal);
-  }
 
   @Override
   public int version() {

@@ -1,7 +1,5 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.errors.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +17,6 @@ public record KvAddition(byte[] key, long amount) {
   /// Whether these bytes are meant as such a command.
   public static boolean isIn(byte[] command) {
     return command.length > 0 && command[0] == KvMessages.ADD;
-  }
-
-  public static boolean isUnsupported(String refusal) {
-    return Refusal.uncoded(refusal).code() == ErrorCode.UNSUPPORTED;
   }
 
   /// The sum that an answer reports, or empty when nothing was added.

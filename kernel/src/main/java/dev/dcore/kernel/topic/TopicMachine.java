@@ -44,7 +44,7 @@ public final class TopicMachine implements StateMachine {
   public static final long KEEP_BYTES_MIN = 1L << 20;
 
   /// Refuses, as [ErrorCode#UNSUPPORTED], a command that is to be submitted again after [#upgrade].
-  public static final String NEEDS_UPGRADE =
+  static final String NEEDS_UPGRADE =
       "after a restore, or to dismiss a reader, topics need a command of a newer release: use such"
           + " an agent";
 

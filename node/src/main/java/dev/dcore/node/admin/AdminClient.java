@@ -4,6 +4,7 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.api.Tokens;
 import java.io.BufferedInputStream;
@@ -55,6 +56,7 @@ public record AdminClient(
   private static final byte[] NO_BODY = new byte[0];
   private static final int HEADER_BYTES_MAX = 8 << 10;
   private static final int BAD_REQUEST = 400;
+  private static final int CONFLICT = 409;
   private static final int UNAVAILABLE = 503;
 
   /// When agents of other machines were last found to run without credentials.
@@ -110,9 +112,12 @@ public record AdminClient(
     private final int status;
     private final ErrorCode code;
 
-    /// An error without a code has the one that its status implies.
+    /// An error without a code, as agents of release 0.2 send it.
     public Refused(int status, String sentence) {
-      this(status, RequestRefused.codeOf(status), sentence);
+      this(
+          status,
+          status == CONFLICT ? Refusal.uncoded(sentence).code() : RequestRefused.codeOf(status),
+          sentence);
     }
 
     public Refused(int status, ErrorCode code, String sentence) {
@@ -514,9 +519,10 @@ public record AdminClient(
   private static Refused refused(Head head, String body) {
     try {
       JsonObject json = JsonObject.parse(body);
-      ErrorCode code =
-          ErrorCode.named(json.textOrNull("code")).orElse(RequestRefused.codeOf(head.status));
-      return new Refused(head.status, code, json.text("error"));
+      String sentence = json.text("error");
+      return ErrorCode.named(json.textOrNull("code"))
+          .map(code -> new Refused(head.status, code, sentence))
+          .orElseGet(() -> new Refused(head.status, sentence));
     } catch (IOException _) {
       return new Refused(head.status, "the agent answered with status " + head.status);
     }

@@ -1,19 +1,17 @@
 package dev.dcore.node.applications;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationContext;
-import dev.dcore.node.GroupFailed;
-import dev.dcore.node.MessageFailed;
-import dev.dcore.node.StoreFailed;
 import dev.dcore.node.context.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.regex.Pattern;
@@ -50,14 +48,13 @@ record ServedRequests(ApplicationContext.Answers answers, boolean local) impleme
       if (cause instanceof RuntimeException mistake && !(cause instanceof IllegalStateException)) {
         throw mistake; // Of the application: it is logged, and the client hears of an error.
       }
-      boolean unknown =
-          (cause instanceof GroupFailed group && group.indeterminate())
-              || (cause instanceof KvStoreFailed shared && shared.indeterminate())
-              || (cause instanceof StoreFailed own && own.indeterminate())
-              || (cause instanceof MessageFailed message && message.indeterminate());
-      throw new RequestRefused(
-          UNAVAILABLE,
-          (unknown ? "it is not known whether it was done: " : "") + cause.getMessage());
+      if (cause instanceof DcoreException failed) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("error", RequestRefused.of(failed).sentence());
+        fields.put("code", failed.code().name());
+        return error(UNAVAILABLE, fields);
+      }
+      throw new RequestRefused(UNAVAILABLE, String.valueOf(cause.getMessage()));
     }
   }
 
@@ -81,8 +78,12 @@ record ServedRequests(ApplicationContext.Answers answers, boolean local) impleme
 
   @Override
   public Answer refusal(int status, String sentence) {
+    return error(status, Map.of("error", sentence));
+  }
+
+  private static Answer error(int status, Map<String, String> fields) {
     try {
-      String json = JSON.std.asString(Map.of("error", sentence)) + "\n";
+      String json = JSON.std.asString(fields) + "\n";
       return Answer.of(status, "application/json", Bytes.utf8(json));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -174,7 +174,10 @@ public final class ServiceRegistry {
     boolean _ = scheduler.await(this, CHECKED_TIMEOUT.toNanos(), checked);
     return known
         .get()
-        .orElseThrow(() -> new KvStoreFailed("it was removed at once, or this node lags", true));
+        .orElseThrow(
+            () ->
+                new KvStoreFailed(
+                    ErrorCode.INDETERMINATE, "it was removed at once, or this node lags"));
   }
 
   private static boolean isChecked(Instance instance) {
@@ -211,7 +214,8 @@ public final class ServiceRegistry {
                 .filter(it -> which.test(it.address()))
                 .allMatch(it -> it.registered() > revision);
     if (!scheduler.await(this, READ_TIMEOUT.toNanos(), gone)) {
-      throw new KvStoreFailed("it was removed, but this node lags and still lists it", true);
+      throw new KvStoreFailed(
+          ErrorCode.INDETERMINATE, "it was removed, but this node lags and still lists it");
     }
   }
 

@@ -15,15 +15,6 @@ public final class ClientFailed extends IOException implements Coded {
     this.code = code;
   }
 
-  ClientFailed(String sentence, boolean indeterminate, @Nullable Throwable cause) {
-    this(
-        indeterminate
-            ? ErrorCode.INDETERMINATE
-            : cause instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE,
-        sentence,
-        cause);
-  }
-
   @Override
   public ErrorCode code() {
     return code;

@@ -9,6 +9,7 @@ import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.ConfigurationListener;
 import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.configuration.Proposal;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
@@ -92,7 +93,8 @@ public final class ConfigurationSession {
       }
       String trouble = control().trouble();
       throw new KvStoreFailed(
-          "the store has not decided in time" + (trouble.isEmpty() ? "" : ": " + trouble), true);
+          ErrorCode.INDETERMINATE,
+          "the store has not decided in time" + (trouble.isEmpty() ? "" : ": " + trouble));
     } finally {
       proposed.remove(id);
       boolean _ = control().run(() -> duty.forget(proposal));
@@ -159,7 +161,8 @@ public final class ConfigurationSession {
     public void failed(Proposal proposal, String reason, boolean unknown) {
       CompletableFuture<Change> waits = proposed.get(proposal.id());
       if (waits != null) {
-        waits.completeExceptionally(new KvStoreFailed(reason, unknown));
+        ErrorCode code = unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION;
+        waits.completeExceptionally(new KvStoreFailed(code, reason));
       }
     }
   }

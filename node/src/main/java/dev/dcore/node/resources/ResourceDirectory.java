@@ -1,4 +1,5 @@
 package dev.dcore.node.resources;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.io.coordinators.LinearizableStore;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
@@ -187,7 +188,7 @@ public final class ResourceDirectory {
   /// @throws KvStoreFailed when it does not arrive
   public void require(BooleanSupplier arrived) throws KvStoreFailed, InterruptedException {
     if (!scheduler.await(changes, TIMEOUT.toNanos(), arrived)) {
-      throw new KvStoreFailed("this node does not hear of changes: " + control.trouble(), true);
+      throw new KvStoreFailed(ErrorCode.INDETERMINATE, "this node does not hear of changes: " + control.trouble());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.dcore.node.security;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.Role;
@@ -115,7 +116,9 @@ final class Grants {
     }
     if (others.size() - changes.size() >= GRANTS_MAX) {
       throw new RequestRefused(
-          409, GRANTS_MAX + " names have access, which is the most: revoke some");
+          409,
+          ErrorCode.LIMIT_EXCEEDED,
+          GRANTS_MAX + " names have access, which is the most: revoke some");
     }
     changes.put(ABOUT + grant.name(), grant.value());
     change(changes);

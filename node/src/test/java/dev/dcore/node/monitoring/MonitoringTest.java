@@ -202,7 +202,12 @@ class MonitoringTest {
     assertEquals(503, answer.statusCode());
     String why = "n2 is draining and takes no new work";
     assertEquals(
-        "{\"ok\":false,\"reasons\":[\"" + why + "\"],\"error\":\"" + why + "\"}\n", answer.body());
+        "{\"ok\":false,\"reasons\":[\""
+            + why
+            + "\"],\"error\":\""
+            + why
+            + "\",\"code\":\"UNAVAILABLE\"}\n",
+        answer.body());
     assertEquals(200, get(second, "/health/startup").statusCode());
   }
 
