@@ -1,8 +1,13 @@
 package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.remote.RemoteApi;
+import dev.dcore.node.remote.RemoteApi.Describe;
+import dev.dcore.node.store.KvApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,14 +27,18 @@ public record CoordinatorStatus(String name, @Nullable String problem) {
   /// @throws IOException when the agent does not answer
   public static Optional<CoordinatorStatus> look(AdminClient agent, Duration patience)
       throws IOException {
-    String name = agent.within(ANSWER).get("/v1/coordinator").text("coordinator");
+    String name =
+        Caller.of(agent.within(ANSWER))
+            .call(RemoteApi.COORDINATOR, Describe.UNCHECKED)
+            .coordinator();
     if (!ClusterFile.isElsewhere(name)) {
       return Optional.empty();
     }
     AdminClient patient = agent.within(patience.plus(ANSWER));
     try {
-      JsonObject checked = patient.get("/v1/coordinator", "check", patience.toMillis());
-      return Optional.of(new CoordinatorStatus(name, checked.textOrNull("problem")));
+      RemoteApi.Check check =
+          Caller.of(patient).call(RemoteApi.COORDINATOR, new Describe(patience)).check();
+      return Optional.of(new CoordinatorStatus(name, check == null ? null : check.problem()));
     } catch (AdminClient.Refused e) {
       if (e.status() != UNKNOWN_PARAMETER) {
         throw e;
@@ -41,7 +50,9 @@ public record CoordinatorStatus(String name, @Nullable String problem) {
   /// An agent of 0.2 has no check.
   private static CoordinatorStatus byReading(String name, AdminClient agent) {
     try {
-      JsonObject _ = agent.get("/v1/kv/list", "limit", 1);
+      var _ =
+          Caller.of(agent)
+              .call(KvApi.LIST, new KvApi.ListKeys(null, null, 1, ReadLevel.LINEARIZABLE));
       return new CoordinatorStatus(name, null);
     } catch (IOException e) {
       return new CoordinatorStatus(

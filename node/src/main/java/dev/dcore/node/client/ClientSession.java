@@ -7,7 +7,7 @@ import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
-import dev.dcore.node.queue.AgentJobs;
+import dev.dcore.node.queue.ClientJobs;
 import dev.dcore.node.queue.Queues;
 import dev.dcore.node.remote.Remote;
 import dev.dcore.node.remote.StoreAgents;
@@ -66,7 +66,7 @@ final class ClientSession {
     return new Ports(
         store,
         make.textKeyValues(make.keyValues(remote.connect(timeout), scheduler), leases),
-        new Queues(new AgentJobs(agents), store, stop, scheduler),
+        new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler));
   }
 

@@ -16,7 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// Queues as a client or a command reaches them, by operations that agents of release 0.2 have too.
+/// Queues by the operations that agents of release 0.2 have too: for commands, and for a client's
+/// waits.
 public record AgentJobs(StoreAgents agents) implements JobPort {
   /// An agent that is silent for so long does not get the next extension: another one may answer in
   /// time.

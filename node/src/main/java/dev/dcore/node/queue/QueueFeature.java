@@ -34,7 +34,7 @@ public final class QueueFeature implements Feature, Served {
         new StoreWaiter(
             store.port(), QueueMachine.NAME, context.orderlyStop(), context.scheduler());
     this.queues =
-        new Queues(new LocalJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
+        new Queues(new StoreJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
     calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
     reports.contributeToStore(this::report);
   }

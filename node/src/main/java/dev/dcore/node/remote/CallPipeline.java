@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +86,9 @@ final class CallPipeline implements AutoCloseable {
   }
 
   /// An agent without [RemoteApi#CALLS].
-  private record Legacy(AdminClient agent, long foundNanos) {}
+  ///
+  /// @param alone whether no other agent with the same store has that route either
+  private record Legacy(AdminClient agent, long foundNanos, boolean alone) {}
 
   private final Failover failover;
   private final Scheduler scheduler;
@@ -121,7 +122,7 @@ final class CallPipeline implements AutoCloseable {
       return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, sentence));
     }
     Pending pending = new Pending(call, timeout, scheduler.nanoTime());
-    if (call.kind().isForKeys() && isAtLegacyAgent(pending.sinceNanos)) {
+    if (isKnownUnsupported(call, pending.sinceNanos)) {
       return CompletableFuture.failedFuture(unsupported());
     }
     lock.lock();
@@ -141,9 +142,10 @@ final class CallPipeline implements AutoCloseable {
     }
   }
 
-  private boolean isAtLegacyAgent(long nowNanos) {
+  private boolean isKnownUnsupported(Call call, long nowNanos) {
     Legacy known = legacy;
     return known != null
+        && (known.alone || call.kind().isForKeys())
         && nowNanos - known.foundNanos < LEGACY_NANOS
         && failover.isAt(known.agent);
   }
@@ -182,7 +184,7 @@ final class CallPipeline implements AutoCloseable {
 
   private Link open(List<Pending> calls) throws GroupFailed {
     boolean onlyKeys = calls.stream().allMatch(each -> each.call.kind().isForKeys());
-    AtomicBoolean metLegacy = new AtomicBoolean();
+    List<AdminClient> without = new ArrayList<>();
     try {
       return failover.ask(
           true,
@@ -194,18 +196,20 @@ final class CallPipeline implements AutoCloseable {
               if (e.status() != NOT_FOUND) {
                 throw e;
               }
-              metLegacy.set(true);
-              legacy = new Legacy(agent, scheduler.nanoTime());
+              without.add(agent);
               // Keys have routes there. For the rest, an agent with the same store may be newer.
               throw onlyKeys || !failover.isReplaceable(agent) ? e : new Refused(UNAVAILABLE, "");
             }
           });
     } catch (IOException e) {
-      throw metLegacy.get()
-          ? unsupported()
-          : new GroupFailed(
-              ErrorCode.of(e).indeterminate() ? ErrorCode.UNAVAILABLE : ErrorCode.of(e),
-              String.valueOf(e.getMessage()));
+      if (!without.isEmpty()) {
+        failover.prefer(without.getFirst());
+        legacy = new Legacy(without.getFirst(), scheduler.nanoTime(), !onlyKeys);
+        throw unsupported();
+      }
+      // No call was sent, whatever became of the request.
+      ErrorCode code = ErrorCode.of(e).indeterminate() ? ErrorCode.UNAVAILABLE : ErrorCode.of(e);
+      throw new GroupFailed(code, String.valueOf(e.getMessage()));
     }
   }
 
@@ -458,7 +462,8 @@ final class CallPipeline implements AutoCloseable {
       if (failover.isAt(agent) || failover.isDraining(agent)) {
         chosenNanos = now;
       }
-      if (inFlight.isEmpty() ? retired : now - chosenNanos > GRACE_NANOS && !waiting.isEmpty()) {
+      boolean holdsUp = now - chosenNanos > GRACE_NANOS && !(waiting.isEmpty() && again.isEmpty());
+      if (inFlight.isEmpty() ? retired : holdsUp) {
         abandon("the client has gone on to another agent");
       }
     }

@@ -16,6 +16,8 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.queue.QueueApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -81,6 +83,16 @@ class LegacyCallsTest {
     assertEquals(STORED, keys.ask(new KvQuery.Get(KEY, 0), ReadLevel.LOCAL).get());
     assertEquals(OptionalLong.empty(), keys.add(KEY, 1).get());
     assertEquals(ErrorCode.UNSUPPORTED, code(remote.store(PATIENCE).submit("machine", KEY)));
+  }
+
+  @Test
+  void jobsUseTheOldRoutes() throws Exception {
+    String added =
+        "{\"name\": \"n1\", \"replicated\": true, \"queue\": \"q\", \"job\": 7, \"added\": true}";
+    agent.routes.put(QueueApi.PUT.path(), _ -> json(added));
+    try (DcoreClient client = DcoreClient.of(() -> List.of(agent.client()))) {
+      assertEquals(7, client.queue("q", String.class).put("job").get());
+    }
   }
 
   @Test

@@ -9,6 +9,8 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueuedJob;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.StoreWaiter;
 import java.time.Duration;
 import java.util.List;
@@ -17,12 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Queues as a member reaches them. Of the workers that wait at one queue, the first watches it and
-/// asks for a job when there may be one; the others wait for their turn. So a job that arrives
-/// wakes one worker of each node, and workers that wait write nothing to the log.
-final class LocalJobs implements JobPort {
+/// Queues by the store's port. Of the workers that wait at one queue, the first watches it and asks
+/// for a job when there may be one; the others wait for their turn. So a job that arrives wakes one
+/// worker of each node or client, and workers that wait write nothing to the log.
+final class StoreJobs implements JobPort {
   private final QueueCalls calls;
-  private final StoreWaiter waiter;
+  private final OrderlyStop stop;
+  private final Scheduler scheduler;
+  private final Watcher watcher;
   private final Map<String, Turn> turns = new ConcurrentHashMap<>();
 
   private static final class Turn {
@@ -30,9 +34,29 @@ final class LocalJobs implements JobPort {
     int waiting;
   }
 
-  LocalJobs(QueueCalls calls, StoreWaiter waiter) {
+  /// Waits for jobs, for the worker whose turn it is.
+  @FunctionalInterface
+  interface Watcher {
+    List<TakenJob> take(QueueCommand.Take take, Duration wait)
+        throws DcoreException, InterruptedException;
+  }
+
+  StoreJobs(QueueCalls calls, OrderlyStop stop, Scheduler scheduler, Watcher watcher) {
     this.calls = calls;
-    this.waiter = waiter;
+    this.stop = stop;
+    this.scheduler = scheduler;
+    this.watcher = watcher;
+  }
+
+  /// A member watches its own replica.
+  StoreJobs(QueueCalls calls, StoreWaiter waiter) {
+    this(
+        calls,
+        waiter.stop(),
+        waiter.scheduler(),
+        (take, wait) ->
+            waiter.await(
+                take.queue(), () -> ask(calls, take), () -> isDue(calls, take.queue()), wait));
   }
 
   @Override
@@ -44,7 +68,7 @@ final class LocalJobs implements JobPort {
   public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
       throws DcoreException {
     QueueCommand.Take take = new QueueCommand.Take(queue, max, NANOSECONDS.convert(visibility));
-    List<TakenJob> first = Failures.join(ask(take)).answer();
+    List<TakenJob> first = Failures.join(ask(calls, take)).answer();
     if (!first.isEmpty() || !wait.isPositive()) {
       return first;
     }
@@ -67,29 +91,30 @@ final class LocalJobs implements JobPort {
 
   private List<TakenJob> takeInTurn(ReentrantLock turn, QueueCommand.Take take, Duration wait)
       throws DcoreException, InterruptedException {
-    long begun = waiter.scheduler().nanoTime();
+    long begun = scheduler.nanoTime();
     if (!turn.tryLock(NANOSECONDS.convert(wait), NANOSECONDS)) {
       return List.of();
     }
     try {
-      if (waiter.stop().hasBegun()) {
+      if (stop.hasBegun()) {
         return List.of();
       }
-      Duration left = wait.minusNanos(waiter.scheduler().nanoTime() - begun);
-      return waiter.await(take.queue(), () -> ask(take), () -> isDue(take.queue()), left);
+      Duration left = wait.minusNanos(scheduler.nanoTime() - begun);
+      return watcher.take(take, left);
     } finally {
       turn.unlock();
     }
   }
 
-  private CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> ask(QueueCommand.Take take) {
+  private static CompletableFuture<StoreWaiter.Answer<List<TakenJob>>> ask(
+      QueueCalls calls, QueueCommand.Take take) {
     return calls
         .machine()
         .submit(take, QueueAnswer.Taken.class)
         .thenApply(
             taken ->
                 new StoreWaiter.Answer<>(
-                    taken.jobs().stream().map(LocalJobs::taken).toList(),
+                    taken.jobs().stream().map(StoreJobs::taken).toList(),
                     !taken.jobs().isEmpty(),
                     taken.nowNanos(),
                     taken.nextNanos()));
@@ -100,7 +125,7 @@ final class LocalJobs implements JobPort {
     return new TakenJob(receipt, job.id(), job.attempts(), job.attemptsMax(), job.body());
   }
 
-  private CompletableFuture<Boolean> isDue(String queue) {
+  private static CompletableFuture<Boolean> isDue(QueueCalls calls, String queue) {
     return calls
         .list(queue, false, new byte[0], 1)
         .thenApply(
