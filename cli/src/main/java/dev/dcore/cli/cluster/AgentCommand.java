@@ -5,7 +5,6 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.command.MemorySize;
 import dev.dcore.cli.command.Output;
-import dev.dcore.cli.command.SpanConverter;
 import dev.dcore.cli.command.Word;
 import dev.dcore.cli.logging.Logging;
 import dev.dcore.io.dns.DnsPort;
@@ -248,7 +247,7 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--join-token-file",
       paramLabel = "FILE",
       description =
-          "File with a token of `dcore token create`: the agent gets its certificate from a"
+          "File with a token of `dcore join-token create`: the agent gets its certificate from a"
               + " member that it joins through.")
   private @Nullable Path joinToken;
 
@@ -282,7 +281,6 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--stop-timeout",
       paramLabel = "TIME",
-      converter = SpanConverter.class,
       description =
           "Time that running handlers get to end when the agent stops, and its handover again"
               + " (default: 15s).")

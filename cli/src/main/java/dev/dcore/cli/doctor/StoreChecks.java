@@ -29,9 +29,11 @@ final class StoreChecks {
     String stopped = group.stopped();
     String notes = group.notes();
     if (stopped != null) {
+      // Other reasons end with what to do.
       String mended =
-          "; if it has lost files, repair it with `dcore backup FILE`, `dcore down` and `dcore"
-              + " restore FILE`";
+          stopped.contains("damaged") || stopped.contains("missing")
+              ? "; repair it with `dcore backup FILE`, `dcore down` and `dcore restore FILE`"
+              : "";
       found.add(
           Finding.wrong(check, who + " has stopped its replica of the store: " + stopped + mended));
     } else if (group.failing() != null) {
