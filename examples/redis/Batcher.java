@@ -1,7 +1,7 @@
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.NamedMachine;
+import dev.dcore.node.ReplicatedMachine;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -95,14 +95,14 @@ final class Batcher {
   /// Of an entry of the log, whose limit counts the name of the state machine as well.
   private static final int BYTES_MAX = 760 << 10;
 
-  private final NamedMachine machine;
+  private final ReplicatedMachine machine;
   private final EventLoop loop;
   private final Lane reads = new Lane(false);
   private final Lane writes = new Lane(true);
   private boolean scheduled;
   private boolean removalsRecorded;
 
-  Batcher(NamedMachine machine, EventLoop loop) {
+  Batcher(ReplicatedMachine machine, EventLoop loop) {
     this.machine = machine;
     this.loop = loop;
   }

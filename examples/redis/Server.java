@@ -63,7 +63,7 @@ final class Server {
             new DefaultThreadFactory("redis", true),
             epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     EventLoop loop = group.next();
-    batcher = new Batcher(node.machine(Redis.NAME), loop);
+    batcher = new Batcher(node.stateMachine(Redis.NAME), loop);
     channels = new Channels(node, loop);
     ServerBootstrap server =
         new ServerBootstrap()

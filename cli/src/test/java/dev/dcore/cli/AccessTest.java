@@ -243,8 +243,8 @@ class AccessTest {
     DcoreClient client =
         DcoreClient.connect(
             authority, new DcoreClient.Agent(address, Files.readString(token).strip()));
-    client.put("greeting", "hello");
-    assertEquals(Optional.of("hello"), client.get("greeting"));
+    client.keyValues().put("greeting", "hello");
+    assertEquals(Optional.of("hello"), client.keyValues().get("greeting"));
 
     asked[6] = machine.resolve("none").toString();
     CommandLineTest.run(asked).says(1, "cannot be read");

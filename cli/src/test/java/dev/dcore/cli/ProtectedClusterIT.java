@@ -58,6 +58,7 @@ class ProtectedClusterIT {
   }
 
   /// Writes and requests go on, and each of them has to succeed.
+  @SuppressWarnings("deprecation") // These calls open connections while the protection changes.
   private void underLoad(Callable<?> work) throws Exception {
     DcoreClient client = DcoreClient.connect(directory.resolve(".dcore"));
     Queue<String> failures = new ConcurrentLinkedQueue<>();

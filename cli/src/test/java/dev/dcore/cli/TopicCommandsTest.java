@@ -65,7 +65,7 @@ class TopicCommandsTest {
 
   @Test
   void topicThatIsMadeAnewIsReadFromItsBeginning() {
-    KeptTopic<byte[]> topic = agent.node().topic("anew", byte[].class);
+    KeptTopic<byte[]> topic = agent.node().durableTopic("anew", byte[].class);
     topic.publish(new byte[] {'a'}).join();
     Lines out =
         new Lines(3) {
@@ -140,7 +140,7 @@ class TopicCommandsTest {
   @Test
   void idleTimeBeginsWhenNoOtherProgramReads() {
     succeeds("publish", "shared", "one", "--keep");
-    KeptTopic<byte[]> topic = agent.node().topic("shared", byte[].class);
+    KeptTopic<byte[]> topic = agent.node().durableTopic("shared", byte[].class);
     // This reader dies.
     topic.read("r", 0, 0, Duration.ofMillis(500), Duration.ZERO).join();
     assertEquals("1: one\n", succeeds("subscribe", "shared", "--as", "r", "--idle", "100ms"));

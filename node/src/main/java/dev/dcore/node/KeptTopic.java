@@ -133,7 +133,9 @@ public final class KeptTopic<T> {
         .thenApply(_ -> null);
   }
 
-  /// The older name of [#seek].
+  /// @deprecated Use [#seek].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public CompletableFuture<Void> move(String subscriber, Instant to) {
     return seek(subscriber, to);
   }
@@ -148,7 +150,9 @@ public final class KeptTopic<T> {
     return change(new TopicCommand.Keep(name, nanos, bytes)).thenApply(_ -> null);
   }
 
-  /// The older name of [#retention].
+  /// @deprecated Use [#retention].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public CompletableFuture<Void> keep(Duration time, long bytes) {
     return retention(time, bytes);
   }

@@ -107,7 +107,7 @@ class ConfigurationTest {
 
   @Test
   void aProgramReadsItsOwnRemovalsFromTheCatalogue() throws Exception {
-    Catalogue catalogue = cluster.node(2).catalogue();
+    Catalogue catalogue = cluster.node(2).services();
     for (int i = 0; i < 10; i++) {
       Instance registered = catalogue.register("web", 8080, () -> true);
       assertTrue(

@@ -106,7 +106,7 @@ class CoordinatorsTest {
         second.awaitUp(LONG);
         var _ = Awaited.value(first::members, members -> members.size() == 2);
         for (Future<?> added :
-            List.of(jobs.put("lost"), first.topic("news", String.class).publish("lost"))) {
+            List.of(jobs.put("lost"), first.durableTopic("news", String.class).publish("lost"))) {
           Throwable refused = assertThrows(ExecutionException.class, added::get).getCause();
           assertTrue(refused.getMessage().contains("--expect"), refused::getMessage);
         }

@@ -48,7 +48,7 @@ class KeptTopicTest {
   @Test
   void nodeAloneKeepsTopicsInItsOwnStore(@TempDir Path directory) throws Exception {
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
-      KeptTopic<String> topic = node.topic("prices", String.class);
+      KeptTopic<String> topic = node.durableTopic("prices", String.class);
       assertEquals(1, topic.publish("a").get());
       assertEquals(2, topic.publish("b").get());
       KeptPage page = topic.read("r", 0, 0, LONG, LONG).get();
@@ -57,7 +57,7 @@ class KeptTopicTest {
           1, topic.read("r", page.reader(), 1, Duration.ZERO, LONG).get().messages().size());
     }
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
-      KeptTopic<String> topic = node.topic("prices", String.class);
+      KeptTopic<String> topic = node.durableTopic("prices", String.class);
       KeptPage page = topic.read("r", 0, 0, LONG, LONG).get();
       assertEquals(List.of(2L), page.messages().stream().map(KeptMessage::number).toList());
       assertTrue(topic.deleteSubscriber("r").get());
@@ -83,14 +83,14 @@ class KeptTopicTest {
     long reader;
     try (Node node = Node.builder().name("alone").dataDirectory(home).start();
         OutputStream out = Files.newOutputStream(backup)) {
-      KeptTopic<String> topic = node.topic("t", String.class);
+      KeptTopic<String> topic = node.durableTopic("t", String.class);
       reader = topic.read("s", 0, 0, LONG, LONG).get().reader();
       long _ = node.store().backup(out);
       assertEquals(1, topic.publish("taken back").get());
     }
     long _ = NodeStore.restore(backup, home, "dcore");
     try (Node node = Node.builder().name("alone").dataDirectory(home).start()) {
-      KeptTopic<String> topic = node.topic("t", String.class);
+      KeptTopic<String> topic = node.durableTopic("t", String.class);
       long number = topic.publish("new").get();
 
       KeptMessage byNumber = topic.read(2, Duration.ZERO).get().messages().getFirst();
@@ -106,7 +106,7 @@ class KeptTopicTest {
     KeptTopic<String> closed;
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
-      closed = node.topic("t", String.class);
+      closed = node.durableTopic("t", String.class);
       var _ = closed.publish("a").get();
       var _ = closed.publish("b").get();
       CountDownLatch stops = new CountDownLatch(1);
@@ -117,14 +117,16 @@ class KeptTopicTest {
               (text, _) -> {
                 seen.add(text);
                 stops.await();
-                seen.add("ended with " + node.topic("other", String.class).publish(text).get());
+                seen.add(
+                    "ended with " + node.durableTopic("other", String.class).publish(text).get());
               });
       assertEquals("a", next(seen));
     }
     assertEquals(List.of("ended with 1"), List.copyOf(seen));
     assertThrows(IllegalStateException.class, () -> closed.subscribe("s", (_, _) -> {}));
     try (Node node = Node.builder().name("alone").dataDirectory(directory).start()) {
-      KeptPage rest = node.topic("t", String.class).read("s", 0, 0, LONG, Duration.ZERO).get();
+      KeptPage rest =
+          node.durableTopic("t", String.class).read("s", 0, 0, LONG, Duration.ZERO).get();
       assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }

@@ -88,11 +88,11 @@ class NamedMachineTest {
   }
 
   private static String add(Node node, String machine, String word) throws Exception {
-    return text(node.machine(machine).submit(word.getBytes(UTF_8)));
+    return text(node.stateMachine(machine).submit(word.getBytes(UTF_8)));
   }
 
   private static String all(Node node, String machine) throws Exception {
-    return text(node.machine(machine).ask(ALL, ReadLevel.LINEARIZABLE));
+    return text(node.stateMachine(machine).query(ALL, ReadLevel.LINEARIZABLE));
   }
 
   private static String text(CompletableFuture<byte[]> answer) throws Exception {
@@ -133,8 +133,8 @@ class NamedMachineTest {
         LocalCluster.start(
             3, node -> node.transport(IN_PROCESS).stateMachine("asked", new Asked()))) {
       assertEquals("d", add(cluster.node(1), "asked", "d"));
-      assertEquals("3 d", text(cluster.node(2).machine("asked").askLeader(new byte[3])));
-      assertEquals("1 d", text(cluster.node(3).machine("asked").askLeader(new byte[1])));
+      assertEquals("3 d", text(cluster.node(2).stateMachine("asked").askLeader(new byte[3])));
+      assertEquals("1 d", text(cluster.node(3).stateMachine("asked").askLeader(new byte[1])));
     }
   }
 
@@ -153,11 +153,11 @@ class NamedMachineTest {
       assertEquals("d l", all(node, "one"));
       assertEquals(Optional.of("value"), node.keyValues().get("d"));
       assertEquals(1, node.group().orElseThrow().keyValues().count());
-      assertFailed("it has this word", node.machine("one").submit("d".getBytes(UTF_8)));
+      assertFailed("it has this word", node.stateMachine("one").submit("d".getBytes(UTF_8)));
       assertFailed(
-          "has no state machine \"three\": start it with", node.machine("three").submit(ALL));
+          "has no state machine \"three\": start it with", node.stateMachine("three").submit(ALL));
       assertFailed(
-          "has no state machine \"three\"", node.machine("three").ask(ALL, ReadLevel.LOCAL));
+          "has no state machine \"three\"", node.stateMachine("three").query(ALL, ReadLevel.LOCAL));
     }
   }
 
@@ -171,7 +171,7 @@ class NamedMachineTest {
     try (Node node = builder("n1").start()) {
       assertEquals(Optional.of("value"), node.keyValues().get("key"));
       node.keyValues().put("key", "later");
-      assertFailed("has no state machine \"one\"", node.machine("one").submit(ALL));
+      assertFailed("has no state machine \"one\"", node.stateMachine("one").submit(ALL));
     }
     try (Node node =
         builder("n1").stateMachine("one", new Words()).stateMachine("two", new Words()).start()) {

@@ -216,7 +216,7 @@ class ReliableChannelTest {
               (sale, _) -> {
                 running.countDown();
                 stops.await();
-                var _ = one.topic("sold", Sale.class).publish(sale).get();
+                var _ = one.durableTopic("sold", Sale.class).publish(sale).get();
                 return "sold";
               });
       var _ = sales(one).send("n1", new Sale("tea", 100));

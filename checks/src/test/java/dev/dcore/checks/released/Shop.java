@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 /// lasts for decades. Requests named `shop` drive it; their words are the cases of [#answer].
 ///
 /// The recorded release compiles this file by itself, so it uses no other class of the tests.
+@SuppressWarnings("deprecation") // It is also compiled against the released classes.
 public final class Shop implements Application {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

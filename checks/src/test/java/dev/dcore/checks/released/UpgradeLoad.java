@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 /// Clients that write keys, contend for a lock, put and do jobs, and publish and read messages.
 /// None repeats a call, and each stops at its first failure. Keys, locks and messages go through
 /// the admin API, with a [DcoreClient] each; jobs go through a member without a replica.
+@SuppressWarnings("deprecation") // Programs of release 0.2 make these calls.
 final class UpgradeLoad implements AutoCloseable {
   /// Calls of each client that show it to work between two steps of an upgrade.
   private static final int PROGRESS = 5;

@@ -5,7 +5,6 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Word;
 import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -52,11 +51,6 @@ public final class AgentOptions {
 
   /// A store that opens replays its log first.
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
-
-  /// Time between two tries of a command that goes on until it is stopped.
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(200);
-
-  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
   private static final int BAD_REQUEST = 400;
   private static final int TOO_LARGE = 413;
@@ -163,33 +157,6 @@ public final class AgentOptions {
   /// Asks about the store: the one agent that is meant, or any when all have the same store.
   public <T> T askStore(Question<T> question) throws CommandFailed, InterruptedException {
     return askStore(ofStore(""), question);
-  }
-
-  /// As [#askStore(Question)], until an agent answers: one that is gone comes back, or another
-  /// takes its place.
-  ///
-  /// @param longest fails when none has answered for so long; null to go on
-  public <T> T insist(Question<T> question, @Nullable Duration longest)
-      throws CommandFailed, InterruptedException {
-    boolean said = false;
-    long failed = 0;
-    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
-    while (true) {
-      try {
-        return askStore(question);
-      } catch (CommandFailed e) {
-        failed = said ? failed : System.nanoTime();
-        long passed = (System.nanoTime() - failed) / 1_000_000;
-        if (e.exitCode() != 1 || (longest != null && passed >= longest.toMillis())) {
-          throw e;
-        }
-        if (!said) {
-          System.err.println("dcore: " + e.getMessage() + "; trying again");
-          said = true;
-        }
-        Thread.sleep(backoff.next());
-      }
-    }
   }
 
   public static <T> T askStore(AdminClient agent, Question<T> question)

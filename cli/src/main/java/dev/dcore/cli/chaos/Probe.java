@@ -5,8 +5,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.sim.history.KeyValueModel.Input;
 import dev.dcore.sim.history.KeyValueModel.Output;
@@ -104,10 +104,9 @@ final class Probe {
     Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     while (true) {
       long invoked = System.nanoTime();
-      try {
-        SortedMap<String, String> there = client(0).list(space);
-        return seen(there, invoked);
-      } catch (IOException e) {
+      try (DcoreClient client = client(0)) {
+        return seen(client.keyValues().list(space), invoked);
+      } catch (IOException | GroupFailed e) {
         if (System.nanoTime() > deadline) {
           throw new CommandFailed(
               "the store does not answer "
@@ -172,6 +171,7 @@ final class Probe {
         if (now != age || client == null) {
           // It comes back to the agent that it had left.
           age = now;
+          close(client);
           client = clientOrNull(number);
         }
         String value = number + "." + count;
@@ -189,6 +189,14 @@ final class Probe {
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } finally {
+      close(client);
+    }
+  }
+
+  private static void close(@Nullable DcoreClient client) {
+    if (client != null) {
+      client.close();
     }
   }
 
@@ -203,25 +211,26 @@ final class Probe {
     }
   }
 
-  private void request(int number, DcoreClient client, Input input) {
+  private void request(int number, DcoreClient client, Input input) throws InterruptedException {
     long invoked = System.nanoTime();
     try {
       Output output = send(client, input);
       add(new Operation<>(number, input, output, invoked, System.nanoTime()), input, invoked);
-    } catch (ClientFailed e) {
+    } catch (GroupFailed e) {
       boolean unknown = e.indeterminate() && !(input instanceof Input.Get);
       add(unknown ? Operation.unknown(number, input, invoked) : null, input, invoked);
     }
   }
 
-  private static Output send(DcoreClient client, Input input) throws ClientFailed {
+  private static Output send(DcoreClient client, Input input)
+      throws GroupFailed, InterruptedException {
     switch (input) {
       case Input.Get(String key) -> {
-        return new Output.Found(client.get(key).orElse(null));
+        return new Output.Found(client.keyValues().get(key).orElse(null));
       }
-      case Input.Put(String key, String value) -> client.put(key, value);
+      case Input.Put(String key, String value) -> client.keyValues().put(key, value);
       case Input.Delete(String key) -> {
-        boolean _ = client.delete(key);
+        boolean _ = client.keyValues().delete(key);
       }
       case Input.CompareAndSet _ ->
           throw new IllegalArgumentException("the clients compare nothing");
@@ -245,13 +254,13 @@ final class Probe {
     errors += answered ? 0 : 1;
   }
 
-  private void keep(DcoreClient client, String key) {
+  private void keep(DcoreClient client, String key) throws InterruptedException {
     long invoked = System.nanoTime();
     boolean answered = false;
     try {
-      client.put(key, "");
+      client.keyValues().put(key, "");
       answered = true;
-    } catch (ClientFailed _) {
+    } catch (GroupFailed _) {
       // It may be there or not.
     }
     synchronized (this) {

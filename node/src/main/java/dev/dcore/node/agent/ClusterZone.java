@@ -93,7 +93,7 @@ record ClusterZone(Node node) implements DnsZone {
 
   private List<Instance> instances(String service) {
     try {
-      Catalogue catalogue = node.catalogue();
+      Catalogue catalogue = node.services();
       return catalogue.instances(service);
     } catch (KvStoreFailed e) {
       throw new IllegalStateException(e.getMessage(), e);

@@ -1,7 +1,8 @@
-/// A client for programs that are no member of the cluster. Start with [DcoreClient].
+/// The [dev.dcore.node.Dcore] of programs that are no member of the cluster. Start with
+/// [DcoreClient].
 ///
-/// Invariant: this package never repeats what may have been done, unless doing it twice is the same
-/// as once.
+/// Invariant: this package never repeats a call that may have had an effect, unless it is
+/// idempotent.
 @NullMarked
 package dev.dcore.node.client;
 

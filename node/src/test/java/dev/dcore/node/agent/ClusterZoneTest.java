@@ -19,7 +19,7 @@ class ClusterZoneTest {
       var _ =
           cluster
               .node(1)
-              .catalogue()
+              .services()
               .register("web", address, List.of("v1.2"), "", Duration.ofSeconds(1));
       ClusterZone zone = new ClusterZone(cluster.node(1));
       Optional<List<Entry>> web =

@@ -114,6 +114,7 @@ class OrderlyStopTest {
     }
   }
 
+  @SuppressWarnings("deprecation") // It fails with an IOException, as the test's other calls do.
   private String agentOfNewClient() throws IOException {
     return DcoreClient.connect(directory).request("n2", "sender", "", String.class, PATIENCE);
   }

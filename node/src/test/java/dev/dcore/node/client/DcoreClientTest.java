@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("deprecation") // The released calls keep working; DcoreContract has the others.
 class DcoreClientTest {
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final InetSocketAddress ANY =
@@ -190,7 +191,7 @@ class DcoreClientTest {
     try (Agent one = start("n1")) {
       DcoreClient client = DcoreClient.connect(directory);
       assertEquals(1, client.publishKept("kept", "a"));
-      KeptTopic<String> topic = one.node().topic("kept", String.class);
+      KeptTopic<String> topic = one.node().durableTopic("kept", String.class);
       BlockingQueue<Long> others = new LinkedBlockingQueue<>();
       Duration time = Duration.ofSeconds(2);
       Consumer<String> slow =
@@ -207,7 +208,7 @@ class DcoreClientTest {
   void aSubscriberReadsATopicThatWasMadeAgainFromItsBeginning() throws Exception {
     try (Agent one = start("n1")) {
       DcoreClient client = DcoreClient.connect(directory);
-      KeptTopic<String> topic = one.node().topic("kept", String.class);
+      KeptTopic<String> topic = one.node().durableTopic("kept", String.class);
       BlockingQueue<String> seen = new LinkedBlockingQueue<>();
       Consumer<String> listener =
           text -> {
@@ -282,7 +283,7 @@ class DcoreClientTest {
       }
       assertEquals(List.of(false), interrupted);
       KeptPage rest =
-          one.node().topic("kept", String.class).read("r", 0, 0, SOON, Duration.ZERO).join();
+          one.node().durableTopic("kept", String.class).read("r", 0, 0, SOON, Duration.ZERO).join();
       assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }
@@ -311,7 +312,7 @@ class DcoreClientTest {
   @Test
   void aPageHasAThousandMessagesAtMost() throws Exception {
     try (Agent one = start("n1")) {
-      KeptTopic<String> topic = one.node().topic("small", String.class);
+      KeptTopic<String> topic = one.node().durableTopic("small", String.class);
       CompletableFuture.allOf(
               IntStream.range(0, 1_500)
                   .mapToObj(_ -> topic.publish("x"))
