@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.api.Connections;
 import dev.dcore.node.api.Tokens;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -28,9 +29,10 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A client of an agent's admin API: one connection a request, unless [AdminConnections] keep them.
+/// A client of an agent's admin API: one connection a request, unless a `DcoreClient` keeps them.
 /// It speaks HTTP/1.0, which has no chunks. The JDK's HTTP clients take longer to load than such a
 /// command runs.
 ///
@@ -49,6 +51,11 @@ public record AdminClient(
     String name, Address address, String token, Duration timeout, @Nullable Trust trust) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  /// For an idle connection. A new one replaces it when the agent takes longer.
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
+
+  private static final String KEEP_ALIVE = "\r\nConnection: keep-alive";
 
   /// The members of the largest cluster, a hundred thousand, fit.
   private static final int ANSWER_BYTES_MAX = 64 << 20;
@@ -295,26 +302,42 @@ public record AdminClient(
     return request(method, target, sent, null);
   }
 
-  /// @param withdrawn null for a request that cannot be, whose connection can be kept
+  /// @param withdrawn null for a request that cannot be
   private String request(
       String method, String target, byte[] sent, @Nullable CompletableFuture<?> withdrawn)
       throws IOException {
-    AdminConnections connections = withdrawn == null ? AdminConnections.inUse() : null;
+    Connections connections = Connections.inUse();
     Socket socket = connections == null ? connect() : connect(connections);
     boolean kept = false;
     try {
-      String keep = connections == null ? "" : "\r\nConnection: keep-alive";
+      String keep = connections == null ? "" : KEEP_ALIVE;
       write(
-          socket, method, target, sent, withdrawn == null ? keep : "\r\nDcore-Withdraw: on-close");
+          socket,
+          method,
+          target,
+          sent,
+          withdrawn == null ? keep : keep + "\r\nDcore-Withdraw: on-close");
+      // Set by whichever comes first: the withdrawal, or the answer that frees the connection.
+      AtomicBoolean decided = new AtomicBoolean();
       if (withdrawn != null) {
-        var _ = withdrawn.thenRun(() -> endOutput(socket));
+        var _ =
+            withdrawn.thenRun(
+                () -> {
+                  if (decided.compareAndSet(false, true)) {
+                    endOutput(socket);
+                  }
+                });
       }
       InputStream in = new BufferedInputStream(socket.getInputStream());
       Head head = head(in);
       String body = text(in, head);
       // An agent of release 0.2 closes the connection after a body that it refused, unannounced.
       boolean reusable = head.keepsAlive && head.length >= 0 && (head.isOk() || sent.length == 0);
-      kept = connections != null && reusable && connections.keep(this, socket);
+      kept =
+          connections != null
+              && reusable
+              && decided.compareAndSet(false, true)
+              && connections.keep(destination(), socket);
       if (!head.isOk()) {
         throw refused(head, body);
       }
@@ -352,9 +375,28 @@ public record AdminClient(
     return new String(body, StandardCharsets.UTF_8);
   }
 
-  private Socket connect(AdminConnections connections) throws IOException {
-    Socket kept = connections.take(this);
-    return kept != null ? kept : connect(AdminConnections.newSocket());
+  private Socket connect(Connections connections) throws IOException {
+    Socket kept = connections.take(destination(), idle -> answers(idle, connections.probe()));
+    return kept != null ? kept : connect(Connections.newSocket());
+  }
+
+  /// Clients share a connection only if they would have checked it in the same way.
+  private record Destination(Address address, @Nullable Trust trust, @Nullable Path home) {}
+
+  private Destination destination() {
+    return new Destination(address, trust, home());
+  }
+
+  private boolean answers(Socket idle, String probe) {
+    try {
+      within(PROBE_TIMEOUT).write(idle, "GET", probe, NO_BODY, KEEP_ALIVE);
+      InputStream in = new BufferedInputStream(idle.getInputStream());
+      Head head = head(in);
+      var _ = text(in, head);
+      return head.keepsAlive && head.length >= 0;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private Socket connect() throws IOException {

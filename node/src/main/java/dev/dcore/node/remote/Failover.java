@@ -1,14 +1,13 @@
 package dev.dcore.node.remote;
 
-import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
-import dev.dcore.node.admin.AdminConnections;
 import dev.dcore.node.api.Caller;
+import dev.dcore.node.api.Connections;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.AgentStatus;
@@ -21,14 +20,14 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends each call to one of a cluster's agents. It stays with the agent that answered last, and
 /// moves on when that one drains, leaves or fails. Thread-safe.
 ///
-/// A call goes to the next agent only if it had no effect or is idempotent. It fails with [Refused]
-/// or [NoAnswer], and after [#close] with `IllegalStateException`.
+/// A call goes to the next agent only if it had no effect or is idempotent, and to each once:
+/// [dev.dcore.node.store.Retry] repeats that with backoff. It fails with [Refused] or [NoAnswer],
+/// and after [#close] with `IllegalStateException`.
 public final class Failover implements AutoCloseable {
   /// A running agent answers within milliseconds. A frozen one must not hold up a command that
   /// others can answer.
@@ -42,9 +41,6 @@ public final class Failover implements AutoCloseable {
 
   /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
   private static final Duration HURRIED = Duration.ofSeconds(3);
-
-  private static final Duration BACKOFF_FIRST = Duration.ofMillis(100);
-  private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
   private static final int UNAUTHORIZED = 401;
   private static final int FAILED = 500;
@@ -87,7 +83,7 @@ public final class Failover implements AutoCloseable {
 
   private final Directory directory;
   private final Scheduler scheduler;
-  private final AdminConnections connections = new AdminConnections();
+  private final Connections connections;
   private final AtomicLong drainCheckedNanos;
   private volatile Choice choice;
   private volatile boolean closed;
@@ -97,6 +93,7 @@ public final class Failover implements AutoCloseable {
   public Failover(List<AdminClient> agents, Directory directory, Scheduler scheduler) {
     this.directory = directory;
     this.scheduler = scheduler;
+    this.connections = new Connections(scheduler, MembersApi.STATUS.path());
     this.choice = new Choice(agents);
     this.drainCheckedNanos = new AtomicLong(scheduler.nanoTime() - DRAIN_CHECK.toNanos());
   }
@@ -238,24 +235,6 @@ public final class Failover implements AutoCloseable {
       Choice found = new Choice(now);
       choice = found;
       return askEach(found, policy, timeout, attempt);
-    }
-  }
-
-  /// Repeats an idempotent call with backoff until an agent answers it.
-  ///
-  /// @param onFailure gets the first failure
-  public <T> T retry(Duration timeout, Attempt<T> attempt, Consumer<IOException> onFailure)
-      throws InterruptedException {
-    Backoff backoff = scheduler.backoff(BACKOFF_FIRST, BACKOFF_MAX);
-    for (boolean first = true; ; first = false) {
-      try {
-        return ask(true, timeout, attempt);
-      } catch (IOException e) {
-        if (first && !Thread.currentThread().isInterrupted()) {
-          onFailure.accept(e);
-        }
-        scheduler.sleep(backoff.next());
-      }
     }
   }
 

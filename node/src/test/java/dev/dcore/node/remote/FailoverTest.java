@@ -11,7 +11,6 @@ import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -103,21 +102,15 @@ class FailoverTest {
   }
 
   @Test
-  void aRetryGoesOnUntilTheDirectoryHasAnAgent() throws InterruptedException {
+  void agentsAreLookedUpWhenNoneIsKnownOrAnswers() {
     running.clear();
-    List<ErrorCode> told = new ArrayList<>();
+    assertEquals("UNAVAILABLE", outcome(false));
+    running.add(first.client());
+    assertEquals("first", outcome(false));
 
-    String by =
-        failover.retry(
-            TIMEOUT,
-            FailoverTest::call,
-            failure -> {
-              told.add(ErrorCode.of(failure));
-              running.add(second.client());
-            });
-
-    assertEquals("second", by);
-    assertEquals(List.of(ErrorCode.UNAVAILABLE), told);
+    running.set(0, second.client());
+    first.close();
+    assertEquals("second", outcome(true));
   }
 
   @Test

@@ -1,45 +1,40 @@
-package dev.dcore.node.admin;
+package dev.dcore.node.api;
 
+import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Connections to agents that a busy client keeps for its next requests. Thread-safe. It need not
-/// be closed: an idle connection is closed within half a second.
+/// The connections to agents that a client keeps for its next requests. Thread-safe.
 ///
 /// A write that gets no answer has an unknown outcome, while one that cannot connect has certainly
 /// not happened. So a connection is reused only if it has just answered and the agent has not
 /// closed it since, and no request is sent a second time.
-public final class AdminConnections implements AutoCloseable {
+public final class Connections implements AutoCloseable {
   /// Long enough for calls in a loop. After a longer pause the agent's machine may be gone without
-  /// a sign, which a new connection finds out before anything is sent.
-  private static final Duration IDLE_MAX = Duration.ofMillis(250);
+  /// a sign, so the connection is probed first.
+  private static final long FRESH_NANOS = Duration.ofMillis(250).toNanos();
+
+  /// A client that is never closed holds a connection for at most twice as long.
+  private static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
   /// A small part of the connections that an agent takes.
   private static final int KEPT_MAX = 128;
 
-  private static final ScopedValue<AdminConnections> IN_USE = ScopedValue.newInstance();
+  private static final ScopedValue<Connections> IN_USE = ScopedValue.newInstance();
 
-  private record Kept(AdminClient agent, Socket socket, long sinceNanos) {
-    /// Whether it leads to that agent, and was checked as that client would check it.
-    boolean serves(AdminClient client) {
-      return agent.address().equals(client.address())
-          && Objects.equals(agent.trust(), client.trust())
-          && Objects.equals(agent.home(), client.home());
-    }
-  }
+  /// @param agent says where it leads, and how that was checked
+  private record Kept(Object agent, Socket socket, long sinceNanos) {}
 
-  private final Duration idleMax;
+  private final Scheduler scheduler;
+  private final String probe;
 
   /// The most recently used one comes first.
   private final Deque<Kept> kept = new ArrayDeque<>();
@@ -47,46 +42,56 @@ public final class AdminConnections implements AutoCloseable {
   private boolean sweeping;
   private boolean closed;
 
-  public AdminConnections() {
-    this(IDLE_MAX);
+  /// @param probe the target of a cheap `GET`
+  public Connections(Scheduler scheduler, String probe) {
+    this.scheduler = scheduler;
+    this.probe = probe;
   }
 
-  AdminConnections(Duration idleMax) {
-    this.idleMax = idleMax;
-  }
-
-  /// Runs requests of [AdminClient]s on these connections. Streams have connections of their own.
-  /// An interrupt ends a request in flight.
+  /// Runs requests on these connections. Streams have connections of their own. An interrupt ends a
+  /// request in flight.
   public <T> T use(ScopedValue.CallableOp<T, IOException> requests) throws IOException {
     return ScopedValue.where(IN_USE, this).call(requests);
   }
 
   /// Null outside [#use]. Also for a thread that cleans up after an interrupt, which would close a
   /// channel at once.
-  static @Nullable AdminConnections inUse() {
+  public static @Nullable Connections inUse() {
     return IN_USE.isBound() && !Thread.currentThread().isInterrupted() ? IN_USE.get() : null;
   }
 
   /// A socket that can be kept: only a channel can tell without blocking that its peer has closed.
-  static Socket newSocket() throws IOException {
+  public static Socket newSocket() throws IOException {
     return SocketChannel.open().socket();
   }
 
+  public String probe() {
+    return probe;
+  }
+
   /// An open connection to that agent, or null.
-  @Nullable Socket take(AdminClient agent) {
-    for (Kept next = poll(agent); next != null; next = poll(agent)) {
-      if (!isStale(next) && isOpen(next.socket.getChannel())) {
-        return next.socket;
-      }
+  ///
+  /// @param answers sends the [#probe] on one that has been idle
+  public @Nullable Socket take(Object agent, Predicate<Socket> answers) {
+    Kept next = poll(agent);
+    while (next != null && !isOpen(next.socket.getChannel())) {
       close(next);
+      next = poll(agent);
     }
+    if (next == null) {
+      return null;
+    }
+    if (idleNanos(next) < FRESH_NANOS || answers.test(next.socket)) {
+      return next.socket;
+    }
+    close(next);
     return null;
   }
 
-  private synchronized @Nullable Kept poll(AdminClient agent) {
+  private synchronized @Nullable Kept poll(Object agent) {
     for (Iterator<Kept> each = kept.iterator(); each.hasNext(); ) {
       Kept next = each.next();
-      if (next.serves(agent)) {
+      if (next.agent.equals(agent)) {
         each.remove();
         return next;
       }
@@ -107,31 +112,25 @@ public final class AdminConnections implements AutoCloseable {
   }
 
   /// @return false when there is no room, and the caller closes it
-  synchronized boolean keep(AdminClient agent, Socket socket) {
+  public synchronized boolean keep(Object agent, Socket socket) {
     if (closed || kept.size() == KEPT_MAX) {
       return false;
     }
-    kept.addFirst(new Kept(agent, socket, System.nanoTime()));
+    kept.addFirst(new Kept(agent, socket, scheduler.nanoTime()));
     if (!sweeping) {
       sweeping = true;
-      Thread.ofVirtual().name("dcore-connections").start(this::sweep);
+      scheduler.after(IDLE_MAX).execute(this::sweep);
     }
     return true;
   }
 
-  private void sweep() {
-    boolean more = true;
-    while (more) {
-      LockSupport.parkNanos(idleMax.toNanos());
-      List<Kept> stale = new ArrayList<>();
-      synchronized (this) {
-        while (!kept.isEmpty() && isStale(kept.getLast())) {
-          stale.add(kept.removeLast());
-        }
-        more = !kept.isEmpty();
-        sweeping = more;
-      }
-      stale.forEach(AdminConnections::close);
+  private synchronized void sweep() {
+    while (!kept.isEmpty() && idleNanos(kept.getLast()) >= IDLE_MAX.toNanos()) {
+      close(kept.removeLast());
+    }
+    sweeping = !kept.isEmpty();
+    if (sweeping) {
+      scheduler.after(IDLE_MAX).execute(this::sweep);
     }
   }
 
@@ -139,12 +138,12 @@ public final class AdminConnections implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    kept.forEach(AdminConnections::close);
+    kept.forEach(Connections::close);
     kept.clear();
   }
 
-  private boolean isStale(Kept connection) {
-    return System.nanoTime() - connection.sinceNanos >= idleMax.toNanos();
+  private long idleNanos(Kept connection) {
+    return scheduler.nanoTime() - connection.sinceNanos;
   }
 
   private static void close(Kept connection) {

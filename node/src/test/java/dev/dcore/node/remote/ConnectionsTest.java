@@ -1,9 +1,12 @@
-package dev.dcore.node.admin;
+package dev.dcore.node.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Connections;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -21,11 +25,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The test is the agent, so it sees each connection and decides how it ends.
-class AdminConnectionsTest {
+class ConnectionsTest {
   private static final String ANSWER =
       "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: keep-alive\r\n\r\n{}";
 
-  private AdminConnections connections = new AdminConnections(Duration.ofMinutes(1));
+  private final StoppedClock clock = new StoppedClock();
+  private final Connections connections = new Connections(clock, "/probe");
   private ServerSocket agent;
   private AdminClient client;
 
@@ -38,6 +43,7 @@ class AdminConnectionsTest {
 
   @AfterEach
   void close() throws IOException {
+    connections.close();
     agent.close();
   }
 
@@ -65,9 +71,45 @@ class AdminConnectionsTest {
 
   @Test
   void anIdleConnectionIsClosed() throws Exception {
-    connections = new AdminConnections(Duration.ofMillis(1));
     try (Socket idle = used()) {
+      clock.advance(Duration.ofMinutes(1));
       assertEquals(-1, idle.getInputStream().read());
+    }
+  }
+
+  @Test
+  void closeClosesWhatIsKept() throws Exception {
+    try (Socket idle = used()) {
+      connections.close();
+      assertEquals(-1, idle.getInputStream().read());
+    }
+  }
+
+  @Test
+  void afterAPauseAWriteIsNotEntrustedToAConnectionThatIsSilent() throws Exception {
+    try (Socket silent = used()) {
+      clock.advance(Duration.ofSeconds(1));
+      used().close();
+
+      String got = new String(silent.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(got.startsWith("GET /probe ") && !got.contains("POST"), got);
+    }
+  }
+
+  @Test
+  void aWithdrawalAfterTheAnswerLeavesTheConnectionUsable() throws Exception {
+    try (Socket only = used()) {
+      CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
+      FutureTask<?> wait =
+          new FutureTask<>(() -> connections.use(() -> client.postUntil(withdrawn, "/v1/wait")));
+      Thread.startVirtualThread(wait);
+      answer(only, ANSWER);
+      wait.get();
+      withdrawn.complete(true);
+
+      Future<?> next = write();
+      answer(only, ANSWER);
+      next.get();
     }
   }
 
