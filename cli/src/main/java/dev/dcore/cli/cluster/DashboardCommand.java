@@ -7,6 +7,8 @@ import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +60,7 @@ public final class DashboardCommand extends AskingCommand {
     List<AdminClient> others = agents.beside(asked);
     String address =
         AgentOptions.ask(
-            asked, agent -> address(agent, others, grant(agent)), AgentOptions::refused);
+            asked, agent -> address(agent, others, grant(Caller.of(agent))), AgentOptions::refused);
     int exit = output.line(new JsonObject().with("address", address), _ -> address);
     if (!quiet && !output.json()) {
       open(agents.directory(), address);
@@ -69,29 +71,21 @@ public final class DashboardCommand extends AskingCommand {
   /// A token that opens all agents, also after they have restarted.
   ///
   /// @return null where agents have only tokens of their own, or where this command may not grant
-  private @Nullable String grant(AdminClient agent) throws IOException, CommandFailed {
+  private @Nullable String grant(Caller agent) throws IOException, CommandFailed {
     byte[] random = new byte[HOLDER_BYTES];
     new SecureRandom().nextBytes(random);
     Role wanted = role;
     try {
-      for (JsonObject each : agent.get("/v1/access").list("access")) {
-        String ends = each.textOrNull("ends");
-        if (each.text("name").startsWith(HOLDER)
-            && ends != null
-            && Instant.parse(ends).isBefore(Instant.now())) {
-          agent.delete("/v1/access", "name", each.text("name"));
+      for (SecurityApi.Holder each : agent.call(SecurityApi.LIST_ACCESS).access()) {
+        Instant ends = each.ends();
+        if (each.name().startsWith(HOLDER) && ends != null && ends.isBefore(Instant.now())) {
+          var _ = agent.call(SecurityApi.REVOKE_ACCESS, new SecurityApi.RevokeAccess(each.name()));
         }
       }
-      return agent
-          .post(
-              "/v1/access",
-              "name",
-              HOLDER + HexFormat.of().formatHex(random),
-              "role",
-              wanted == null ? Role.ADMINISTER : wanted,
-              "expires",
-              OPEN.toMillis())
-          .exact("token");
+      String name = HOLDER + HexFormat.of().formatHex(random);
+      var access =
+          new SecurityApi.GrantAccess(name, wanted == null ? Role.ADMINISTER : wanted, OPEN);
+      return agent.call(SecurityApi.GRANT_ACCESS, access).token();
     } catch (AdminClient.Refused e) {
       if (wanted != null || (e.status() != FORBIDDEN && e.status() != CONFLICT)) {
         throw e;
@@ -100,8 +94,8 @@ public final class DashboardCommand extends AskingCommand {
     }
   }
 
-  /// The token stands after the `#`, which browsers keep to themselves. Other agents follow, with
-  /// which the page goes on when this one stops.
+  /// The token stands after the `#`, which browsers keep to themselves. Other agents follow, to
+  /// which the page fails over when this one stops.
   private static String address(
       AdminClient agent, List<AdminClient> others, @Nullable String granted) {
     StringBuilder address =

@@ -7,6 +7,8 @@ import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,9 +17,9 @@ import java.util.List;
 /// Protects a cluster that runs without certificates, and never stops more than one agent at a
 /// time.
 ///
-/// First each agent is started again with a certificate, and goes on as before. When all of them
+/// First each agent is restarted with a certificate, and works as before. When all of them
 /// understand encrypted traffic, they begin to send it; when all send it, they take nothing else.
-/// The cluster counts as protected after that: one that was interrupted goes on where it was.
+/// The cluster counts as protected after that: an interrupted run resumes where it stopped.
 final class GradualProtection {
   private static final int NOT_FOUND = 404;
 
@@ -42,8 +44,7 @@ final class GradualProtection {
             .restart(cluster, without, ClusterStart::prepared, "with a certificate");
     for (Protection level : List.of(Protection.SENDING, Protection.COMPLETE)) {
       for (RecordedNode node : now.nodes()) {
-        var _ =
-            AgentOptions.ask(client(node), agent -> agent.post("/v1/protection", "level", level));
+        var _ = AgentOptions.call(client(node), SecurityApi.PROTECT, new SecurityApi.Level(level));
       }
     }
     return now.withGuard();
@@ -54,7 +55,7 @@ final class GradualProtection {
         client(node),
         agent -> {
           try {
-            var _ = agent.get("/v1/certificates");
+            var _ = Caller.of(agent).call(SecurityApi.CERTIFICATES);
             return true;
           } catch (AdminClient.Refused e) {
             if (e.status() == NOT_FOUND) {

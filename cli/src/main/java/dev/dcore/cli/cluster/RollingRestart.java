@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Starts agents again, one after another, so that the cluster goes on. What an agent owns goes to
+/// Restarts agents one at a time, so that the cluster stays available. What an agent owns goes to
 /// others first.
 final class RollingRestart {
   /// Its replica fetches what it has missed.
