@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,6 +31,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -212,6 +217,37 @@ class NodeTest {
           new ClusterEvent("deploy", "v3".getBytes(UTF_8), 2, "n2", true), here.poll(SOON));
       assertFalse(here.lost());
     }
+  }
+
+  @Test
+  void featuresContributeToAReportAndOneThatFailsHidesOnlyTheStore() throws Exception {
+    try (Node node = builder("n1").start().awaitUp(SOON)) {
+      assertNull(awaitReport(node, _ -> true).store(), "a report does not create a store");
+      var _ = node.queue("mails", String.class).put("hello").get();
+      var _ = node.durableTopic("news", String.class).publish("hello").get();
+      MemberReport.Store store =
+          Objects.requireNonNull(awaitReport(node, each -> each.store() != null).store());
+      assertEquals(List.of(1, 1L, 1), List.of(store.queues(), store.jobs(), store.topics()));
+
+      node.features
+          .members
+          .reports()
+          .contributeToStore(_ -> CompletableFuture.failedFuture(new IOException("broken")));
+      MemberReport report = awaitReport(node, each -> each.trouble().startsWith("failed"));
+      assertEquals("failed: broken", report.trouble());
+      assertNull(report.store());
+      assertEquals("n1", report.name());
+    }
+  }
+
+  /// On a busy machine a report may be late, or may lack a part that is.
+  private static MemberReport awaitReport(Node node, Predicate<MemberReport> wanted) {
+    return Stream.generate(() -> node.cluster().overview().join().members())
+        .limit(20)
+        .flatMap(List::stream)
+        .filter(wanted)
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
