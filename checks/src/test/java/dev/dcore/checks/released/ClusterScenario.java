@@ -269,6 +269,7 @@ final class ClusterScenario {
         "POST /v1/coordinator/keep-alive?lease="
             + n1.ask("POST /v1/lease?ttl=600000").field("lease"));
     notices.await(".notice string");
+    n1.ask("POST /v1/calls");
   }
 
   private static String text(byte[] bytes) {

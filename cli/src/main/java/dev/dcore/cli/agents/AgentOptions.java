@@ -19,6 +19,7 @@ import dev.dcore.node.api.None;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.remote.Failover;
+import dev.dcore.node.store.GroupApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -235,7 +236,8 @@ public final class AgentOptions {
   public AdminClient withState() throws CommandFailed {
     AdminClient agent = ofStore("");
     try {
-      boolean stopped = agent.within(STORE_TIMEOUT).get("/v1/group").textOrNull("stopped") != null;
+      boolean stopped =
+          Caller.of(agent.within(STORE_TIMEOUT)).call(GroupApi.STATUS).stopped() != null;
       return stopped ? ofStore(agent.name()) : agent;
     } catch (IOException _) {
       return agent; // It has a store of its own, or says later what is wrong.

@@ -1,9 +1,11 @@
 package dev.dcore.node.remote;
 
 import static dev.dcore.node.remote.CallPipelineTest.code;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -23,10 +25,12 @@ import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.remote.CallFrames.Reply;
 import dev.dcore.node.store.StorePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,6 +142,17 @@ class RemoteFeatureTest {
 
       List<Long> numbers = puts.stream().map(CompletableFuture::join).toList();
       assertEquals(numbers.stream().sorted().toList(), numbers);
+    }
+  }
+
+  @Test
+  void aMalformedBodyEndsTheStreamWithoutAnEffect() throws Exception {
+    try (Socket socket = client(voter).openChunked(RemoteApi.CALLS.path())) {
+      socket.getOutputStream().write("4\r\nJSON\r\n0\r\n\r\n".getBytes(ISO_8859_1));
+
+      String answer = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+      String end = new String(CallFrames.encode(Reply.signal(CallFrames.END)), ISO_8859_1);
+      assertTrue(answer.contains(end), answer);
     }
   }
 
