@@ -1,10 +1,5 @@
 package dev.dcore.checks.released;
 
-import dev.dcore.node.Resources;
-import dev.dcore.node.ResourceHandler;
-import dev.dcore.node.OwnedResource;
-import dev.dcore.node.ResourceRequest;
-import dev.dcore.kernel.resources.ResourceSpec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.checks.released.Transcript.Api;
@@ -13,7 +8,12 @@ import dev.dcore.cli.Main;
 import dev.dcore.cli.released.CommandFacts;
 import dev.dcore.cli.released.JsonFields;
 import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.Node;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.Resources;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.Agent;
 import java.lang.reflect.Method;
@@ -175,17 +175,20 @@ class ReleasedAnswersIT {
   /// Only a program answers such a request, so this agent runs in this JVM.
   private void requestToResource(Transcript dcore) throws Exception {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (Agent agent = Agent.start(Node.builder().name("r1").expect(1), directory.resolve("r1"), anyPort)) {
+    try (Agent agent =
+        Agent.start(Node.builder().name("r1").expect(1), directory.resolve("r1"), anyPort)) {
       Resources resources = agent.node().awaitUp(Duration.ofMinutes(1)).resources();
-      resources.type("room", new ResourceHandler() {
-        @Override
-        public void start(OwnedResource resource, byte[] state) {}
+      resources.type(
+          "room",
+          new ResourceHandler() {
+            @Override
+            public void start(OwnedResource resource, byte[] state) {}
 
-        @Override
-        public String handle(OwnedResource resource, ResourceRequest request) {
-          return resource.name();
-        }
-      });
+            @Override
+            public String handle(OwnedResource resource, ResourceRequest request) {
+              return resource.name();
+            }
+          });
       resources.create("lobby", ResourceSpec.of("room"));
       dcore.api("r1").ask("POST /v1/resources/request?resource=lobby&name=greet hello");
     }

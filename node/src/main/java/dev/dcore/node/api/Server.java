@@ -18,8 +18,8 @@ import java.util.function.Function;
 /// tokens, roles and bounds before a handler runs, and writes the audit log.
 ///
 /// A handler runs on a virtual thread of its own, and may block. A [RequestRefused] that it throws
-/// is the answer. An `IllegalArgumentException` is a 400, and a failed call of the node, or an `IllegalStateException`, is what
-/// [Routes#await] makes of it.
+/// is the answer. An `IllegalArgumentException` is a 400, and a failed call of the node, or an
+/// `IllegalStateException`, is what [Routes#await] makes of it.
 public final class Server {
   private static final int CITED_CHARS_MAX = 200;
 

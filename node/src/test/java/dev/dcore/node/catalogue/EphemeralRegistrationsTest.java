@@ -1,23 +1,24 @@
 package dev.dcore.node.catalogue;
 
-import dev.dcore.kernel.coordinators.Duty;
-import dev.dcore.kernel.catalogue.CatalogueKeys;
-import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.catalogue.Registration;
-import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.transport.Address;
-import dev.dcore.io.coordinators.MemoryStore;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.catalogue.CatalogueDuty;
-import dev.dcore.node.context.Scheduler;
-import dev.dcore.kernel.store.KvMutation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.Test;
+
+import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.catalogue.CatalogueDuty;
+import dev.dcore.kernel.catalogue.CatalogueKeys;
+import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /// What a client does when the key of its registration is gone.
 class EphemeralRegistrationsTest {
@@ -25,7 +26,8 @@ class EphemeralRegistrationsTest {
 
   private final MemoryStore store = new MemoryStore();
   private final EphemeralRegistrations duty =
-      new EphemeralRegistrations("client", new CatalogueDuty("client", _ -> {}), store, Scheduler.SYSTEM);
+      new EphemeralRegistrations(
+          "client", new CatalogueDuty("client", _ -> {}), store, Scheduler.SYSTEM);
 
   @AfterEach
   void close() {
@@ -46,16 +48,33 @@ class EphemeralRegistrationsTest {
   /// @return the number of its writes
   private int review(long lease) {
     AtomicInteger written = new AtomicInteger();
-    duty.review(0, new Duty.Writes() {
-      @Override public long lease() { return lease; }
-      @Override public boolean free(String subject) { return true; }
-      @Override public boolean isOver(String subject) { return true; }
-      @Override public void wakeAt(long nanos) {}
-      @Override public void write(String subject, KvMutation.Txn change) {
-        written.incrementAndGet();
-        store.execute(change).join();
-      }
-    });
+    duty.review(
+        0,
+        new Duty.Writes() {
+          @Override
+          public long lease() {
+            return lease;
+          }
+
+          @Override
+          public boolean free(String subject) {
+            return true;
+          }
+
+          @Override
+          public boolean isOver(String subject) {
+            return true;
+          }
+
+          @Override
+          public void wakeAt(long nanos) {}
+
+          @Override
+          public void write(String subject, KvMutation.Txn change) {
+            written.incrementAndGet();
+            store.execute(change).join();
+          }
+        });
     return written.get();
   }
 
