@@ -37,7 +37,6 @@ import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509TrustManager;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The way of a machine into a cluster: with a [JoinToken] it asks any member for a certificate,
@@ -51,7 +50,6 @@ public final class Enrolment {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String PROOF = "HmacSHA256";
-  private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
 
   /// @param token its id and secret, with a space between them; from a member what [#proved] adds
   /// @param key in the X.509 form
@@ -116,7 +114,9 @@ public final class Enrolment {
         enrol(member, token, own.node(), hosts, directory, authority.getNotBefore().toInstant());
         return;
       } catch (IOException e) {
-        LOG.info("The join token does not replace this node's certificate: {}", e.getMessage());
+        // No constant: every command uses this class, and would start the logging library.
+        LoggerFactory.getLogger(Enrolment.class)
+            .info("The join token does not replace this node's certificate: {}", e.getMessage());
       }
     }
   }

@@ -102,20 +102,20 @@ final class Query {
   static byte[] body(Object request) {
     for (Part part : Shape.of(request.getClass()).parts) {
       Object value = part.bodyBytesMax > 0 || isNested(part) ? part.of(request) : null;
-      byte[] body =
-          switch (value) {
-            case byte[] bytes -> bytes;
-            case String text -> text.getBytes(StandardCharsets.UTF_8);
-            case Record nested when isNested(part) -> body(nested);
-            case Record record ->
-                ((Answer.Whole) Routes.json(Json.object(record)).content()).bytes();
-            case null, default -> new byte[0];
-          };
+      byte[] body = value == null ? new byte[0] : isNested(part) ? body(value) : bytes(value);
       if (body.length > 0) {
         return body;
       }
     }
     return new byte[0];
+  }
+
+  /// No switch on types here: it takes a command milliseconds to link one.
+  private static byte[] bytes(Object body) {
+    if (body instanceof Record record) {
+      return ((Answer.Whole) Routes.json(Json.object(record)).content()).bytes();
+    }
+    return body instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : (byte[]) body;
   }
 
   /// The record of a request that has arrived.
