@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Decided;
 import dev.dcore.kernel.store.KvAnswer.Deleted;
@@ -262,7 +263,9 @@ interface TransactionsContract extends Connected {
   default void oneStepMoreThanDeclaredIsRefused() throws Exception {
     int most = store().store().guarantees().transactionStepsMax();
 
-    refusal(store().store().execute(steps(most + 1, 1, 1)));
+    var tooMany = store().store().execute(steps(most + 1, 1, 1));
+    refusal(tooMany);
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, ErrorCode.of(tooMany.exceptionNow()));
     refusal(store().store().execute(steps(1, most + 1, 1)));
     refusal(store().store().execute(steps(1, 1, most + 1)));
     assertEquals(List.of(), store().names(store().range("")));
