@@ -2,6 +2,7 @@ package dev.dcore.node.admin;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.node.api.Server;
 import dev.dcore.node.security.Access;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -61,8 +62,8 @@ final class AuditLog implements AutoCloseable {
                 .with("holder", by == null ? null : by.name())
                 .with("role", by == null ? null : by.role().toString())
                 .with("client", client == null ? null : client.getHostAddress())
-                .with("method", Routes.cut(request.method()))
-                .with("path", Routes.cut(request.path()))
+                .with("method", Server.cut(request.method()))
+                .with("path", Server.cut(request.path()))
                 .with("status", status));
     boolean first;
     boolean behind;

@@ -9,12 +9,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object: its fields in their order. Servers and commands write one field by field, and
@@ -36,21 +34,11 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     return this;
   }
 
-  /// Adds a list with what a function makes of each element.
-  <T> JsonObject withEach(String field, Collection<T> elements, Function<T, Object> json) {
-    return with(field, elements.stream().map(json).toList());
-  }
-
-  /// Adds a text that is empty when there is none, and then null here.
-  JsonObject withText(String field, String text) {
-    return with(field, text.isEmpty() ? null : text);
-  }
-
   /// Adds bytes: as text where they are UTF-8, else in base 64.
   ///
   /// @param encoding the field that says which it is: `utf-8` or `base64`
   public JsonObject withBytes(String field, String encoding, byte[] bytes) {
-    String text = textOrNull(bytes);
+    String text = Json.textOrNull(bytes);
     return with(field, text == null ? Base64.getEncoder().encodeToString(bytes) : text)
         .with(encoding, text == null ? "base64" : "utf-8");
   }
@@ -70,11 +58,6 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     } catch (IllegalArgumentException e) {
       throw new IOException("the " + field + " is no base 64", e);
     }
-  }
-
-  /// Null for bytes that are not UTF-8.
-  static @Nullable String textOrNull(byte[] bytes) {
-    return Json.textOrNull(bytes);
   }
 
   /// An object or a list of some, on a line of its own in UTF-8. A large answer is held once.

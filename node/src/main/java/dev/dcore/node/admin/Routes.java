@@ -29,15 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of an admin API: JSON over HTTP, see `docs/admin-api.md`. Each request carries
 /// `Authorization: Bearer TOKEN`, and its token a [Role]. An error is `{error, code}`: one
 /// sentence, and an [ErrorCode].
 ///
-/// A class registers those that it implements, in its constructor, and is one line in the list of
-/// [AdminServer] or an argument of [dev.dcore.node.agent.Agent#start]:
+/// A program adds its own with a [Subject], which is an argument of
+/// [dev.dcore.node.agent.Agent#start]:
 ///
 /// ```java
 /// GreetingRoutes(Node node, Routes routes) {
@@ -103,6 +102,7 @@ public final class Routes implements RequestHandler, AutoCloseable {
     private final List<String> parameters;
     private final int bodyBytesMax;
     private final BodyHandler handler;
+    private List<String> parametersOfPath = List.of();
     private Role role;
     private boolean open;
     private boolean openHere;
@@ -120,21 +120,6 @@ public final class Routes implements RequestHandler, AutoCloseable {
     /// for all else.
     public void needs(Role least) {
       role = least;
-    }
-
-    /// Answers without a token: for files that say nothing of the cluster.
-    void needsNoToken() {
-      open = true;
-    }
-
-    /// Answers also while the node stops.
-    void answersWhileLeaving() {
-      whileLeaving = true;
-    }
-
-    /// Answers clients on this machine without a token.
-    void isOpenHere() {
-      openHere = true;
     }
   }
 
@@ -162,7 +147,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
       String method, String path, List<String> parameters, int bodyBytesMax, BodyHandler handler) {
     Role role = method.equals("GET") ? Role.READ : Role.OPERATE;
     Route route = new Route(parameters, bodyBytesMax, handler, role);
-    byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>()).put(method, route);
+    Map<String, Route> methods = byPath.computeIfAbsent(path, _ -> new LinkedHashMap<>());
+    methods.put(method, route);
+    List<String> all =
+        methods.values().stream().flatMap(each -> each.parameters.stream()).distinct().toList();
+    methods.values().forEach(each -> each.parametersOfPath = all);
     return route;
   }
 
@@ -179,16 +168,22 @@ public final class Routes implements RequestHandler, AutoCloseable {
           declared.put(endpoint, subject);
           add(endpoint, handler);
         },
-        this::authenticate,
-        request -> {
-          Access.Holder holder = access.holder(request);
-          return new Server.Principal(holder.name(), holder.role());
-        });
+        this::authenticate);
   }
 
   private Server.Client authenticate(Request request) throws RequestRefused {
     Access.Holder holder = access.holder(request);
     return new Server.Client() {
+      @Override
+      public String name() {
+        return holder.name();
+      }
+
+      @Override
+      public Role role() {
+        return holder.role();
+      }
+
       @Override
       public String refusal(Role needed) {
         return forbidden(holder, needed);
@@ -288,10 +283,10 @@ public final class Routes implements RequestHandler, AutoCloseable {
       throws RequestRefused, IOException, InterruptedException {
     String path = request.path();
     if (methods.isEmpty()) {
-      throw new RequestRefused(404, "there is no " + cut(path) + " in this version of the API");
+      throw new RequestRefused(
+          404, "there is no " + Server.cut(path) + " in this version of the API");
     }
-    request.requireParameters(
-        methods.values().stream().flatMap(each -> each.parameters.stream()).distinct().toList());
+    request.requireParameters(methods.values().iterator().next().parametersOfPath);
     Route route = methods.get(request.method());
     if (route == null) {
       throw RequestRefused.methodNotAllowed(path, methods.keySet());
@@ -425,21 +420,5 @@ public final class Routes implements RequestHandler, AutoCloseable {
         case null, default -> new RequestRefused(503, "the node is stopping");
       };
     }
-  }
-
-  /// Makes something of a client's text.
-  ///
-  /// @throws RequestRefused with the sentence of an `IllegalArgumentException`
-  static <T> T legal(Supplier<T> making) throws RequestRefused {
-    try {
-      return making.get();
-    } catch (IllegalArgumentException e) {
-      throw new RequestRefused(400, String.valueOf(e.getMessage()));
-    }
-  }
-
-  /// So much of a text that a sentence with it can still be read.
-  static String cut(String text) {
-    return Server.cut(text);
   }
 }

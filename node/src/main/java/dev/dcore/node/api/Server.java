@@ -25,16 +25,10 @@ public final class Server {
 
   private final Routes routes;
   private final BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table;
-  private final Authenticator authenticator;
   private final Gate gate;
 
   /// @param table adds a route to these routes
-  public Server(
-      Routes routes,
-      BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table,
-      Gate gate,
-      Authenticator authenticator) {
-    this.authenticator = authenticator;
+  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> table, Gate gate) {
     this.gate = gate;
     this.routes = routes;
     this.table = table;
@@ -46,22 +40,17 @@ public final class Server {
     Client authenticate(Request request) throws RequestRefused;
   }
 
-  /// The holder of a request's token, for a request that carries many calls.
+  /// The holder of a request's token.
   public interface Client {
+    String name();
+
+    Role role();
+
     /// Why a call that needs this role is refused, or empty.
     String refusal(Role needed);
 
     /// Adds a line for the request to the audit log.
     void audit(int status);
-  }
-
-  /// Whom a token belongs to, and what it may do.
-  public record Principal(String name, Role role) {}
-
-  /// Checks the token of a request.
-  @FunctionalInterface
-  public interface Authenticator {
-    Principal of(Request request) throws RequestRefused;
   }
 
   /// Answers a request.
@@ -142,11 +131,6 @@ public final class Server {
   /// Checks the token again: it may have expired or been revoked since the request began.
   public Client authenticate(Request request) throws RequestRefused {
     return gate.authenticate(request);
-  }
-
-  /// Who has sent a request.
-  public Principal principal(Request request) throws RequestRefused {
-    return authenticator.of(request);
   }
 
   /// The agent that serves.

@@ -131,13 +131,13 @@ public final class DashboardFeature implements Feature, Served {
   }
 
   private Summary summary(Server server, Request request) throws RequestRefused {
-    Server.Principal principal = server.principal(request);
+    Server.Client client = server.authenticate(request);
     return new Summary(
         context.name(),
         server.facts().cluster(),
         store.coordinator(),
-        principal.name(),
-        principal.role(),
+        client.name(),
+        client.role(),
         agents());
   }
 
