@@ -387,6 +387,7 @@ final class ClusterScenario {
       n1.ask("GET " + path);
     }
     n1.ask("GET /v1/proof?challenge=abc");
+    n1.ask("GET /v1/openapi.json");
     n1.open("GET /v1/log/follow?lines=5").await(".text string");
     n1.ask("GET /v1/dashboard", ".agents[].group.followers[].lag number");
     dcore.run("logs --lines=5");

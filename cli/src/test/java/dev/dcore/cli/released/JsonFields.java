@@ -21,6 +21,8 @@ public final class JsonFields {
   private static final List<String> MAPS =
       List.of(
           ".tags",
+          ".schemas",
+          ".properties",
           ".needs",
           ".labels",
           ".silent",
