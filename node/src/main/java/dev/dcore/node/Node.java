@@ -19,6 +19,7 @@ import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.agent.listener.AdminListener;
 import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
@@ -75,6 +76,7 @@ public final class Node implements Dcore {
   private final Chaos chaos;
   private final WriteTraces writeTraces;
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private volatile @Nullable AdminListener admin;
   private final AtomicBoolean leaving = new AtomicBoolean();
 
   /// Done when the node holds no locks and leases any more.
@@ -645,6 +647,12 @@ public final class Node implements Dcore {
     }
   }
 
+  /// The admin API answers for as long as the node runs.
+  void closeWhenDown(AdminListener listener) {
+    admin = listener;
+    var _ = whenDown().whenCompleteAsync((_, _) -> listener.close(), context.scheduler());
+  }
+
   void closeOnShutdown() {
     Thread hook = Thread.ofPlatform().name("dcore-shutdown").unstarted(this::close);
     Runtime.getRuntime().addShutdownHook(hook);
@@ -661,6 +669,10 @@ public final class Node implements Dcore {
       loop.close();
       deliveries.stop();
       orderlyStop().cutShort();
+    }
+    AdminListener listener = admin;
+    if (listener != null) {
+      listener.close(); // So that the port and the directory are free when this returns.
     }
   }
 

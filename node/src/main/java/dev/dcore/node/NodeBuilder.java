@@ -32,6 +32,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.agent.listener.AdminListener;
 import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
@@ -100,6 +101,7 @@ public final class NodeBuilder {
   private boolean chaos;
   private Duration stopTimeout = OrderlyStop.TIMEOUT;
   private boolean closeOnShutdown;
+  private @Nullable String admin;
   private @Nullable Path credentials;
   private @Nullable JoinToken joinToken;
   private final List<String> hosts = new ArrayList<>();
@@ -410,6 +412,18 @@ public final class NodeBuilder {
     return this;
   }
 
+  /// Serves the admin API at a free port of 127.0.0.1 until the node stops. Commands and clients
+  /// then reach the node by its data directory: `dcore status --data-dir DIR`.
+  public NodeBuilder admin() {
+    return admin("127.0.0.1:0");
+  }
+
+  /// As [#admin()], at this `HOST:PORT`. Off loopback the node needs a certificate, or [#insecure].
+  public NodeBuilder admin(String address) {
+    admin = address;
+    return this;
+  }
+
   /// Closes the node when the JVM shuts down: on SIGTERM, Ctrl-C, `System.exit`, and when `main`
   /// returns.
   public NodeBuilder closeOnShutdown() {
@@ -527,6 +541,9 @@ public final class NodeBuilder {
     Address told = advertise;
     List<String> all = new ArrayList<>(hosts);
     all.add(told == null ? listenAddress(bind).getHostString() : told.host());
+    if (admin != null) {
+      all.add(listenAddress(admin).getHostString());
+    }
     all.removeAll(List.of("127.0.0.1", "::1", "localhost", "0.0.0.0", "::"));
     return all.stream().distinct().toList();
   }
@@ -537,6 +554,42 @@ public final class NodeBuilder {
   /// @throws IllegalArgumentException in one sentence, when a value above is not legal
   /// @throws InterruptedException when the caller was interrupted; then no node runs
   public Node start() throws NodeFailed, InterruptedException {
+    Node node = admin == null ? startNode() : startWithAdmin(admin);
+    if (closeOnShutdown) {
+      node.closeOnShutdown();
+    }
+    return node;
+  }
+
+  private Node startWithAdmin(String address) throws NodeFailed, InterruptedException {
+    InetSocketAddress socket = listenAddress(address);
+    if (socket.isUnresolved()) {
+      throw new NodeFailed("the host of the admin address \"" + address + "\" cannot be resolved");
+    }
+    AdminListener listener = new AdminListener(socket);
+    Node node = null;
+    try {
+      node = startNode();
+      if (!socket.getAddress().isLoopbackAddress() && !insecure && node.credentials().isEmpty()) {
+        throw new NodeFailed(
+            "the admin address "
+                + address
+                + " is not a loopback address, and the node has no certificate, so its token would"
+                + " cross the network unencrypted: use 127.0.0.1, or start the node as insecure");
+      }
+      var _ = listener.serve(node, List.of());
+      node.closeWhenDown(listener);
+      return node;
+    } catch (NodeFailed | InterruptedException | RuntimeException e) {
+      listener.close();
+      if (node != null) {
+        node.halt();
+      }
+      throw e;
+    }
+  }
+
+  private Node startNode() throws NodeFailed, InterruptedException {
     String checkedName = MemberName.require("a member's name", name == null ? "" : name);
     Supervisor supervisor = new Supervisor(specs);
     Path directory = dataDirectory == null ? Path.of(".dcore", checkedName) : dataDirectory;
@@ -591,9 +644,6 @@ public final class NodeBuilder {
             hosts());
     listeners.forEach(node::subscribe);
     boot(node);
-    if (closeOnShutdown) {
-      node.closeOnShutdown();
-    }
     return node;
   }
 

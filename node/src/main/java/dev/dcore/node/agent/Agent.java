@@ -2,19 +2,16 @@ package dev.dcore.node.agent;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.dns.DnsPort;
-import dev.dcore.io.http.HttpPort;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
+import dev.dcore.node.agent.listener.AdminListener;
 import dev.dcore.node.monitoring.AgentMetrics;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,14 +27,11 @@ public final class Agent implements AutoCloseable {
   /// Exit code of a process that `kill -9` has ended.
   private static final int KILLED = 137;
 
-  /// Time for answers that are being sent, and for requests that are arriving, when the agent ends.
-  private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
-
   private final Node node;
-  private final HttpPort admin;
+  private final AdminListener admin;
   private final Routes routes;
 
-  private Agent(Node node, HttpPort admin, Routes routes) {
+  private Agent(Node node, AdminListener admin, Routes routes) {
     this.node = node;
     this.admin = admin;
     this.routes = routes;
@@ -59,29 +53,23 @@ public final class Agent implements AutoCloseable {
   public static Agent start(
       NodeBuilder builder, Path directory, InetSocketAddress admin, Routes.Subject... routes)
       throws NodeFailed, InterruptedException {
-    HttpPort port = AdminServer.listen(admin);
+    AdminListener port = new AdminListener(admin);
     Node node = null;
     try {
       // It makes the directory, and sees to it that it is the only one to use it.
       node = builder.dataDirectory(directory).hosts(admin.getHostString()).start();
-      AgentFacts facts = AgentFacts.ofThisProcess(node, port.address());
-      serve(node, facts);
+      serve(node);
       if (node.chaos().enabled()) {
         node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED));
       }
       if (node.sharesKeyValues() && node.hasKeyValues()) {
         node.resources().takeAnyWhenUsed();
       }
-      String token = AdminServer.loadOrCreateToken(directory);
-      Routes all = AdminServer.routes(node, token, facts, List.of(routes));
-      port.serve(all, node.credentials().isEmpty() ? null : node.security()::server);
-      facts.write(directory);
+      Routes all = port.serve(node, List.of(routes));
       checkServices(node);
       Agent agent = new Agent(node, port, all);
       port = null;
       return agent;
-    } catch (IOException e) {
-      throw new NodeFailed("the data directory " + directory + " cannot be written: " + e, e);
     } finally {
       if (port != null) {
         port.close();
@@ -93,13 +81,14 @@ public final class Agent implements AutoCloseable {
   }
 
   /// What every agent answers.
-  private static void serve(Node node, AgentFacts facts) {
+  private static void serve(Node node) {
+    Instant started = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
     Messages messages = node.messages();
     messages.on("echo", byte[].class, (body, _) -> body);
     messages.on(
         "uptime",
         byte[].class,
-        (_, _) -> Duration.between(facts.startedAt(), Instant.now()).toSeconds() + " s");
+        (_, _) -> Duration.between(started, Instant.now()).toSeconds() + " s");
     String packaged = Agent.class.getPackage().getImplementationVersion();
     messages.on("version", byte[].class, (_, _) -> packaged == null ? "unpackaged" : packaged);
   }
@@ -157,12 +146,6 @@ public final class Agent implements AutoCloseable {
   @Override
   public void close() {
     node.close();
-    admin.close(LAST_ANSWERS);
-    routes.close();
-    try {
-      Files.deleteIfExists(node.dataDirectory().resolve(AgentFacts.FILE));
-    } catch (IOException _) {
-      // Others look at the pid in it, and find that it is gone.
-    }
+    admin.close();
   }
 }

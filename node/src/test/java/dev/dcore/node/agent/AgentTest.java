@@ -2,20 +2,24 @@ package dev.dcore.node.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.client.DcoreClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,33 @@ class AgentTest {
     Path inTheWay = Files.createDirectory(directory.resolve(AgentFacts.FILE));
     assertThrows(NodeFailed.class, () -> start(directory));
     Files.delete(inTheWay);
+    start(directory).close();
+  }
+
+  @Test
+  void anEmbeddedNodeServesTheAdminApiUntilItStops() throws Exception {
+    NodeBuilder builder =
+        Node.builder()
+            .name("n1")
+            .dataDirectory(directory)
+            .expect(1)
+            .admin("127.0.0.1:" + admin.getPort());
+    try (Node node = builder.start();
+        DcoreClient client = DcoreClient.connect(directory)) {
+      node.keyValues().put("a", "1");
+      assertEquals(Optional.of("1"), client.keyValues().get("a"));
+    }
+    assertEquals(Optional.empty(), AgentFacts.read(directory));
+    builder.start().halt();
+    start(directory).close();
+  }
+
+  @Test
+  void afterAnAdminAddressThatWouldExposeTheToken() throws Exception {
+    NodeBuilder builder =
+        Node.builder().name("n1").dataDirectory(directory).admin("0.0.0.0:" + admin.getPort());
+    NodeFailed refused = assertThrows(NodeFailed.class, builder::start);
+    assertTrue(refused.getMessage().contains("unencrypted"), refused.getMessage());
     start(directory).close();
   }
 

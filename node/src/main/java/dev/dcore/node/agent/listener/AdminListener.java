@@ -1,0 +1,74 @@
+package dev.dcore.node.agent.listener;
+
+import dev.dcore.io.http.HttpPort;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.admin.AdminServer;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.admin.Routes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Serves a node's admin API, and records its address and token in the node's data directory, where
+/// commands and clients find them. Thread-safe.
+public final class AdminListener implements AutoCloseable {
+  /// Time for answers that are being sent, and for requests that are arriving, when it closes.
+  private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+
+  private final HttpPort port;
+
+  // Guarded by this.
+  private @Nullable Routes routes;
+  private @Nullable Path record;
+  private boolean closed;
+
+  /// Takes the port before there is a node, so that a port in use leaves the directory untouched.
+  ///
+  /// @throws NodeFailed when the port is taken
+  public AdminListener(InetSocketAddress address) throws NodeFailed {
+    this.port = AdminServer.listen(address);
+  }
+
+  /// @param more routes of the application
+  /// @throws NodeFailed when the data directory cannot be written
+  public synchronized Routes serve(Node node, List<Routes.Subject> more) throws NodeFailed {
+    Invariant.check(routes == null, "a port serves one node");
+    Path directory = node.dataDirectory();
+    try {
+      AgentFacts facts = AgentFacts.ofThisProcess(node, port.address());
+      Routes all = AdminServer.routes(node, AdminServer.loadOrCreateToken(directory), facts, more);
+      routes = all;
+      port.serve(all, node.credentials().isEmpty() ? null : node.security()::server);
+      facts.write(directory);
+      record = directory.resolve(AgentFacts.FILE);
+      return all;
+    } catch (IOException e) {
+      throw new NodeFailed("the data directory " + directory + " cannot be written: " + e, e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    port.close(record == null ? Duration.ZERO : LAST_ANSWERS);
+    if (routes != null) {
+      routes.close();
+    }
+    try {
+      if (record != null) {
+        Files.deleteIfExists(record);
+      }
+    } catch (IOException _) {
+      // Others look at the pid in it, and find that it is gone.
+    }
+  }
+}
