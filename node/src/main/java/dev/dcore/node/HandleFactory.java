@@ -32,8 +32,8 @@ final class HandleFactory extends Handles {
   }
 
   @Override
-  public TextKeyValues textKeyValues(KeyValues bytes, RenewedLeases leases) {
-    return new TextKeyValues(bytes, leases);
+  public TextKeyValues textKeyValues(KeyValues bytes, RenewedLeases leases, StorePort machines) {
+    return new TextKeyValues(bytes, leases, machines);
   }
 
   @Override

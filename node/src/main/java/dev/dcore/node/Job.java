@@ -1,7 +1,11 @@
 package dev.dcore.node;
 
+import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.node.queue.TakenJob;
+import dev.dcore.node.store.MachineSteps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +70,18 @@ public final class Job<T> {
     return queue.ack(receipt());
   }
 
+  /// Acknowledges the job if the transaction commits. The transaction fails with
+  /// [dev.dcore.kernel.errors.ErrorCode#CONFLICT], and writes nothing, when the job is not this
+  /// worker's any more. So its writes take effect exactly once, however often the job is attempted.
+  public void ackIn(TextTransaction transaction) {
+    MachineSteps steps = transaction.steps();
+    steps.require(
+        QueueMachine.NAME,
+        QueueMessages.COMMANDS.encode(new QueueCommand.Ack(queue.name(), number(), fencingToken())),
+        QueueMessages.ANSWERS.encode(new QueueAnswer.Changed(1)));
+    steps.beforeCommit(() -> queue.ending(job.receipt()));
+  }
+
   /// Gives the job back, for its next attempt.
   ///
   /// @param delay time before a worker may take it
@@ -93,20 +109,6 @@ public final class Job<T> {
   /// @return as for [#ack]
   public CompletableFuture<Boolean> extend(Duration time) {
     return queue.extend(receipt(), time);
-  }
-
-  JobQueue<T> queue() {
-    return queue;
-  }
-
-  /// The command of [#ack], for a transaction.
-  QueueCommand.Ack ackCommand() {
-    return new QueueCommand.Ack(queue.name(), number(), fencingToken());
-  }
-
-  /// Called before a transaction acknowledges the job, so that its handler is not interrupted.
-  void ending() {
-    queue.ending(job.receipt());
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.node.context.Names;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.queue.QueueCalls;
@@ -54,6 +55,20 @@ public final class JobQueue<T> {
   /// @return the job's number; that of the first one when the id is known
   public CompletableFuture<Long> put(T job, JobOptions options) {
     return add(job, options).thenApply(QueueAnswer.Added::number);
+  }
+
+  /// Adds a job if the transaction commits, and together with its other writes.
+  ///
+  /// @throws GroupFailed when the job cannot be encoded, or is too large
+  public void putIn(TextTransaction transaction, T job) throws GroupFailed {
+    putIn(transaction, job, JobOptions.DEFAULT);
+  }
+
+  /// As [#putIn(TextTransaction, Object)]. A job whose id is known is left out, and the rest
+  /// commits.
+  public void putIn(TextTransaction transaction, T job, JobOptions options) throws GroupFailed {
+    byte[] command = QueueMessages.COMMANDS.encode(Queues.put(name, encode(job), options));
+    transaction.steps().add(QueueMachine.NAME, command);
   }
 
   /// As [#put(Object, JobOptions)], and says whether the job was added.
@@ -213,11 +228,6 @@ public final class JobQueue<T> {
 
   String name() {
     return name;
-  }
-
-  /// The command of [#put(Object, JobOptions)], for a transaction.
-  QueueCommand.Put command(T job, JobOptions options) throws GroupFailed {
-    return Queues.put(name, encode(job), options);
   }
 
   private byte[] encode(T job) throws GroupFailed {

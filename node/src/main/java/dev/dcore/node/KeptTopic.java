@@ -57,6 +57,13 @@ public final class KeptTopic<T> {
     }
   }
 
+  /// Publishes a message if the transaction commits, and together with its other writes.
+  ///
+  /// @throws GroupFailed when the message cannot be encoded, or is too large
+  public void publishIn(TextTransaction transaction, T message) throws GroupFailed {
+    topics.publish(transaction.steps(), name, encode(message));
+  }
+
   /// Calls the handler with each message, one at a time and in order, until this is closed, or the
   /// node or client is. A new subscriber begins with the oldest message that is retained, and a
   /// known one after the last message for which its handler has returned. After a crash some come
@@ -173,7 +180,7 @@ public final class KeptTopic<T> {
     return name;
   }
 
-  byte[] encode(T message) throws GroupFailed {
+  private byte[] encode(T message) throws GroupFailed {
     String refused = "the message cannot be published: ";
     byte[] body;
     try {

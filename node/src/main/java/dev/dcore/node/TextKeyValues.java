@@ -5,6 +5,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.store.RenewedLeases;
+import dev.dcore.node.store.StorePort;
 import dev.dcore.node.store.TextWatch;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,9 +25,11 @@ public final class TextKeyValues {
 
   private final KeyValues bytes;
   private final RenewedLeases leases;
+  private final StorePort machines;
 
   /// @param leases those that the node or the client renews
-  TextKeyValues(KeyValues bytes, RenewedLeases leases) {
+  TextKeyValues(KeyValues bytes, RenewedLeases leases, StorePort machines) {
+    this.machines = machines;
     this.leases = leases;
     this.bytes = bytes;
   }
@@ -118,12 +121,17 @@ public final class TextKeyValues {
   /// });
   /// ```
   ///
-  /// @param work may read and write 128 keys; what it throws is thrown, and nothing is written
+  /// Jobs and messages can be part of it: see [JobQueue#putIn(TextTransaction, Object)],
+  /// [KeptTopic#publishIn(TextTransaction, Object)] and [Job#ackIn(TextTransaction)]. That needs
+  /// the keys in the replicated store, and not at etcd or ZooKeeper.
+  ///
+  /// @param work may read and write 128 keys, and add 1,000 jobs and messages; what it throws is
+  ///   thrown, and nothing is written
   /// @throws GroupFailed also when other programs overtake it for [Group#TIMEOUT]. Transactions of
   ///   this program take turns, and that wait does not count
   public <T, X extends Exception> T transact(Work<T, X> work)
       throws GroupFailed, InterruptedException, X {
-    TextTransaction transaction = new TextTransaction(bytes);
+    TextTransaction transaction = new TextTransaction(bytes, machines);
     try {
       while (true) {
         Supplier<T> done = attempt(transaction, work);

@@ -9,6 +9,8 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.store.HotKeys;
+import dev.dcore.node.store.MachineSteps;
+import dev.dcore.node.store.StorePort;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,8 +24,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Reads and writes of [TextKeyValues#transact]. For one thread. Its methods throw
-/// `IllegalStateException` once `transact` has returned.
+/// Reads and writes of [TextKeyValues#transact]. Queues, jobs and durable topics take it as an
+/// argument, to commit with it. For one thread. Its methods throw `IllegalStateException` once
+/// `transact` has returned.
 public final class TextTransaction {
   /// Conflicts after which it also queues for keys that it only reads, and may give up. Many may
   /// read a key that is rarely written, and they should not take turns for one such write.
@@ -31,6 +34,7 @@ public final class TextTransaction {
 
   private final KeyValues store;
   private final HotKeys.Turns turns;
+  private final MachineSteps steps;
 
   /// Keys on which it conflicts with other transactions.
   private final SortedSet<String> contended = new TreeSet<>();
@@ -48,7 +52,8 @@ public final class TextTransaction {
   private long deadlineNanos;
   private volatile boolean ended;
 
-  TextTransaction(KeyValues store) {
+  TextTransaction(KeyValues store, StorePort machines) {
+    this.steps = new MachineSteps(machines);
     this.store = store;
     this.turns = store.hotKeys().new Turns();
     this.deadlineNanos = store.scheduler().nanoTime() + Group.TIMEOUT.toNanos();
@@ -82,6 +87,12 @@ public final class TextTransaction {
     written.put(key, Optional.empty());
   }
 
+  /// What queues and topics add to this attempt.
+  MachineSteps steps() {
+    requireRunning();
+    return steps;
+  }
+
   private void requireRunning() {
     if (ended) {
       throw new IllegalStateException(
@@ -96,6 +107,7 @@ public final class TextTransaction {
   boolean commit(boolean write) throws GroupFailed, InterruptedException {
     if (!write) {
       written.clear();
+      steps.clear();
     }
     if (conflicts == 0) {
       // It would overtake those that queue, and make them fail.
@@ -112,12 +124,13 @@ public final class TextTransaction {
     }
     List<KvOp> writes = new ArrayList<>();
     written.forEach((key, value) -> writes.add(step(Bytes.utf8(key), value)));
-    if (compares.isEmpty() && writes.isEmpty()) {
+    if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty()) {
       return true;
     }
     long began = store.scheduler().nanoTime();
+    KvMutation.Txn keys = new KvMutation.Txn(compares, writes, reads);
     KvAnswer.Decided decided =
-        TextKeyValues.await(store.transact(new KvMutation.Txn(compares, writes, reads)));
+        TextKeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
     if (decided.succeeded()) {
       written.forEach((key, value) -> known.put(key, item(key, value, decided.revision())));
     } else {
@@ -151,6 +164,7 @@ public final class TextTransaction {
     contended.retainAll(read);
     read.clear();
     written.clear();
+    steps.clear();
     if (!turns.covers(contended) && turns.await(contended, known)) {
       deadlineNanos += store.scheduler().nanoTime() - now;
     }

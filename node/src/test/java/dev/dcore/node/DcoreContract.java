@@ -151,6 +151,69 @@ abstract class DcoreContract {
   }
 
   @Test
+  void jobsAndMessagesCommitOnceWithTheirTransactionOrNotAtAll() throws Exception {
+    String key = own("order");
+    TextKeyValues keys = at(1).keyValues();
+    JobQueue<Mail> mails = at(1).queue(key, Mail.class);
+    KeptTopic<Mail> events = at(1).durableTopic(key, Mail.class);
+    List<Mail> attempts = new ArrayList<>();
+
+    assertThrows(
+        IOException.class,
+        () ->
+            keys.transact(
+                tx -> {
+                  mails.putIn(tx, new Mail("refused"));
+                  events.publishIn(tx, new Mail("refused"));
+                  throw new IOException("no");
+                }));
+    keys.transact(
+        tx -> {
+          attempts.add(new Mail(tx.get(key).orElse("overtaken")));
+          if (attempts.size() == 1) {
+            at(2).keyValues().put(key, "ann");
+          }
+          mails.putIn(tx, attempts.getLast());
+          mails.putIn(tx, new Mail("bob"));
+          events.publishIn(tx, attempts.getLast());
+          return null;
+        });
+
+    List<Job<Mail>> jobs = await(mails.take(10, LONG, LONG));
+    assertEquals(2, jobs.size());
+    assertEquals(
+        List.of("ann", "bob"), List.of(jobs.getFirst().body().to(), jobs.getLast().body().to()));
+    assertEquals(2, await(events.publish(new Mail("the second message"))));
+  }
+
+  @Test
+  void aTransactionWritesOnlyWhileItsJobIsInHand() throws Exception {
+    String key = own("billed");
+    TextKeyValues keys = at(1).keyValues();
+    JobQueue<Mail> mails = at(1).queue(key, Mail.class);
+    await(mails.put(new Mail("ann")));
+    Job<Mail> lost = await(mails.take(1, Duration.ofMillis(1), LONG)).getFirst();
+    Job<Mail> held = await(mails.take(1, LONG, LONG)).getFirst();
+
+    assertFails(GroupFailed.class, ErrorCode.CONFLICT, () -> bill(keys, key, lost));
+    assertEquals(Optional.empty(), keys.get(key));
+    bill(keys, key, held);
+    assertFails(GroupFailed.class, ErrorCode.CONFLICT, () -> bill(keys, key, held));
+
+    assertEquals(Optional.of("attempt 2;"), keys.get(key));
+    assertFalse(await(held.ack()));
+  }
+
+  private static void bill(TextKeyValues keys, String key, Job<?> job) throws Exception {
+    keys.transact(
+        tx -> {
+          tx.put(key, tx.get(key).orElse("") + "attempt " + job.attempt() + ";");
+          job.ackIn(tx);
+          return null;
+        });
+  }
+
+  @Test
   void refusalsOfKeysHaveTheirCodes() throws Exception {
     TextKeyValues keys = at(1).keyValues();
     KeptLease ended = keys.lease(LONG);

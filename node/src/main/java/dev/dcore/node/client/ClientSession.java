@@ -65,7 +65,7 @@ final class ClientSession {
     Handles make = Handles.make();
     return new Ports(
         store,
-        make.textKeyValues(make.keyValues(remote.connect(timeout), scheduler), leases),
+        make.textKeyValues(make.keyValues(remote.connect(timeout), scheduler), leases, store),
         new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler));
   }

@@ -63,7 +63,8 @@ public abstract class Handles {
   public abstract KeyValues keyValues(KvStore store, Scheduler scheduler);
 
   /// @param leases collects the leases that are kept alive, for the owner to revoke when it closes
-  public abstract TextKeyValues textKeyValues(KeyValues bytes, RenewedLeases leases);
+  public abstract TextKeyValues textKeyValues(
+      KeyValues bytes, RenewedLeases leases, StorePort machines);
 
   public abstract Messages messages(MessageBus bus);
 

@@ -74,10 +74,7 @@ record StoreCalls(StoreFeature store) {
 
   private CompletableFuture<byte[]> transact(byte[] command) throws MalformedFrame {
     var _ = KvMessages.TRANSACTIONS.decode(command);
-    String refusal = store.whyNotShared();
-    return refusal.isEmpty()
-        ? store.port().submit(StorePort.KEYS, command)
-        : refuse(ErrorCode.FAILED_PRECONDITION, refusal);
+    return store.port().submit(StorePort.KEYS, command);
   }
 
   private static String machine(Call call) {

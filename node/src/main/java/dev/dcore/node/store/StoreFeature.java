@@ -62,6 +62,16 @@ public final class StoreFeature implements Feature, Served {
     this.own = Handles.make().nodeStore(context, alone);
     this.port = new LocalStorePort(replica);
     this.leases = new RenewedLeases(context.scheduler());
+    port.guard(StorePort.KEYS, _ -> whyNoTransaction());
+  }
+
+  /// Only a transaction with jobs or messages reaches the keys through the port.
+  private String whyNoTransaction() {
+    return grouped && elsewhere == null
+        ? ""
+        : "a transaction with jobs or messages needs the keys in the replicated store, and the"
+            + " coordinator is %s: use raft, or put them after the transaction"
+                .formatted(coordinator);
   }
 
   @Override
@@ -174,7 +184,8 @@ public final class StoreFeature implements Feature, Served {
   /// @throws IllegalStateException when the node shares none
   public TextKeyValues keyValues() {
     return Handles.make()
-        .textKeyValues(sharesKeyValues() ? sharedKeyValues() : replicated().keyValues(), leases);
+        .textKeyValues(
+            sharesKeyValues() ? sharedKeyValues() : replicated().keyValues(), leases, port);
   }
 
   /// Revokes the leases of [#keyValues], as [RenewedLeases#revokeAll]. Whoever holds the connection

@@ -1,6 +1,9 @@
 package dev.dcore.node.topics;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.topic.TopicCommand;
+import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.node.Group;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptTopic;
@@ -11,6 +14,7 @@ import dev.dcore.node.context.Names;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.store.MachineSteps;
 import dev.dcore.node.store.Retry;
 import dev.dcore.node.store.StorePort;
 import dev.dcore.node.topics.TopicFollower.Reading;
@@ -18,6 +22,7 @@ import dev.dcore.node.topics.TopicPort.Cursor;
 import dev.dcore.node.topics.TopicPort.Page;
 import dev.dcore.node.topics.TopicPort.Progress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -51,6 +56,14 @@ public final class Topics {
 
   public TopicCalls calls() {
     return calls;
+  }
+
+  /// Makes a message part of a transaction.
+  public void publish(MachineSteps steps, String topic, byte[] body) {
+    TopicCommand publish =
+        new TopicCommand.Publish(topic, scheduler.currentMillis(), List.of(body));
+    steps.add(TopicMachine.NAME, TopicMessages.COMMANDS.encode(publish));
+    steps.upgradeBy(TopicMachine.NAME, TopicMachine.upgrade());
   }
 
   public TopicPublisher publisher(String topic) {

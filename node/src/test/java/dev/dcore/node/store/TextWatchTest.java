@@ -41,7 +41,8 @@ class TextWatchTest {
       Handles.make()
           .textKeyValues(
               Handles.make().keyValues(store, Scheduler.SYSTEM),
-              new RenewedLeases(Scheduler.SYSTEM));
+              new RenewedLeases(Scheduler.SYSTEM),
+              null);
 
   @AfterEach
   void close() {

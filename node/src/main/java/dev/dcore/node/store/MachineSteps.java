@@ -1,0 +1,99 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.StoreTransaction;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.GroupFailed;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/// What one attempt of a transaction asks of state machines, besides its keys. For one thread.
+public final class MachineSteps {
+  private final StorePort store;
+  private final List<StoreTransaction.Step> steps = new ArrayList<>();
+  private final List<Runnable> beforeCommit = new ArrayList<>();
+  private final Map<String, byte[]> upgrades = new LinkedHashMap<>();
+
+  public MachineSteps(StorePort store) {
+    this.store = store;
+  }
+
+  public void add(String machine, byte[] command) {
+    require(machine, command, new byte[0]);
+  }
+
+  /// Adds a command, and aborts the transaction unless the command gets this answer.
+  public void require(String machine, byte[] command, byte[] answer) {
+    steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), answer));
+  }
+
+  public void beforeCommit(Runnable action) {
+    beforeCommit.add(action);
+  }
+
+  /// Names the command that a state machine needs first when it refuses a step as unsupported.
+  public void upgradeBy(String machine, byte[] command) {
+    upgrades.put(machine, command);
+  }
+
+  public boolean isEmpty() {
+    return steps.isEmpty();
+  }
+
+  public void clear() {
+    steps.clear();
+    beforeCommit.clear();
+    upgrades.clear();
+  }
+
+  /// Executes the keys and all steps as one entry of the log.
+  public CompletableFuture<KvAnswer.Decided> commit(KvMutation.Txn keys) {
+    byte[] command = KvMessages.TRANSACTIONS.encode(new StoreTransaction(keys, steps));
+    beforeCommit.forEach(Runnable::run);
+    return store
+        .submit(StorePort.KEYS, command)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.UNSUPPORTED && !upgrades.isEmpty()
+                    ? upgrade().thenCompose(_ -> store.submit(StorePort.KEYS, command))
+                    : CompletableFuture.failedFuture(failure))
+        .thenCompose(MachineSteps::read);
+  }
+
+  /// Whatever becomes of it, the outcome of the transaction is that of its second attempt.
+  private CompletableFuture<?> upgrade() {
+    return CompletableFuture.allOf(
+            upgrades.entrySet().stream()
+                .map(each -> store.submit(each.getKey(), each.getValue()))
+                .toArray(CompletableFuture<?>[]::new))
+        .exceptionally(_ -> null);
+  }
+
+  private static CompletableFuture<KvAnswer.Decided> read(byte[] answer) {
+    if (answer.length == 0) {
+      return failed(
+          ErrorCode.CONFLICT,
+          "the transaction wrote nothing, because its job is already done, was deleted, or went to"
+              + " another worker");
+    }
+    try {
+      KvAnswer read = KvMessages.ANSWERS.decode(answer);
+      return read instanceof KvAnswer.Failed failed
+          ? failed(failed.failure().code(), failed.message())
+          : CompletableFuture.completedFuture((KvAnswer.Decided) read);
+    } catch (MalformedFrame e) {
+      return failed(ErrorCode.INDETERMINATE, "the store's answer cannot be read: " + e.reason());
+    }
+  }
+
+  private static <T> CompletableFuture<T> failed(ErrorCode code, String sentence) {
+    return CompletableFuture.failedFuture(new GroupFailed(code, sentence));
+  }
+}
