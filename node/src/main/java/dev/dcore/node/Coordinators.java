@@ -30,7 +30,7 @@ public final class Coordinators {
 
   /// The replicated store of the nodes' own group.
   public static Coordinator<LinearizableStore> raft() {
-    return linearizable("raft", "", node -> node.replicated().connect());
+    return linearizable("raft", "", node -> node.features.store.replicated().connect());
   }
 
   /// The members and their tags; nothing that only one node may do can be decided by it.
@@ -39,7 +39,7 @@ public final class Coordinators {
         "gossip",
         "",
         Registry.class,
-        node -> new GossipRegistry(node.context(), node.cluster(), node::tags));
+        node -> new GossipRegistry(node.features.context, node.cluster(), node::tags));
   }
 
   /// One store for all nodes of this JVM whose cluster has the same label.

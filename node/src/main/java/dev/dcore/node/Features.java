@@ -50,35 +50,43 @@ final class Features implements Feature {
   final ResourcesFeature resources;
   final ApplicationsFeature applications;
 
-  /// @param node not complete yet: it is only kept for users' coordinators and applications
-  Features(
+  /// All that the builder has made for the features.
+  ///
+  /// @param messaging made before the loop, which runs its services
+  /// @param times likewise, since it traces the loop's first steps
+  /// @param faults null unless the node was started with chaos
+  /// @param hosts for the node's certificate
+  record Setup(
+      NodeContext context,
       NodeLoop.Options options,
       NodeLoop loop,
-      NodeContext context,
       MessagingFeature messaging,
       EntryTimes times,
       @Nullable Faults faults,
-      Node node,
       @Nullable Coordinator<?> coordinator,
       Deployment deployment,
-      List<String> hosts) {
-    this.context = context;
-    store = add(new StoreFeature(context, options.group(), loop.state().name()));
-    this.messaging = add(messaging);
-    members = add(new MembersFeature(context, store, messaging.messages()));
-    all.addFirst(new StoppingMembers(context, store, messaging.messages())); // It stops last.
-    chaos = add(new ChaosFeature(context, store, messaging.messages(), faults));
+      List<String> hosts) {}
+
+  /// @param node not complete yet: it is only kept for users' coordinators and applications
+  Features(Setup setup, Node node) {
+    context = setup.context;
+    Messages messages = setup.messaging.messages();
+    store = add(new StoreFeature(context, setup.options.group(), setup.loop.state().name()));
+    messaging = add(setup.messaging);
+    members = add(new MembersFeature(context, store, messages));
+    all.addFirst(new StoppingMembers(context, store, messages)); // It stops last.
+    chaos = add(new ChaosFeature(context, store, messages, setup.faults));
     add(new DiagnosticsFeature(context));
-    add(new DashboardFeature(context, store, messaging.messages(), members));
-    security = add(new SecurityFeature(context, loop, options, messaging.messages(), hosts));
-    tracing = add(new TracingFeature(context, store, messaging.messages(), times));
-    reconciliation = add(new ReconciliationFeature(context, store, messaging.messages()));
+    add(new DashboardFeature(context, store, messages, members));
+    security = add(new SecurityFeature(context, setup.loop, setup.options, messages, setup.hosts));
+    tracing = add(new TracingFeature(context, store, messages, setup.times));
+    reconciliation = add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
     topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
     coordination =
         add(
             new CoordinationFeature(
-                context, store, coordinator, each -> each.opening().open(node)));
+                context, store, setup.coordinator, each -> each.opening().open(node)));
     Sessions sessions = coordination.sessions();
     configuration = add(new ConfigurationFeature(sessions, context.scheduler()));
     catalogue = add(CatalogueFeature.ofMember(context, sessions));
@@ -90,12 +98,12 @@ final class Features implements Feature {
                 members,
                 resources,
                 configuration,
-                deployment,
+                setup.deployment,
                 scope -> new ApplicationContext(node, scope)));
-    var _ = add(new RemoteFeature(context, store));
+    add(new RemoteFeature(context, store));
   }
 
-  <F extends Feature> F add(F feature) {
+  private <F extends Feature> F add(F feature) {
     all.add(feature);
     return feature;
   }

@@ -2,17 +2,14 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.letters.Letter;
-import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Messages between the programs of a cluster: records, without a schema by hand. Thread-safe.
 ///
@@ -58,7 +55,9 @@ public final class Messages {
     bus.onUnordered(name, handler);
   }
 
-  /// The earlier name of [#onUnordered].
+  /// @deprecated use [#onUnordered]
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public void onBeside(String name, MessageHandler<byte[]> handler) {
     onUnordered(name, handler);
   }
@@ -152,43 +151,5 @@ public final class Messages {
   public <T> Topic<T> topic(String name, Class<T> type) {
     Letter.requireName(name);
     return new Topic<>(bus, name, type);
-  }
-
-  // The callers of the methods below are about to use the bus and its payloads themselves.
-
-  static MessageFailed unsendable(String name, Exception why) {
-    return Payloads.unsendable(name, why);
-  }
-
-  static String nameOf(Object message) {
-    return Payloads.nameOf(message);
-  }
-
-  static <T> T present(T message) {
-    return Payloads.present(message);
-  }
-
-  static long nanos(Duration timeout) {
-    return MessageBus.nanos(timeout);
-  }
-
-  NodeContext node() {
-    return bus.context();
-  }
-
-  byte[] encode(@Nullable Object message) throws IOException {
-    return bus.payloads().encode(message);
-  }
-
-  byte[] encode(@Nullable Object message, int bytesMax) throws IOException {
-    return bus.payloads().encode(message, bytesMax);
-  }
-
-  <T> T decode(byte[] body, Class<T> type) throws IOException {
-    return bus.payloads().decode(body, type);
-  }
-
-  <A> A decodeAnswer(byte[] body, Class<A> type) {
-    return bus.payloads().decodeAnswer(body, type);
   }
 }

@@ -1,10 +1,8 @@
 package dev.dcore.node;
 
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
-import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.IdentityDirectory;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.Traffic;
@@ -14,20 +12,15 @@ import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.node.agent.listener.AdminListener;
-import dev.dcore.node.applications.Deployment;
+import dev.dcore.node.context.Lifecycle;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.ResponseRouter;
-import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.node.store.StoreFeature;
-import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -38,16 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One member of a cluster, inside this program: a [Dcore], and what only a member can do.
 /// Thread-safe; a user's code never runs on the node's loop.
@@ -59,59 +43,26 @@ import org.slf4j.LoggerFactory;
 /// }
 /// ```
 public final class Node implements Dcore {
-  /// Time that [#close] waits for the node to leave. The protocols' own limits are three seconds to
-  /// give up a vote, and one to tell the others.
-  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
-  private final String name;
-  private final NodeLoop loop;
-  private final ResponseRouter deliveries;
-  private final NodeContext context;
   final Features features;
-  private final Cluster cluster;
+  final Lifecycle lifecycle;
+  private final NodeContext context;
+  private final NodeLoop loop;
   private final StoreFeature store;
-  private final Messages messages;
+  private final Cluster cluster;
   private final Chaos chaos;
   private final WriteTraces writeTraces;
-  private final AtomicBoolean stopped = new AtomicBoolean();
-  private volatile @Nullable AdminListener admin;
-  private final AtomicBoolean leaving = new AtomicBoolean();
 
-  /// Done when the node holds no locks and leases any more.
-  private final CompletableFuture<Void> released = new CompletableFuture<>();
-
-  private final CompletableFuture<Void> left = released.thenCompose(_ -> leaveNow());
-
-  Node(
-      NodeLoop.Options options,
-      NodeLoop loop,
-      ResponseRouter deliveries,
-      NodeContext context,
-      MessagingFeature messaging,
-      EntryTimes times,
-      @Nullable Faults faults,
-      @Nullable Coordinator<?> coordinator,
-      Deployment deployment,
-      List<String> hosts) {
-    this.name = options.name();
-    this.loop = loop;
-    this.deliveries = deliveries;
-    this.features =
-        new Features(
-            options, loop, context, messaging, times, faults, this, coordinator, deployment, hosts);
-    this.context = context;
-    this.messages = messaging.messages();
-    this.store = features.store;
-    this.chaos = new Chaos(features.chaos);
-    if (faults != null) {
-      faults.killBy(this::halt);
-    }
-    this.writeTraces = new WriteTraces(features.tracing);
-    this.cluster =
-        new Cluster(context, options.cluster(), features.members, features.reconciliation);
-    Subscription _ = orderlyStop().add(OrderlyStop.Stage.HAND_OVER, features::handOver);
+  Node(Features.Setup setup) {
+    features = new Features(setup, this);
+    context = setup.context();
+    lifecycle = new Lifecycle(context, features);
+    loop = setup.loop();
+    store = features.store;
+    cluster =
+        new Cluster(context, setup.options().cluster(), features.members, features.reconciliation);
+    chaos = new Chaos(features.chaos);
+    writeTraces = new WriteTraces(features.tracing);
   }
 
   public static NodeBuilder builder() {
@@ -120,12 +71,12 @@ public final class Node implements Dcore {
 
   @Override
   public String name() {
-    return name;
+    return context.name();
   }
 
   /// The address at which others reach it.
   public Address address() {
-    return loop.address();
+    return context.address();
   }
 
   public Cluster cluster() {
@@ -134,7 +85,7 @@ public final class Node implements Dcore {
 
   /// Messages to and from the programs of other members.
   public Messages messages() {
-    return messages;
+    return features.messaging.messages();
   }
 
   /// Faults that are made on purpose, of a node that was started with [NodeBuilder#chaos].
@@ -166,7 +117,7 @@ public final class Node implements Dcore {
   public Requests requests() {
     return new Requests(
         (member, name, body, timeout) ->
-            messages.request(member, name, body, byte[].class, timeout),
+            messages().request(member, name, body, byte[].class, timeout),
         (resource, name, body, timeout) ->
             features.resources.request(ResourcesApi.Target.named(resource), name, body, timeout),
         features.messaging.payloads());
@@ -184,7 +135,7 @@ public final class Node implements Dcore {
   /// @param name given to [NodeBuilder#stateMachine]
   /// @throws IllegalStateException as [#keyValues]
   public NamedMachine machine(String name) {
-    return new NamedMachine(replicated(), name);
+    return new NamedMachine(store.replicated(), name);
   }
 
   /// As [Dcore#queue]: in the replicated store, or in this node's own when it has no group. Without
@@ -284,11 +235,6 @@ public final class Node implements Dcore {
     return store.sharedKeyValues();
   }
 
-  /// Connects to what has [#sharedKeyValues].
-  KvStore connectShared() {
-    return store.connectShared();
-  }
-
   /// Services and their health, in the same store as [#sharedKeyValues]: where each node has only
   /// its own, each knows only the services that were registered with it.
   ///
@@ -301,11 +247,6 @@ public final class Node implements Dcore {
   /// The older name of [#services].
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
     return services();
-  }
-
-  /// Where queues and topics are.
-  Group home() {
-    return store.home();
   }
 
   public Path dataDirectory() {
@@ -327,10 +268,6 @@ public final class Node implements Dcore {
   /// This node's replica of the store: that of its group, or else its own if it was ever used.
   public Optional<Group> replica() {
     return store.replica();
-  }
-
-  Group replicated() {
-    return store.replicated();
   }
 
   /// The keys and certificates of the cluster.
@@ -476,15 +413,6 @@ public final class Node implements Dcore {
     return context.ask(question, timeout);
   }
 
-  <A, B> CompletableFuture<B> ask(
-      Question<A> question, Function<A, B> reader, UnaryOperator<Throwable> failure) {
-    return context.ask(question, reader, failure);
-  }
-
-  <A> boolean tell(Question<A> question, Consumer<A> answer) {
-    return context.tell(question, answer);
-  }
-
   /// Replaces what this node says of itself.
   ///
   /// @throws IllegalArgumentException in one sentence when the tags are too large or not legal
@@ -560,11 +488,7 @@ public final class Node implements Dcore {
   /// Begins the orderly stop of [#close]. Done when the node has stopped; fails with [NodeFailed]
   /// when it had stopped by itself.
   public CompletableFuture<Void> leave() {
-    if (leaving.compareAndSet(false, true)) {
-      orderlyStop().begin();
-      context.scheduler().execute(this::stopInOrder);
-    }
-    return left.copy();
+    return lifecycle.leave();
   }
 
   /// Runs an action at the start of the orderly stop, such as closing a server that uses this node.
@@ -573,46 +497,7 @@ public final class Node implements Dcore {
   ///
   /// @throws IllegalStateException when the node is stopping or stopped
   public Subscription onStop(AutoCloseable action) {
-    return orderlyStop().add(OrderlyStop.Stage.WORK, action);
-  }
-
-  NodeContext context() {
-    return context;
-  }
-
-  Features features() {
-    return features;
-  }
-
-  OrderlyStop orderlyStop() {
-    return context.orderlyStop();
-  }
-
-  private void stopInOrder() {
-    boolean ended = false;
-    try {
-      ended = orderlyStop().run();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    try {
-      if (!ended) {
-        // No other node may get a lock at once while its holder here still runs.
-        LOG.warn("{} stops while work still runs: its locks are left to expire", name);
-      }
-      features.release(ended);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } finally {
-      released.complete(null);
-    }
-  }
-
-  private CompletableFuture<Void> leaveNow() {
-    if (!stopped.get()) {
-      loop.submit(new Command.Leave());
-    }
-    return context.whenDown().whenComplete((_, _) -> halt());
+    return context.orderlyStop().add(OrderlyStop.Stage.WORK, action);
   }
 
   /// Done when this node has stopped, for whatever reason; fails with [NodeFailed] when that was by
@@ -629,64 +514,12 @@ public final class Node implements Dcore {
   /// A handler that calls this only begins the stop, which waits for that handler.
   @Override
   public void close() {
-    features.closing();
-    CompletableFuture<Void> down = leave();
-    if (orderlyStop().awaitsCaller() || features.awaitsCaller()) {
-      context.scheduler().execute(this::close);
-      return;
-    }
-    try {
-      released.get();
-      down.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("stopped without telling all members", e);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } finally {
-      halt();
-    }
-  }
-
-  /// The admin API answers for as long as the node runs.
-  void closeWhenDown(AdminListener listener) {
-    admin = listener;
-    var _ = whenDown().whenCompleteAsync((_, _) -> listener.close(), context.scheduler());
-  }
-
-  void closeOnShutdown() {
-    Thread hook = Thread.ofPlatform().name("dcore-shutdown").unstarted(this::close);
-    Runtime.getRuntime().addShutdownHook(hook);
-    // This fails only while the JVM shuts down, when there is nothing left to remove.
-    var _ = whenDown().whenComplete((_, _) -> Runtime.getRuntime().removeShutdownHook(hook));
+    lifecycle.close();
   }
 
   /// Stops at once without telling any member: the others will find it dead. Running handlers are
   /// interrupted. For tests and for emergencies.
   public void halt() {
-    if (stopped.compareAndSet(false, true)) {
-      orderlyStop().halt();
-      features.halt();
-      loop.close();
-      deliveries.stop();
-      orderlyStop().cutShort();
-    }
-    AdminListener listener = admin;
-    if (listener != null) {
-      listener.close(); // So that the port and the directory are free when this returns.
-    }
-  }
-
-  /// Waits until the node has read its id from the data directory.
-  void awaitBooted(Duration timeout) throws NodeFailed, InterruptedException {
-    try {
-      deliveries.booted().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      throw NodeFailed.of(e);
-    } catch (TimeoutException _) {
-      throw new NodeFailed(
-          "the data directory does not answer within "
-              + timeout.toSeconds()
-              + " s: check its disk");
-    }
+    lifecycle.halt();
   }
 }

@@ -1,13 +1,7 @@
 package dev.dcore.node;
 
-import dev.dcore.io.identity.Authority;
-import dev.dcore.io.identity.Credentials;
-import dev.dcore.io.identity.Enrolment;
 import dev.dcore.io.identity.JoinToken;
-import dev.dcore.io.identity.Peer;
-import dev.dcore.io.identity.Tls;
 import dev.dcore.io.runtime.Faults;
-import dev.dcore.io.runtime.LocalMembers;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
 import dev.dcore.io.runtime.StateKind;
@@ -18,32 +12,26 @@ import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
-import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Service;
-import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StateMachine;
-import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.agent.listener.AdminListener;
 import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.context.ResponseRouter;
 import dev.dcore.node.context.Scheduler;
-import dev.dcore.node.context.Tracers;
 import dev.dcore.node.messaging.MessagingFeature;
+import dev.dcore.node.security.CredentialsSetup;
+import dev.dcore.node.store.GroupSetup;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,18 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Settings with which a [Node] is started. Only the name has no default. Confined to one thread.
 public final class NodeBuilder {
-  /// Longer than a client on the same machine needs to send its next write.
-  private static final long NOTICE_NANOS = 500_000;
-
-  /// A checkpoint of a busy store in memory writes all of its replaced versions, so the fewer the
-  /// better. But a start reads the entries after the last one into memory: a checkpoint begins when
-  /// they take this part of the heap. Up to 144 MiB of them may wait for a slow disk.
-  private static final int CHECKPOINT_HEAP_PART = 16;
-
-  private static final long CHECKPOINT_BYTES_MAX = 48L << 20;
-
-  /// A disk that takes longer for three small files is not usable.
-  private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(10);
 
   /// Voters tell their leader the names of all with each heartbeat.
   private static final int MACHINES_MAX = 64;
@@ -278,91 +254,6 @@ public final class NodeBuilder {
     return this;
   }
 
-  /// @return null for a node without a group
-  private @Nullable GroupConfig group(Path directory, StateKind kind) {
-    if (machine != null && !machines.isEmpty()) {
-      throw new IllegalArgumentException(
-          "a state machine without a name takes the place of keys and values, and none can be "
-              + "beside it: give each of them a name");
-    }
-    if (expected > 0 && voters != null) {
-      throw new IllegalArgumentException("a node has voters or expects them, not both");
-    }
-    boolean asked = voters != null || expected > 0 || machine != null || !machines.isEmpty();
-    List<NodeId> ids = voters;
-    if (ids == null) {
-      ids = machine == null || expected > 0 ? votersIn(directory) : List.of();
-    }
-    if (!asked && ids.isEmpty()) {
-      return null;
-    }
-    StateMachine replicated = machine;
-    if (replicated == null) {
-      StoreLimits limits =
-          kind.inMemory()
-              ? StoreLimits.ofHeap(Runtime.getRuntime().maxMemory())
-              : StoreLimits.ofDisk(diskBytes(directory));
-      replicated = GroupConfig.everyStore(new KvMachine(limits), machines);
-    }
-    GroupConfig group =
-        GroupConfig.of(ids)
-            .withMachine(replicated)
-            .withRaft(RaftConfig.DEFAULT.withNotice(NOTICE_NANOS));
-    if (kind.inMemory()) {
-      long bytes = Runtime.getRuntime().maxMemory() / CHECKPOINT_HEAP_PART;
-      group =
-          group.withCheckpointBytes(
-              Math.clamp(bytes, group.checkpointBytes(), CHECKPOINT_BYTES_MAX));
-    }
-    if (expected > 0 && ids.isEmpty()) {
-      return group.awaitingVoters();
-    }
-    return replica ? group : group.withoutReplica();
-  }
-
-  private static long diskBytes(Path directory) {
-    Path there = directory.toAbsolutePath();
-    for (Path above = there.getParent(); above != null && Files.notExists(there); ) {
-      there = above;
-      above = there.getParent();
-    }
-    return there.toFile().getTotalSpace();
-  }
-
-  /// All services of the node: others that look for a group hear of its.
-  private List<Service.Factory> services(@Nullable GroupConfig group, MessagingFeature messaging) {
-    List<Service.Factory> all = new ArrayList<>(services);
-    if (group != null && group.awaitsVoters()) {
-      all.add(Founding.of(expected));
-    } else if (group != null && group.replica() && !group.voters().isEmpty()) {
-      all.add(Founding.of(group.voters(), expected > 0));
-    } else {
-      all.add(Founding.withoutReplica());
-    }
-    all.addAll(messaging.services());
-    return all;
-  }
-
-  /// Before others count on this node. A founding that was cut off has left its own files as well.
-  private static void requireNoStore(Path directory) throws NodeFailed {
-    boolean log = Files.exists(directory.resolve(LogConfig.DEFAULT.directory()));
-    if (log && !Files.exists(directory.resolve(Founding.FILE))) {
-      throw new NodeFailed(
-          directory
-              + " holds keys of this node's own, which it cannot share: start it as before to use "
-              + "them, or with an empty directory to share a store");
-    }
-  }
-
-  /// The first voters of the group whose replica is in the directory already, or none.
-  private static List<NodeId> votersIn(Path directory) {
-    try {
-      return Node.findVoters(directory);
-    } catch (IOException _) {
-      return List.of(); // The node does not start there, and says why.
-    }
-  }
-
   /// How messages of [Node#messages] become bytes, on all nodes the same way: JSON unless you bring
   /// another, such as Protobuf.
   public NodeBuilder codec(Codec codec) {
@@ -467,69 +358,6 @@ public final class NodeBuilder {
     return this;
   }
 
-  /// Finds the node's credentials, or gets them where it can.
-  ///
-  /// @return null for a node without
-  private @Nullable Path credentialsOf(String member, Path directory, InetSocketAddress socket)
-      throws NodeFailed {
-    boolean loopback = socket.getAddress().isLoopbackAddress();
-    Path named = credentials;
-    Path own = directory.resolve(Credentials.DIRECTORY);
-    boolean first = seeds.isEmpty() && seedFiles.isEmpty() && seedNames.isEmpty();
-    JoinToken token = joinToken;
-    try {
-      if (named != null || insecure) {
-        return named;
-      }
-      // After a long time away it has one that has ended, and a token for another.
-      if (Credentials.areIn(own)
-          && (token == null || Tls.distrust(Credentials.load(own), cluster).isEmpty())) {
-        if (token != null) {
-          Enrolment.followAuthority(() -> seedSources(socket).current(), token, hosts(), own);
-        }
-        return own;
-      }
-      List<Address> members = seedSources(socket).current();
-      Path authority = LocalMembers.authority(members);
-      if (token == null && authority == null && (loopback || !first)) {
-        Credentials.requireNoneLost(own);
-        return null;
-      }
-      Peer peer = new Peer(cluster, member, Node.identity(directory));
-      if (token != null) {
-        enrol(token, peer, members, own);
-        return own;
-      }
-      if (authority == null) {
-        // The first node of a cluster that other machines reach.
-        authority = own;
-        // It is there after a start that was interrupted.
-        if (!Authority.isIn(own)) {
-          Credentials.makeAuthority(own, cluster);
-        }
-      }
-      Credentials.issue(authority, peer, hosts(), own);
-      return own;
-    } catch (IOException e) {
-      throw new NodeFailed("the node gets no certificate: " + e.getMessage(), e);
-    }
-  }
-
-  private void enrol(JoinToken token, Peer peer, List<Address> members, Path own)
-      throws IOException {
-    IOException last =
-        new IOException("no seed is named or found, so there is no member to ask for it");
-    for (Address seed : members) {
-      try {
-        Enrolment.enrol(seed, token, peer, hosts(), own);
-        return;
-      } catch (IOException e) {
-        last = e;
-      }
-    }
-    throw last;
-  }
-
   /// Names and addresses for the node's certificate, under which clients reach servers that show it
   /// (see [Security#server]), beside loopback and the address of the node itself.
   public NodeBuilder hosts(String... values) {
@@ -556,7 +384,7 @@ public final class NodeBuilder {
   public Node start() throws NodeFailed, InterruptedException {
     Node node = admin == null ? startNode() : startWithAdmin(admin);
     if (closeOnShutdown) {
-      node.closeOnShutdown();
+      closeOnShutdown(node);
     }
     return node;
   }
@@ -578,7 +406,7 @@ public final class NodeBuilder {
                 + " cross the network unencrypted: use 127.0.0.1, or start the node as insecure");
       }
       var _ = listener.serve(node, List.of());
-      node.closeWhenDown(listener);
+      node.lifecycle.closeWhenDown(listener::close);
       return node;
     } catch (NodeFailed | InterruptedException | RuntimeException e) {
       listener.close();
@@ -594,21 +422,20 @@ public final class NodeBuilder {
     Supervisor supervisor = new Supervisor(specs);
     Path directory = dataDirectory == null ? Path.of(".dcore", checkedName) : dataDirectory;
     InetSocketAddress socket = socket();
-    boolean loopback = socket.getAddress().isLoopbackAddress();
-    Path certified = credentialsOf(checkedName, directory, socket);
-    requireProtected(loopback || insecure || certified != null);
+    Path certified = credentials(checkedName, directory, socket);
     StateKind kind = stateKind(directory);
-    GroupConfig joined = group(directory, kind);
-    if (joined != null && joined.awaitsVoters()) {
-      requireNoStore(directory);
-    }
-    ResponseRouter deliveries = new ResponseRouter(Scheduler.SYSTEM, stopTimeout);
-    Tracers tracers = new Tracers(tracer());
+    GroupSetup grouping = new GroupSetup(voters, replica, expected, machine, machines);
+    GroupConfig group = grouping.config(directory, kind);
+
     RealLoop bridge = new RealLoop();
-    NodeContext context = new NodeContext(checkedName, directory, bridge, deliveries, tracers);
+    NodeContext context =
+        new NodeContext(checkedName, directory, bridge, Scheduler.SYSTEM, stopTimeout, tracer());
     MessagingFeature messaging = new MessagingFeature(context, codec);
+    List<Service.Factory> all = new ArrayList<>(services);
+    all.add(grouping.founding(group));
+    all.addAll(messaging.services());
     EntryTimes times = new EntryTimes();
-    Subscription _ = tracers.add(times); // It lasts as long as the node.
+    Subscription _ = context.trace(times); // It lasts as long as the node.
     Faults faults = chaos ? new Faults(checkedName) : null;
     NodeLoop.Options options =
         new NodeLoop.Options(
@@ -623,28 +450,57 @@ public final class NodeBuilder {
             socket,
             advertise,
             directory,
-            joined,
+            group,
             kind,
-            services(joined, messaging),
-            tracers,
-            deliveries);
+            all,
+            context.tracer(),
+            context.outlet());
     NodeLoop loop = bridge.start(options, faults);
     Deployment deployment = new Deployment(socket.getHostString(), applications, specs, supervisor);
     Node node =
         new Node(
-            options,
-            loop,
-            deliveries,
-            context,
-            messaging,
-            times,
-            faults,
-            coordinator,
-            deployment,
-            hosts());
+            new Features.Setup(
+                context,
+                options,
+                loop,
+                messaging,
+                times,
+                faults,
+                coordinator,
+                deployment,
+                hosts()));
+    if (faults != null) {
+      faults.killBy(node::halt);
+    }
     listeners.forEach(node::subscribe);
-    boot(node);
+    node.lifecycle.start();
     return node;
+  }
+
+  /// @return null for a node without credentials
+  private @Nullable Path credentials(String member, Path directory, InetSocketAddress socket)
+      throws NodeFailed {
+    boolean loopback = socket.getAddress().isLoopbackAddress();
+    boolean first = seeds.isEmpty() && seedFiles.isEmpty() && seedNames.isEmpty();
+    Path found =
+        new CredentialsSetup(cluster, member, directory, credentials, insecure, joinToken, hosts())
+            .obtain(() -> seedSources(socket).current(), first && !loopback);
+    if (found == null && !loopback && !insecure) {
+      throw new NodeFailed(
+          bind
+              + " is not a loopback address, and the node has no certificate to join the others "
+              + "with: give it a join token, which a member makes, or "
+              + "start it as insecure, and anyone on that network can read and forge its "
+              + "messages");
+    }
+    return found;
+  }
+
+  private static void closeOnShutdown(Node node) {
+    Thread hook = Thread.ofPlatform().name("dcore-shutdown").unstarted(node::close);
+    Runtime.getRuntime().addShutdownHook(hook);
+    // This fails only while the JVM shuts down, when there is nothing left to remove.
+    var _ = node.whenDown().whenComplete((_, _) -> Runtime.getRuntime().removeShutdownHook(hook));
   }
 
   private StateKind stateKind(Path directory) throws NodeFailed {
@@ -652,32 +508,6 @@ public final class NodeBuilder {
       return StateKind.of(state, directory);
     } catch (IOException e) {
       throw new NodeFailed(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  /// Waits until the node has its identity and its coordinator. If that fails the node is halted:
-  /// the caller gets none that it could stop.
-  private void boot(Node node) throws NodeFailed, InterruptedException {
-    boolean booted = false;
-    try {
-      node.awaitBooted(BOOT_TIMEOUT);
-      node.features().start();
-      booted = true;
-    } finally {
-      if (!booted) {
-        node.halt();
-      }
-    }
-  }
-
-  private void requireProtected(boolean safe) throws NodeFailed {
-    if (!safe) {
-      throw new NodeFailed(
-          bind
-              + " is not a loopback address, and the node has no certificate to join the others "
-              + "with: give it a join token, which a member makes, or "
-              + "start it as insecure, and anyone on that network can read and forge its "
-              + "messages");
     }
   }
 

@@ -50,6 +50,11 @@ final class RealLoop implements NodeContext.Loop {
     return loop != null && started().isStopped();
   }
 
+  @Override
+  public void close() {
+    started().close();
+  }
+
   private NodeLoop started() {
     return Objects.requireNonNull(loop, "the node has not started");
   }

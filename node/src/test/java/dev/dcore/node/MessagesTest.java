@@ -413,8 +413,8 @@ class MessagesTest {
     Semaphore called = new Semaphore(0);
     CountDownLatch closed = new CountDownLatch(1);
     List<CompletableFuture<Boolean>> answers = new ArrayList<>();
-    two.onBeside("passes", (_, _) -> true);
-    one.onBeside("passes", (_, _) -> true);
+    two.onUnordered("passes", (_, _) -> true);
+    one.onUnordered("passes", (_, _) -> true);
     MessageHandler<Block> handler =
         (_, _) -> {
           called.release();

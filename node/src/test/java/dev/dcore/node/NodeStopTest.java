@@ -46,7 +46,11 @@ class NodeStopTest {
       List<String> seen = new CopyOnWriteArrayList<>();
       CountDownLatch begun = new CountDownLatch(1);
       CountDownLatch resumed = new CountDownLatch(1);
-      var _ = node.orderlyStop().add(Stage.HAND_OVER, () -> seen.add("handover " + grant.held()));
+      var _ =
+          node.features
+              .context
+              .orderlyStop()
+              .add(Stage.HAND_OVER, () -> seen.add("handover " + grant.held()));
       var _ =
           node.onStop(
               () -> {
@@ -59,7 +63,7 @@ class NodeStopTest {
       CompletableFuture<Void> left = node.leave();
       begun.await();
       assertEquals(Phase.LEAVING, node.phase());
-      assertNull(node.orderlyStop().admit());
+      assertNull(node.features.context.orderlyStop().admit());
       assertFalse(left.isDone());
       resumed.countDown();
       left.get();
@@ -76,7 +80,7 @@ class NodeStopTest {
     CompletableFuture<Boolean> cutShort =
         Scheduler.SYSTEM.supply(
             () -> {
-              try (OrderlyStop.Work work = node.orderlyStop().track()) {
+              try (OrderlyStop.Work work = node.features.context.orderlyStop().track()) {
                 begun.countDown();
                 assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
                 return work.isCutShort();
@@ -149,7 +153,7 @@ class NodeStopTest {
       begun.await();
       // The job goes on when the idle voters have asked repeatedly, or have left.
       busy.messages()
-          .onBeside(
+          .onUnordered(
               StoppingMembers.NAME,
               (_, _) -> {
                 asked.countDown();
@@ -174,7 +178,7 @@ class NodeStopTest {
                   .request("n1", StoppingMembers.NAME, new byte[0], byte[].class, PATIENCE)
                   .join();
       assertEquals(0, answer.get().length);
-      try (OrderlyStop.Work _ = node.orderlyStop().track()) {
+      try (OrderlyStop.Work _ = node.features.context.orderlyStop().track()) {
         var _ = node.leave();
         assertEquals(1, answer.get().length);
       }
@@ -205,7 +209,7 @@ class NodeStopTest {
     try (Node node = start(PATIENCE)) {
       // This stands for a write that is under way: the loop takes it, and never answers.
       long number = node.messages().reliable("sales").send("n2", "first").get();
-      CompletableFuture<?> sent = node.features().messaging.bus().write(new Courier.Await(number));
+      CompletableFuture<?> sent = node.features.messaging.bus().write(new Courier.Await(number));
       node.halt();
 
       Throwable why = assertThrows(ExecutionException.class, sent::get).getCause();
@@ -255,7 +259,7 @@ class NodeStopTest {
   @Test
   void aHandlerThatClosesItsNodeDoesNotWaitForItself() throws Exception {
     Node node = start(Duration.ofDays(1));
-    try (OrderlyStop.Work _ = node.orderlyStop().track()) {
+    try (OrderlyStop.Work _ = node.features.context.orderlyStop().track()) {
       node.close();
       assertEquals(Phase.LEAVING, node.phase());
     }

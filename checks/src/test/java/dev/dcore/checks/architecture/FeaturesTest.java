@@ -38,6 +38,9 @@ class FeaturesTest {
       names(
           "context.(Scheduler|SystemScheduler|LoopFuture)|NodeBuilder|LocalCluster|RecentEvents|(admin|agent|api|client|junit|monitoring|process|remote).*");
 
+  /// Users make these without a node, by released constructors.
+  private static final Pattern WITHOUT_NODE = names("Configuration|ShellCommand");
+
   private static final Pattern UNSCHEDULED =
       Pattern.compile(
           "java.lang.System.(nanoTime|currentTimeMillis)\\(.*|java.time.\\w+.now\\(.*"
@@ -88,7 +91,8 @@ class FeaturesTest {
   void featuresTakeThreadsAndClocksFromTheScheduler() {
     assertNone(
         broken(
-            CLASSES.stream().filter(each -> !is(OUTSIDE_MEMBER, each.name())),
+            CLASSES.stream()
+                .filter(each -> !is(OUTSIDE_MEMBER, each.name()) && !is(WITHOUT_NODE, each.name())),
             FeaturesTest::unscheduled,
             "use the context's Scheduler"));
   }

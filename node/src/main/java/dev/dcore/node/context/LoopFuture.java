@@ -37,8 +37,7 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
   /// @param reader makes the value; what it throws fails the future
   /// @param failure makes the reason from that of the reader, or of the node when there is no
   ///   answer
-  public LoopFuture(
-      Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+  LoopFuture(Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
     this.scheduler = scheduler;
     this.reader = reader;
     this.failure = failure;

@@ -7,6 +7,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.Outlet;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.transport.Address;
@@ -36,7 +37,7 @@ public final class NodeContext {
   /// A step takes microseconds; a loop that has not answered by then hangs.
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Runs the node's kernel, and gives its deliveries to the [ResponseRouter].
+  /// Runs the node's kernel, and gives its deliveries to the [#outlet].
   public interface Loop {
     Address address();
 
@@ -50,22 +51,41 @@ public final class NodeContext {
     boolean consult(RuntimeInput.Consulted question);
 
     boolean isStopped();
+
+    /// Stops it at once, and releases its ports and its directory.
+    void close();
   }
 
   private final String name;
   private final Path dataDirectory;
-  private final Loop loop;
-  private final ResponseRouter router;
+  final Loop loop;
+  final ResponseRouter router;
   private final Tracers tracers;
   private volatile List<Member> lastMembers = List.of();
 
+  /// @param stopTimeout of each stage of the [OrderlyStop]
   public NodeContext(
-      String name, Path dataDirectory, Loop loop, ResponseRouter router, Tracers tracers) {
+      String name,
+      Path dataDirectory,
+      Loop loop,
+      Scheduler scheduler,
+      Duration stopTimeout,
+      Tracer tracer) {
     this.name = name;
     this.dataDirectory = dataDirectory;
     this.loop = loop;
-    this.router = router;
-    this.tracers = tracers;
+    this.router = new ResponseRouter(scheduler, stopTimeout);
+    this.tracers = new Tracers(tracer);
+  }
+
+  /// For the loop, which gives it all that the kernel delivers.
+  public Outlet outlet() {
+    return router;
+  }
+
+  /// For the loop, which gives it all trace events.
+  public Tracer tracer() {
+    return tracers;
   }
 
   public String name() {

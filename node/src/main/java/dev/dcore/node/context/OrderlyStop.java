@@ -111,7 +111,7 @@ public final class OrderlyStop {
   }
 
   /// Whether the node is gone.
-  public boolean isHalted() {
+  boolean isHalted() {
     return halted;
   }
 

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Hands deliveries of the loop to their receivers, and never runs receivers' code on the loop.
-public final class ResponseRouter implements Outlet {
+final class ResponseRouter implements Outlet {
   /// Some 256 bytes each, for a watcher that is behind by some seconds of a large cluster's
   /// changes.
   private static final int CHANGES_MAX = 1_024;
@@ -55,7 +55,7 @@ public final class ResponseRouter implements Outlet {
   private final OrderlyStop orderlyStop;
 
   /// @param stopTimeout of each stage of the [OrderlyStop]
-  public ResponseRouter(Scheduler scheduler, Duration stopTimeout) {
+  ResponseRouter(Scheduler scheduler, Duration stopTimeout) {
     this.scheduler = scheduler;
     this.orderlyStop = new OrderlyStop(scheduler, stopTimeout);
     this.answers = new CallbackQueue(scheduler);
@@ -73,7 +73,7 @@ public final class ResponseRouter implements Outlet {
     return scheduler;
   }
 
-  public OrderlyStop orderlyStop() {
+  OrderlyStop orderlyStop() {
     return orderlyStop;
   }
 
@@ -87,7 +87,7 @@ public final class ResponseRouter implements Outlet {
     return phaseDetail;
   }
 
-  public CompletableFuture<Void> booted() {
+  CompletableFuture<Void> booted() {
     return booted;
   }
 
@@ -105,13 +105,13 @@ public final class ResponseRouter implements Outlet {
   /// @param loop whether it takes the command
   /// @return fails with `IllegalStateException` when the node is stopped or stops before, and with
   ///   [TooManyRequests]
-  public <C> CompletableFuture<Delivery> ask(Predicate<C> loop, LongFunction<C> command) {
+  <C> CompletableFuture<Delivery> ask(Predicate<C> loop, LongFunction<C> command) {
     return ask(
         loop, command, new LoopFuture<>(scheduler, delivery -> delivery, failure -> failure));
   }
 
   /// As [#ask(Predicate, LongFunction)], for a future with a value of its own.
-  public <C, A> CompletableFuture<A> ask(
+  <C, A> CompletableFuture<A> ask(
       Predicate<C> loop, LongFunction<C> command, LoopFuture<A> answer) {
     if (asked.size() >= TooManyRequests.REQUESTS_MAX) {
       answer.fail(new TooManyRequests());
@@ -198,7 +198,7 @@ public final class ResponseRouter implements Outlet {
   }
 
   /// The loop is gone: nothing will be answered any more.
-  public void stop() {
+  void stop() {
     end("the node is stopped");
     down.complete(null);
     up.completeExceptionally(new NodeFailed("the node is stopped"));

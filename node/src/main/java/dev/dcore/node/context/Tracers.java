@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /// Shows a node's trace events to several tracers, each only those that it wants. They are called
 /// within the node's steps, which their exceptions must not end. The first failure of each is
 /// logged.
-public final class Tracers implements Tracer {
+final class Tracers implements Tracer {
   private static final Logger LOG = LoggerFactory.getLogger(Tracers.class);
 
   private static final class Entry {
@@ -32,11 +32,11 @@ public final class Tracers implements Tracer {
 
   private final List<Entry> all = new CopyOnWriteArrayList<>();
 
-  public Tracers(Tracer first) {
+  Tracers(Tracer first) {
     all.add(new Entry(first));
   }
 
-  public Subscription add(Tracer tracer) {
+  Subscription add(Tracer tracer) {
     Entry added = new Entry(tracer);
     all.add(added);
     return () -> all.remove(added);

@@ -1,0 +1,126 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.runtime.IdentityDirectory;
+import dev.dcore.io.runtime.StateKind;
+import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.persistence.log.LogConfig;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.NodeFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// What the builder was told about a node's group, from which its configuration follows.
+///
+/// @param voters the first ones; null unless they were named
+/// @param replica false for a client of the group
+/// @param expected the number of nodes that bootstrap the group, or 0
+/// @param machine takes the place of keys and values, or null
+/// @param machines in addition to keys and values, by name
+public record GroupSetup(
+    @Nullable List<NodeId> voters,
+    boolean replica,
+    int expected,
+    @Nullable StateMachine machine,
+    SortedMap<String, StateMachine> machines) {
+  /// Longer than a client on the same machine needs to send its next write.
+  private static final long NOTICE_NANOS = 500_000;
+
+  /// A checkpoint of a busy store in memory writes all of its replaced versions, so the fewer the
+  /// better. But a start reads the entries after the last one into memory: a checkpoint begins when
+  /// they take this part of the heap. Up to 144 MiB of them may wait for a slow disk.
+  private static final int CHECKPOINT_HEAP_PART = 16;
+
+  private static final long CHECKPOINT_BYTES_MAX = 48L << 20;
+
+  /// @return null for a node without a group
+  public @Nullable GroupConfig config(Path directory, StateKind kind) throws NodeFailed {
+    if (machine != null && !machines.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a state machine without a name takes the place of keys and values, and none can be "
+              + "beside it: give each of them a name");
+    }
+    if (expected > 0 && voters != null) {
+      throw new IllegalArgumentException("a node has voters or expects them, not both");
+    }
+    boolean asked = voters != null || expected > 0 || machine != null || !machines.isEmpty();
+    List<NodeId> ids = voters;
+    if (ids == null) {
+      ids = machine == null || expected > 0 ? votersIn(directory) : List.of();
+    }
+    if (!asked && ids.isEmpty()) {
+      return null;
+    }
+    StateMachine replicated = machine;
+    if (replicated == null) {
+      StoreLimits limits =
+          kind.inMemory()
+              ? StoreLimits.ofHeap(Runtime.getRuntime().maxMemory())
+              : StoreLimits.ofDisk(diskBytes(directory));
+      replicated = GroupConfig.everyStore(new KvMachine(limits), machines);
+    }
+    GroupConfig group =
+        GroupConfig.of(ids)
+            .withMachine(replicated)
+            .withRaft(RaftConfig.DEFAULT.withNotice(NOTICE_NANOS));
+    if (kind.inMemory()) {
+      long bytes = Runtime.getRuntime().maxMemory() / CHECKPOINT_HEAP_PART;
+      group =
+          group.withCheckpointBytes(
+              Math.clamp(bytes, group.checkpointBytes(), CHECKPOINT_BYTES_MAX));
+    }
+    if (expected > 0 && ids.isEmpty()) {
+      requireNoStore(directory);
+      return group.awaitingVoters();
+    }
+    return replica ? group : group.withoutReplica();
+  }
+
+  /// The service by which a group bootstraps. Every node has it, and tells others of its group.
+  public Service.Factory founding(@Nullable GroupConfig group) {
+    if (group != null && group.awaitsVoters()) {
+      return Founding.of(expected);
+    }
+    return group != null && group.replica() && !group.voters().isEmpty()
+        ? Founding.of(group.voters(), expected > 0)
+        : Founding.withoutReplica();
+  }
+
+  private static long diskBytes(Path directory) {
+    Path there = directory.toAbsolutePath();
+    for (Path above = there.getParent(); above != null && Files.notExists(there); ) {
+      there = above;
+      above = there.getParent();
+    }
+    return there.toFile().getTotalSpace();
+  }
+
+  /// Before others count on this node. A founding that was cut off has left its own files as well.
+  private static void requireNoStore(Path directory) throws NodeFailed {
+    boolean log = Files.exists(directory.resolve(LogConfig.DEFAULT.directory()));
+    if (log && !Files.exists(directory.resolve(Founding.FILE))) {
+      throw new NodeFailed(
+          directory
+              + " holds keys of this node's own, which it cannot share: start it as before to use "
+              + "them, or with an empty directory to share a store");
+    }
+  }
+
+  /// The first voters of the group whose replica is in the directory already, or none.
+  private static List<NodeId> votersIn(Path directory) {
+    try {
+      return IdentityDirectory.firstVoters(directory);
+    } catch (IOException _) {
+      return List.of(); // The node does not start there, and says why.
+    }
+  }
+}
