@@ -2,10 +2,10 @@ package dev.dcore.node;
 
 import java.util.List;
 
-/// Messages that a subscriber goes on with.
+/// The next messages of a subscriber.
 ///
 /// @param reader names the reader in its next request, see [KeptTopic#read]; 0 while another one
-///   reads for the subscriber, or when this one has lost its place and begins anew
+///   reads for the subscriber, or when this one has lost its place and begins again
 public record KeptPage(long reader, List<KeptMessage> messages) {
   public KeptPage {
     messages = List.copyOf(messages);

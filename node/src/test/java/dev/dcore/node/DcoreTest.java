@@ -1,5 +1,9 @@
 package dev.dcore.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.io.coordinators.Grant;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import java.net.InetAddress;
@@ -12,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the [DcoreContract] against members and against clients of one cluster of three agents.
@@ -82,6 +87,19 @@ class DcoreTest {
 
   @Nested
   class AsClient extends DcoreContract {
+    @Test
+    void aViewHasItsOwnNameAndEndsWithItsClient() throws Exception {
+      DcoreClient view;
+      try (DcoreClient client = DcoreClient.connect(directory)) {
+        view = client.withName("billing").within(LONG);
+        Grant _ = view.locks().election("views").lead(LONG);
+        assertEquals("billing", at(1).locks().election("views").leader().orElseThrow().name());
+      }
+      assertEquals(List.of(), at(1).locks().election("views").lock().contenders());
+      assertThrows(IllegalStateException.class, view::members);
+      assertThrows(IllegalStateException.class, () -> view.subscribe("t", String.class, _ -> {}));
+    }
+
     @Override
     Dcore at(int agent) {
       return CLIENTS.get(agent - 1);

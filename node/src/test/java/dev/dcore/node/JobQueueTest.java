@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Queues between three real nodes, and in the store of one.
+/// Queues when their node is cut off, halted or alone. [DcoreContract] has the rest.
 class JobQueueTest {
   private static final Duration LONG = Duration.ofMinutes(1);
   private static LocalCluster cluster;

@@ -17,27 +17,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Topics that keep their messages, between three real nodes, and in the store of one.
+/// Durable topics across restarts and restores of one node. [DcoreContract] has the rest.
 class KeptTopicTest {
   private static final Duration LONG = Duration.ofMinutes(1);
-  private static LocalCluster cluster;
-
-  record Price(String item, int cents) {}
-
-  @BeforeAll
-  static void start() throws Exception {
-    cluster = LocalCluster.start(3);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
     T next = seen.poll(30, TimeUnit.SECONDS);

@@ -53,7 +53,7 @@ public final class TopicPublisher {
                 ErrorCode.OVERLOADED,
                 "messages of "
                     + (WAITING_BYTES_MAX >> 20)
-                    + " MiB wait to be kept, the most that a publisher may have: wait until some "
+                    + " MiB wait to be stored, the most that a publisher may have: wait until some "
                     + "are"));
       }
       waiting.add(message);
