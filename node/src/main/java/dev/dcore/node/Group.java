@@ -295,7 +295,7 @@ public final class Group {
 
   /// As [#restore(Path, List, List)], for nodes that are to have their state there.
   ///
-  /// @param state as for [NodeBuilder#state]
+  /// @param state as for [NodeBuilder#storageEngine]
   public static void restore(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, String state)
       throws IOException, InterruptedException {

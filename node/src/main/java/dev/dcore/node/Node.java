@@ -253,7 +253,7 @@ public final class Node implements Dcore {
     return context.dataDirectory();
   }
 
-  /// What holds the replica's state: `memory`, or what [NodeBuilder#state] names.
+  /// What holds the replica's state: `memory`, or what [NodeBuilder#storageEngine] names.
   public String storageEngine() {
     return store.storageEngine();
   }

@@ -152,11 +152,18 @@ public final class NodeBuilder {
     return this;
   }
 
-  /// Where the node has its state: `memory`, or `rocksdb` for more than memory holds, which needs
-  /// `dev.dcore:dcore-adapters`. Without this call it is where it was before, at first in memory.
-  public NodeBuilder state(String kind) {
+  /// What holds the replica's state: `memory`, or `rocksdb` for more than memory holds, which needs
+  /// `dev.dcore:dcore-adapters`. The default is the engine of the last start, at first `memory`.
+  public NodeBuilder storageEngine(String kind) {
     state = kind;
     return this;
+  }
+
+  /// @deprecated Use [#storageEngine].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
+  public NodeBuilder state(String kind) {
+    return storageEngine(kind);
   }
 
   /// Tags that the node tells all members about itself.

@@ -75,7 +75,8 @@ final class Recording implements AutoCloseable {
     ClusterFile cluster = cluster();
     String[] seeds = cluster.nodes().stream().map(RecordedNode::address).toArray(String[]::new);
     for (RecordedNode node : cluster.nodes()) {
-      NodeBuilder builder = Node.builder().cluster(cluster.cluster()).state(cluster.state());
+      NodeBuilder builder =
+          Node.builder().cluster(cluster.cluster()).storageEngine(cluster.state());
       builder.bind(node.address()).seeds(seeds).insecure(!cluster.guarded());
       if (!cluster.voters().isEmpty()) {
         builder.voters(cluster.voters().toArray(String[]::new));

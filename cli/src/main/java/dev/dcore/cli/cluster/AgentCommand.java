@@ -380,7 +380,7 @@ public final class AgentCommand implements Callable<Integer> {
               .name(name)
               .cluster(cluster)
               .transport(transport.kind())
-              .state(state)
+              .storageEngine(state)
               .bind(bind)
               .seeds(join.toArray(new String[0]))
               .tags(tags)

@@ -30,14 +30,14 @@ class StateKindTest {
 
   @Test
   void whatWasWrittenIsThereWhereverTheStateIs() throws Exception {
-    write(builder().state("memory"), "a");
-    write(builder().state("rocksdb"), "b");
+    write(builder().storageEngine("memory"), "a");
+    write(builder().storageEngine("rocksdb"), "b");
     assertTrue(files("checkpoint").isEmpty(), "it is in one place");
     assertEquals(List.of(), PrivateFiles.openToOthers(directory));
     try (Node node = started(builder())) {
       assertEquals("rocksdb", node.storageEngine(), "as before");
     }
-    write(builder().state("memory"), "c");
+    write(builder().storageEngine("memory"), "c");
     assertTrue(files("state").isEmpty(), "it is in one place");
     assertFalse(files("checkpoint").isEmpty());
 
@@ -52,19 +52,19 @@ class StateKindTest {
   /// As a node leaves them behind that ends before its first flush.
   @Test
   void checkpointsOfEarlierTimesDoNotComeBack() throws Exception {
-    write(builder().state("memory"), "a");
-    write(builder().state("memory"), "b");
+    write(builder().storageEngine("memory"), "a");
+    write(builder().storageEngine("memory"), "b");
     Path kept = directory.resolve("kept");
     Files.createDirectory(kept);
     for (Path each : files("checkpoint")) {
       Files.copy(each, kept.resolve(each.getFileName()));
     }
-    write(builder().state("rocksdb"), "c");
+    write(builder().storageEngine("rocksdb"), "c");
     for (Path each : files("kept")) {
       Files.copy(each, directory.resolve("checkpoint").resolve(each.getFileName()));
     }
 
-    try (Node node = started(builder().state("memory"))) {
+    try (Node node = started(builder().storageEngine("memory"))) {
       assertTrue(get(node, "c"));
     }
   }
@@ -72,7 +72,7 @@ class StateKindTest {
   @Test
   void aBackupTakesThePlaceOfADamagedState() throws Exception {
     Path backup = directory.resolve("backup");
-    write(builder().state("rocksdb"), "a");
+    write(builder().storageEngine("rocksdb"), "a");
     try (Node node = started(builder());
         OutputStream out = Files.newOutputStream(backup)) {
       node.group().orElseThrow().backup(out);
@@ -98,8 +98,9 @@ class StateKindTest {
 
   @Test
   void aKindThatThereIsNotIsRefusedInOneSentence() throws Exception {
-    write(builder().state("RocksDB"), "a");
-    NodeFailed refused = assertThrows(NodeFailed.class, builder().state("cuneiform")::start);
+    write(builder().storageEngine("RocksDB"), "a");
+    NodeFailed refused =
+        assertThrows(NodeFailed.class, builder().storageEngine("cuneiform")::start);
     assertFalse(files("state").isEmpty(), "it has not moved");
 
     assertEquals(
