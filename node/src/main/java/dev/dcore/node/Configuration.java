@@ -48,7 +48,7 @@ public final class Configuration implements AutoCloseable {
   private final ConfigurationSession session;
   private final KvStore keys;
 
-  /// The configuration in any store; [Node#configuration] has that of a member.
+  /// The configuration in any store; [Dcore#configuration] has that of a member or client.
   ///
   /// @param keys closed by their owner, after this
   /// @param member name of this program, which others see

@@ -87,17 +87,18 @@ public interface Dcore extends AutoCloseable {
   /// program dies. Pass a grant's fencing token to what the lock protects: a holder that was paused
   /// may not know yet that it has lost the lock.
   ///
-  /// @throws IllegalStateException as [#keyValues]
-  LinearizableStore locks();
+  /// @throws IllegalStateException when the members share no store
+  LinearizableStore locks() throws DcoreException;
 
   /// Typed settings that all members and clients share, with their history. The same object each
   /// time.
   ///
-  /// @throws IllegalStateException as [#keyValues]
-  Configuration configuration();
+  /// @throws IllegalStateException when the members share no store
+  Configuration configuration() throws DcoreException;
 
   /// The service registry: where the instances of each service are, and whether they are healthy.
-  /// The first call waits until the registry has been read.
+  /// The first call waits until the registry has been read. A member's registrations last until
+  /// they are removed; a client's end with the client.
   Catalogue services() throws DcoreException, InterruptedException;
 
   /// A durable queue, which gives each job to one worker at a time until one has done it. The queue

@@ -36,6 +36,7 @@ import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.messaging.RemoteSubscriber;
 import dev.dcore.node.remote.Failover;
 import dev.dcore.node.remote.Remote;
+import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.remote.RemoteKvStore;
 import dev.dcore.node.remote.StoreAgents;
 import dev.dcore.node.resources.ResourcesApi;
@@ -75,8 +76,8 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// A call goes to another agent only if it had no effect or is idempotent. Where agents share no
-/// store, a client uses that of the agent which it talks to. The methods beyond [Dcore] block, and
-/// throw [ClientFailed].
+/// store, a client uses that of the agent which it talks to, and has no locks and no configuration.
+/// The methods beyond [Dcore] block, and throw [ClientFailed].
 public final class DcoreClient implements Dcore {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreClient.class);
 
@@ -102,6 +103,9 @@ public final class DcoreClient implements Dcore {
   private final String name;
   private final Payloads payloads;
   private final Duration storeTimeout;
+
+  /// Whether the agents are known to share their store.
+  private volatile boolean shared;
 
   private DcoreClient(
       ClientSession session, String name, Payloads payloads, Duration storeTimeout) {
@@ -228,13 +232,35 @@ public final class DcoreClient implements Dcore {
   }
 
   @Override
-  public LinearizableStore locks() {
-    return session.holder(name).sessions().locks();
+  public LinearizableStore locks() throws KvStoreFailed {
+    return sharing("locks").sessions().locks();
   }
 
   @Override
-  public Configuration configuration() {
-    return session.holder(name).configuration().configuration();
+  public Configuration configuration() throws KvStoreFailed {
+    return sharing("configuration").configuration().configuration();
+  }
+
+  /// What this client holds, once an agent has said that all agents share their store: a lock in
+  /// one agent's own store would not exclude the clients of another.
+  private ClientSession.Holder sharing(String what) throws KvStoreFailed {
+    ClientSession.Holder holder = session.holder(name);
+    if (shared) {
+      return holder;
+    }
+    try {
+      if (!call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED, storeTimeout).shared()) {
+        throw new IllegalStateException(
+            "the agents share no store, and so no "
+                + what
+                + ": use the coordinator raft, etcd or zookeeper");
+      }
+    } catch (ClientFailed e) {
+      throw new KvStoreFailed(
+          e.indeterminate() ? ErrorCode.UNAVAILABLE : e.code(), String.valueOf(e.getMessage()));
+    }
+    shared = true;
+    return holder;
   }
 
   @Override

@@ -66,6 +66,9 @@ class DcoreClientTest {
         assertTrue(one.node().cluster().awaitMembers(2, SOON));
         assertTrue(two.node().cluster().awaitMembers(2, SOON));
         useAll(client, two);
+        // Each agent has a store of its own, in which a lock would exclude nobody.
+        assertThrows(IllegalStateException.class, client::locks);
+        assertThrows(IllegalStateException.class, client::configuration);
       }
       awaitRefusal(Address.parse(one.facts().admin()));
       assertEquals("hi", client.request("n2", "echo", "hi", String.class, SOON));
