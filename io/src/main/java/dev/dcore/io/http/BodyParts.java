@@ -2,7 +2,6 @@ package dev.dcore.io.http;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -13,7 +12,6 @@ public final class BodyParts {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final Duration timeout;
   private final Runnable onRoom;
   private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
   private boolean complete;
@@ -21,8 +19,7 @@ public final class BodyParts {
   private volatile boolean full;
 
   /// @param onRoom runs when this is no longer full
-  BodyParts(Duration timeout, Runnable onRoom) {
-    this.timeout = timeout;
+  BodyParts(Runnable onRoom) {
     this.onRoom = onRoom;
   }
 
@@ -60,11 +57,11 @@ public final class BodyParts {
   public byte[] take() throws IOException, InterruptedException {
     lock.lock();
     try {
-      for (long left = timeout.toNanos(); waiting.size() == 0 && !complete; ) {
-        if (broken || left <= 0) {
+      while (waiting.size() == 0 && !complete) {
+        if (broken) {
           throw new IOException("the rest of the body did not arrive");
         }
-        left = changed.awaitNanos(left);
+        changed.await();
       }
       byte[] part = waiting.toByteArray();
       waiting = new ByteArrayOutputStream();

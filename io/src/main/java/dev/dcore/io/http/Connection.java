@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -166,6 +167,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void read(BodyParts into) {
     if (state == State.SERVING || state == State.STREAMING) {
       parts = into;
+      closeAfter(port.limits().stallWait());
       advance();
     } else {
       into.breakOff();
@@ -176,7 +178,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (parts != null) {
       parts.breakOff();
       parts = null;
+      stopLimit();
     }
+  }
+
+  /// Writes a part of the answer.
+  ///
+  /// @param written true when the system has taken it; false when the client took nothing in time
+  void write(Object part, CompletableFuture<Boolean> written) {
+    ChannelFuture writing = channel.writeAndFlush(part);
+    if (!writing.isDone()) {
+      long nanos = port.limits().stallWait().toNanos();
+      Future<?> stall =
+          channel.eventLoop().schedule(() -> written.complete(false), nanos, TimeUnit.NANOSECONDS);
+      var _ = writing.addListener(_ -> stall.cancel(false));
+    }
+    var _ =
+        writing.addListener(
+            _ -> {
+              if (writing.isSuccess()) {
+                written.complete(true);
+              } else {
+                written.completeExceptionally(writing.cause());
+              }
+            });
   }
 
   /// The answer goes on for as long as the client listens.
@@ -321,6 +346,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean whole = content.decoderResult().isSuccess();
     if (whole) {
       into.add(ByteBufUtil.getBytes(content.content()), last);
+      closeAfter(port.limits().stallWait());
     }
     if (last || !whole) {
       endParts();
@@ -429,7 +455,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void onLimit() {
     Wanted body = wanted;
-    if (body == null) {
+    if (parts != null) {
+      endParts();
+    } else if (body == null) {
       close();
     } else {
       long seconds = port.limits().stallWait().toSeconds();

@@ -1,7 +1,6 @@
 package dev.dcore.io.http;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -24,13 +23,11 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -203,8 +200,7 @@ final class Exchange implements Runnable {
   }
 
   BodyParts bodyParts() {
-    BodyParts parts =
-        new BodyParts(port.limits().stallWait(), () -> port.later(connection::advance));
+    BodyParts parts = new BodyParts(() -> port.later(connection::advance));
     port.later(() -> connection.read(parts));
     return parts;
   }
@@ -353,13 +349,16 @@ final class Exchange implements Runnable {
 
   /// Waits until the system has taken it.
   private void write(Object part) throws IOException, InterruptedException {
-    ChannelFuture written = connection.channel().writeAndFlush(part);
-    Duration limit = port.limits().stallWait();
-    if (!written.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-      throw new IOException("the client took nothing for " + limit.toSeconds() + " s");
-    }
-    if (!written.isSuccess()) {
-      throw new IOException("the client went away", written.cause());
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    port.later(() -> connection.write(part, written));
+    try {
+      // The loop keeps the time: a timer of this thread would wake two others for each write.
+      if (!written.get()) {
+        long seconds = port.limits().stallWait().toSeconds();
+        throw new IOException("the client took nothing for " + seconds + " s");
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("the client went away", e);
     }
     answerRoom.progressed();
   }

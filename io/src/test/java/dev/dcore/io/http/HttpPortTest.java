@@ -1,6 +1,7 @@
 package dev.dcore.io.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -332,6 +333,8 @@ class HttpPortTest {
     assertEquals("", ask("GET /slo").rest());
     start(impatientWithStalls(1 << 20));
     assertStatus(408, "PUT /a" + HEAD + "Content-Length: 2\r\n\r\na");
+    String stalled = ask("POST /echo" + HEAD + "Content-Length: 2\r\n\r\n").rest();
+    assertFalse(stalled.endsWith("0\r\n\r\n"), stalled);
   }
 
   /// Its answer takes memory, of which there is only so much.
