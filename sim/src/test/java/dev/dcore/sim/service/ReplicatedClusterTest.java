@@ -156,7 +156,12 @@ class ReplicatedClusterTest {
     byte[] key = {'k'};
     for (byte i = 0; i < 4; i++) {
       byte[] put = KvMessages.MUTATIONS.encode(new KvOp.Put(key, new byte[] {i}));
-      assertInstanceOf(Outcome.Ok.class, cluster.submit(cluster.nodes().get(i % 3), put));
+      Outcome outcome = cluster.submit(cluster.nodes().get(i % 3), put);
+      if (outcome instanceof Outcome.Rejected) { // The node may still start after its last crash.
+        cluster.runFor(Duration.ofSeconds(5));
+        outcome = cluster.submit(cluster.nodes().get(i % 3), put);
+      }
+      assertInstanceOf(Outcome.Ok.class, outcome);
       cluster.runWithFaults(Duration.ofSeconds(5));
       cluster.runFor(Duration.ofSeconds(5));
     }
