@@ -15,6 +15,7 @@ import dev.dcore.node.queue.Queues;
 import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
+import dev.dcore.node.resources.ResourcesApi.Target;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.security.Secured;
 import dev.dcore.node.store.RenewedLeases;
@@ -98,7 +99,8 @@ final class HandleFactory extends Handles {
   }
 
   @Override
-  public Requests requests(RequestPort members, RequestPort resources, Payloads payloads) {
+  public Requests requests(
+      RequestPort<String> members, RequestPort<Target> resources, Payloads payloads) {
     return new Requests(members, resources, payloads);
   }
 

@@ -19,7 +19,6 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.context.Lifecycle;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -118,8 +117,7 @@ public final class Node implements Dcore {
     return new Requests(
         (member, name, body, timeout) ->
             messages().request(member, name, body, byte[].class, timeout),
-        (resource, name, body, timeout) ->
-            features.resources.request(ResourcesApi.Target.named(resource), name, body, timeout),
+        features.resources::request,
         features.messaging.payloads());
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.messaging.RequestPort;
+import dev.dcore.node.resources.ResourcesApi.Target;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +22,11 @@ import java.util.concurrent.CompletableFuture;
 /// Futures fail with [MessageFailed]; a request that is indeterminate may have been handled. They
 /// fail with `IllegalStateException` when the node or client is closed.
 public final class Requests {
-  private final RequestPort members;
-  private final RequestPort resources;
+  private final RequestPort<String> members;
+  private final RequestPort<Target> resources;
   private final Payloads payloads;
 
-  Requests(RequestPort members, RequestPort resources, Payloads payloads) {
+  Requests(RequestPort<String> members, RequestPort<Target> resources, Payloads payloads) {
     this.members = members;
     this.resources = resources;
     this.payloads = payloads;
@@ -55,16 +56,24 @@ public final class Requests {
   /// As [#toResource(String, Object, Class, Duration)], of a message with a name of its own.
   public <A> CompletableFuture<A> toResource(
       String resource, String name, Object message, Class<A> answer, Duration timeout) {
-    return send(resources, resource, name, message, answer, timeout);
+    return send(resources, Target.named(resource), name, message, answer, timeout);
   }
 
-  private <A> CompletableFuture<A> send(
-      RequestPort port,
-      String target,
-      String name,
-      Object message,
-      Class<A> answer,
-      Duration time) {
+  /// As [#toResource(String, Object, Class, Duration)], to the resource of a type whose range has
+  /// the key. Of ranges that overlap, it is the first by name.
+  public <A> CompletableFuture<A> toKey(
+      String type, String key, Object message, Class<A> answer, Duration timeout) {
+    return toKey(type, key, Payloads.nameOf(message), message, answer, timeout);
+  }
+
+  /// As [#toKey(String, String, Object, Class, Duration)], of a message with a name of its own.
+  public <A> CompletableFuture<A> toKey(
+      String type, String key, String name, Object message, Class<A> answer, Duration timeout) {
+    return send(resources, Target.ofKey(type, key), name, message, answer, timeout);
+  }
+
+  private <T, A> CompletableFuture<A> send(
+      RequestPort<T> port, T target, String name, Object message, Class<A> answer, Duration time) {
     try {
       return port.send(target, name, payloads.encode(message), time)
           .thenApply(bytes -> payloads.decodeAnswer(bytes, answer));

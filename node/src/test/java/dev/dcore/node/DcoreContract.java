@@ -17,6 +17,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.store.ReadLevel;
 import java.io.IOException;
@@ -311,6 +312,22 @@ abstract class DcoreContract {
         MessageFailed.class,
         ErrorCode.NOT_FOUND,
         () -> await(requests.toResource("none", ann, String.class, LONG)));
+  }
+
+  @Test
+  void aKeyLeadsToTheResourceWhoseRangeHasIt() throws Exception {
+    String from = own("a");
+    ResourceSpec range =
+        new ResourceSpec("room", 1, "", Metadata.EMPTY, Metadata.EMPTY, "", from, own("n"));
+    var _ = member().resources().create(own("range"), range);
+    Requests requests = at(3).requests();
+    Mail ann = new Mail("ann");
+
+    assertEquals("Mail ann", await(requests.toKey("room", from, ann, String.class, LONG)));
+    assertFails(
+        MessageFailed.class,
+        ErrorCode.NOT_FOUND,
+        () -> await(requests.toKey("room", own("n"), ann, String.class, Duration.ofMillis(50))));
   }
 
   @Test

@@ -1,9 +1,11 @@
 package dev.dcore.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import java.net.InetAddress;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -87,6 +90,20 @@ class DcoreTest {
 
   @Nested
   class AsClient extends DcoreContract {
+    @Test
+    void aRegistrationIsCheckedByItsClientAndEndsWithIt() throws Exception {
+      Catalogue seen = member().services();
+      AtomicBoolean ready = new AtomicBoolean();
+      try (Dcore client = another()) {
+        assertFalse(client.services().register("brief", 8080, ready::get).healthy());
+        ready.set(true);
+        Instance again = client.services().register("brief", 8080, ready::get);
+        assertEquals(client.name(), again.registration().agent());
+        assertEquals(1, Awaited.value(() -> seen.healthy("brief"), all -> !all.isEmpty()).size());
+      }
+      assertEquals(List.of(), Awaited.value(() -> seen.instances("brief"), List::isEmpty));
+    }
+
     @Test
     void aViewHasItsOwnNameAndEndsWithItsClient() throws Exception {
       DcoreClient view;

@@ -291,8 +291,7 @@ public final class DcoreClient implements Dcore {
   }
 
   private CompletableFuture<byte[]> toResource(
-      String to, String name, byte[] body, Duration timeout) {
-    var target = ResourcesApi.Target.named(to);
+      ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
     var ask = new ResourcesApi.Ask(target, name, StoreAgents.roundedUp(timeout), body);
     return send(ResourcesApi.REQUEST, ask, timeout).thenApply(ResourcesApi.Answered::answer);
   }

@@ -28,6 +28,7 @@ import dev.dcore.node.queue.Queues;
 import dev.dcore.node.resources.Ownership;
 import dev.dcore.node.resources.ResourceCalls;
 import dev.dcore.node.resources.ResourceHost;
+import dev.dcore.node.resources.ResourcesApi.Target;
 import dev.dcore.node.resources.ResourcesFeature;
 import dev.dcore.node.security.Secured;
 import dev.dcore.node.store.RenewedLeases;
@@ -94,7 +95,8 @@ public abstract class Handles {
   public abstract <T> KeptTopic<T> topic(
       Topics topics, String name, Class<T> type, Payloads payloads);
 
-  public abstract Requests requests(RequestPort members, RequestPort resources, Payloads payloads);
+  public abstract Requests requests(
+      RequestPort<String> members, RequestPort<Target> resources, Payloads payloads);
 
   public abstract ReplicatedMachine stateMachine(StorePort store, String name);
 
