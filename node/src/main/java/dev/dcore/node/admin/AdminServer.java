@@ -84,8 +84,10 @@ public final class AdminServer implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     AgentMetrics metrics = new AgentMetrics(node);
+    InFlight inFlight = new InFlight(node.name(), node::phase);
+    var _ = node.onStop(inFlight::finish);
     Routes routes =
-        new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics, new InFlight(node));
+        new Routes(access, new AuditLog(node.dataDirectory()), facts, metrics, inFlight);
     routes.server().serve(ProofApi.PROOF, asked -> AgentProof.answer(facts, asked.challenge()));
     SUBJECTS.forEach(each -> each.register(node, routes));
     for (Feature feature : features) {

@@ -4,9 +4,8 @@ import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.node.Node;
-import dev.dcore.node.Subscription;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /// The requests in flight that may change something. The node's orderly stop waits for them, and
 /// refuses new ones with 503, so that clients can send them to another agent. Thread-safe.
@@ -15,7 +14,8 @@ final class InFlight {
   private static final int FAILED = 500;
   private static final int UNAVAILABLE = 503;
 
-  private final Node node;
+  private final String name;
+  private final Supplier<Phase> phase;
 
   /// Guarded by this.
   private int count;
@@ -23,9 +23,9 @@ final class InFlight {
   /// Unlike the node's phase, it still says so when the node has left.
   private volatile boolean stopping;
 
-  InFlight(Node node) {
-    this.node = node;
-    Subscription _ = node.onStop(this::finish);
+  InFlight(String name, Supplier<Phase> phase) {
+    this.name = name;
+    this.phase = phase;
   }
 
   Answer answer(Request request, byte[] body, Routes.BodyHandler handler)
@@ -62,14 +62,14 @@ final class InFlight {
   }
 
   private RequestRefused refusal() {
-    return new RequestRefused(UNAVAILABLE, node.name() + " is leaving: ask another agent");
+    return new RequestRefused(UNAVAILABLE, name + " is leaving: ask another agent");
   }
 
   private boolean isLeaving() {
-    return stopping || node.phase() == Phase.LEAVING;
+    return stopping || phase.get() == Phase.LEAVING;
   }
 
-  private synchronized void finish() throws InterruptedException {
+  synchronized void finish() throws InterruptedException {
     stopping = true;
     while (count > 0) {
       wait();
