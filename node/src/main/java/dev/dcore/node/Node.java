@@ -128,10 +128,8 @@ public final class Node implements Dcore {
     return new ReplicatedMachine(store.port(), name);
   }
 
-  /// A state machine that the group has beside its keys and values.
-  ///
-  /// @param name given to [NodeBuilder#stateMachine]
-  /// @throws IllegalStateException as [#keyValues]
+  /// @deprecated Use [#stateMachine], which clients have too.
+  @Deprecated(since = "0.3")
   public NamedMachine machine(String name) {
     return new NamedMachine(store.replicated(), name);
   }
@@ -163,7 +161,9 @@ public final class Node implements Dcore {
     return features.topics.topic(name, type);
   }
 
-  /// The older name of [#durableTopic].
+  /// @deprecated Use [#durableTopic].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public <T> KeptTopic<T> topic(String name, Class<T> type) {
     return durableTopic(name, type);
   }
@@ -242,7 +242,9 @@ public final class Node implements Dcore {
     return features.catalogue.catalogue();
   }
 
-  /// The older name of [#services].
+  /// @deprecated Use [#services].
+  @Deprecated(since = "0.3")
+  @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
     return services();
   }

@@ -228,8 +228,8 @@ public final class NodeBuilder {
   }
 
   /// A state machine that the group replicates beside its keys and values, in the same log: the
-  /// same on every node. [Node#machine] calls it. Its state stays in the data directory when the
-  /// node is started without it, and only a command for it then stops the replica.
+  /// same on every node. [Dcore#stateMachine] calls it. Its state stays in the data directory when
+  /// the node is started without it, and only a command for it then stops the replica.
   ///
   /// @param name as for [#name], unique in the group
   public NodeBuilder stateMachine(String name, StateMachine machine) {

@@ -142,7 +142,7 @@ class ErrorCodesTest {
     assertFails(ErrorCode.INVALID_ARGUMENT, keys.grantLease(Duration.ofMillis(1)));
     assertFails(ErrorCode.UNSUPPORTED, group().submit(new byte[] {77}));
     assertFails(ErrorCode.STORE_FULL, follower.queue("q", String.class).put(LARGE));
-    assertFails(ErrorCode.STORE_FULL, follower.topic("t", String.class).publish(LARGE));
+    assertFails(ErrorCode.STORE_FULL, follower.durableTopic("t", String.class).publish(LARGE));
   }
 
   @Test
@@ -171,6 +171,7 @@ class ErrorCodesTest {
     assertAnswers(ErrorCode.INDETERMINATE, TOKEN, "POST", request + "fails", "\"x\"");
   }
 
+  @SuppressWarnings("deprecation") // The older calls of a client have codes too.
   @Test
   void aClientGetsTheCodeThatAMemberGets() {
     try (DcoreClient client =

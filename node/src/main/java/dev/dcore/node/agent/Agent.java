@@ -102,7 +102,7 @@ public final class Agent implements AutoCloseable {
           .start(
               () -> {
                 try {
-                  Catalogue _ = node.catalogue();
+                  Catalogue _ = node.services();
                 } catch (KvStoreFailed | IllegalStateException e) {
                   LOG.debug("the service catalogue is read later", e);
                 } catch (InterruptedException _) {

@@ -321,7 +321,8 @@ public final class DcoreClient implements Dcore {
 
   // ------------------------------------------------------------------------------- the older calls
 
-  /// As [TextKeyValues#get] of [#keyValues].
+  /// @deprecated Use [#keyValues].
+  @Deprecated(since = "0.3")
   public Optional<String> get(String key) throws ClientFailed {
     try {
       var get = new KvApi.Get(Bytes.utf8(key), ReadLevel.LINEARIZABLE);
@@ -334,7 +335,8 @@ public final class DcoreClient implements Dcore {
     }
   }
 
-  /// As [TextKeyValues#list] of [#keyValues].
+  /// @deprecated Use [#keyValues].
+  @Deprecated(since = "0.3")
   public SortedMap<String, String> list(String prefix) throws ClientFailed {
     SortedMap<String, String> all = new TreeMap<>();
     byte @Nullable [] after = null;
@@ -350,13 +352,15 @@ public final class DcoreClient implements Dcore {
     return all;
   }
 
-  /// As [TextKeyValues#put(String, String)] of [#keyValues].
+  /// @deprecated Use [#keyValues].
+  @Deprecated(since = "0.3")
   public void put(String key, String value) throws ClientFailed {
     var put = new KvApi.Put(Bytes.utf8(key), KvApi.Expiry.NONE, Bytes.utf8(value));
     var _ = call(KvApi.PUT, put, storeTimeout);
   }
 
-  /// As [TextKeyValues#delete] of [#keyValues].
+  /// @deprecated Use [#keyValues].
+  @Deprecated(since = "0.3")
   public boolean delete(String key) throws ClientFailed {
     return call(KvApi.DELETE, new KvApi.Delete(Bytes.utf8(key)), storeTimeout).existed();
   }
@@ -376,13 +380,15 @@ public final class DcoreClient implements Dcore {
     return new Configuration(connectKeys(), name);
   }
 
-  /// As [Requests#toMember(String, Object, Class, Duration)], and waits for the answer.
+  /// @deprecated Use [#requests].
+  @Deprecated(since = "0.3")
   public <A> A request(String member, Object message, Class<A> answer, Duration timeout)
       throws ClientFailed {
     return request(member, Payloads.nameOf(message), message, answer, timeout);
   }
 
-  /// As [#request(String, Object, Class, Duration)], of a message with a name of its own.
+  /// @deprecated Use [#requests].
+  @Deprecated(since = "0.3")
   public <A> A request(
       String member, String name, Object message, Class<A> answer, Duration timeout)
       throws ClientFailed {
@@ -397,9 +403,11 @@ public final class DcoreClient implements Dcore {
     }
   }
 
-  /// As [KeptTopic#publish] of [#durableTopic], which agents of release 0.2 do not support.
+  /// As [KeptTopic#publish], and waits. Unlike that, it also works with agents of release 0.2.
   ///
   /// @return the message's number
+  /// @deprecated Use [#durableTopic].
+  @Deprecated(since = "0.3")
   public long publishKept(String topic, Object message) throws ClientFailed {
     return call(TopicApi.PUBLISH, new TopicApi.Publish(topic, encode(message)), storeTimeout)
         .number();
@@ -410,6 +418,8 @@ public final class DcoreClient implements Dcore {
   /// interrupts the listener after 15 seconds.
   ///
   /// @throws IllegalArgumentException when a name is not legal
+  /// @deprecated Use [#durableTopic].
+  @Deprecated(since = "0.3")
   public <T> Subscription subscribeKept(
       String topic, String subscriber, Class<T> type, Consumer<? super T> listener) {
     return subscribeKept(
