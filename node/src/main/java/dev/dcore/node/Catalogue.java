@@ -1,7 +1,6 @@
 package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.transport.Address;

@@ -3,7 +3,6 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.context.Failures;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

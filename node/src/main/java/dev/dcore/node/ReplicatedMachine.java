@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.node.store.StorePort;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,11 +1,9 @@
 package dev.dcore.cli.resources;
 
-import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.resources.ResourcesApi;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -24,7 +22,8 @@ public final class RebalanceCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return output.lines(agents.call(dryRun ? ResourcesApi.PLAN : ResourcesApi.REBALANCE), RebalanceCommand::table);
+    return output.lines(
+        agents.call(dryRun ? ResourcesApi.PLAN : ResourcesApi.REBALANCE), RebalanceCommand::table);
   }
 
   private static String table(ResourcesApi.Moves answer) {
@@ -33,10 +32,7 @@ public final class RebalanceCommand extends AskingCommand {
     for (ResourcesApi.PlannedMove each : answer.moves()) {
       rows.add(
           List.of(
-              each.name(),
-              Output.orDash(each.from()),
-              Output.orDash(each.to()),
-              each.reason()));
+              each.name(), Output.orDash(each.from()), Output.orDash(each.to()), each.reason()));
     }
     return rows.size() == 1 ? "nothing has to move\n" : Output.table(rows);
   }

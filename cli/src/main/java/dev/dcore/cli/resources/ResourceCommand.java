@@ -1,14 +1,12 @@
 package dev.dcore.cli.resources;
 
-import dev.dcore.node.resources.ResourcesApi;
-import dev.dcore.node.resources.ResourcesApi.ResourceInfo;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Word;
-import dev.dcore.node.admin.JsonObject;
-import java.io.IOException;
+import dev.dcore.node.resources.ResourcesApi;
+import dev.dcore.node.resources.ResourcesApi.ResourceInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,8 +90,9 @@ public final class ResourceCommand extends CommandGroup {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      ResourcesApi.Create create = new ResourcesApi.Create(name, type, weight, spread, pairs(needs), pairs(tags), from, to);
-return output.line(agents.call(ResourcesApi.CREATE, create), ResourceCommand::place);
+      ResourcesApi.Create create =
+          new ResourcesApi.Create(name, type, weight, spread, pairs(needs), pairs(tags), from, to);
+      return output.line(agents.call(ResourcesApi.CREATE, create), ResourceCommand::place);
     }
 
     private static List<String> pairs(Map<String, String> tags) {
@@ -116,7 +115,8 @@ return output.line(agents.call(ResourcesApi.CREATE, create), ResourceCommand::pl
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(agents.call(ResourcesApi.LIST, new ResourcesApi.Find(type)), ListAll::table);
+      return output.lines(
+          agents.call(ResourcesApi.LIST, new ResourcesApi.Find(type)), ListAll::table);
     }
 
     private static String table(ResourcesApi.Found answer) {
@@ -143,11 +143,12 @@ return output.line(agents.call(ResourcesApi.CREATE, create), ResourceCommand::pl
   static final class Explain extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(agents.call(ResourcesApi.EXPLAIN, new ResourcesApi.Named(name)), Explain::text);
+      return output.lines(
+          agents.call(ResourcesApi.EXPLAIN, new ResourcesApi.Named(name)), Explain::text);
     }
 
     private static String text(ResourcesApi.Explained answer) {
-ResourceInfo resource = answer.resource();
+      ResourceInfo resource = answer.resource();
       StringBuilder text = new StringBuilder(place(resource));
       String owner = resource.owner();
       text.append(owner == null ? "\n" : ": " + resource.reason() + "\n");
@@ -192,7 +193,8 @@ ResourceInfo resource = answer.resource();
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.line(agents.call(ResourcesApi.MOVE, new ResourcesApi.Move(name, to)), ResourceCommand::place);
+      return output.line(
+          agents.call(ResourcesApi.MOVE, new ResourcesApi.Move(name, to)), ResourceCommand::place);
     }
   }
 
@@ -201,7 +203,9 @@ ResourceInfo resource = answer.resource();
   static final class Delete extends OfOne {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.line(agents.call(ResourcesApi.DELETE, new ResourcesApi.Named(name)), answer -> answer.deleted() + " is deleted");
+      return output.line(
+          agents.call(ResourcesApi.DELETE, new ResourcesApi.Named(name)),
+          answer -> answer.deleted() + " is deleted");
     }
   }
 
@@ -227,7 +231,9 @@ ResourceInfo resource = answer.resource();
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.line(agents.call(ResourcesApi.CONFIGURE, new ResourcesApi.Configure(type, strategy, quota)), Type::text);
+      return output.line(
+          agents.call(ResourcesApi.CONFIGURE, new ResourcesApi.Configure(type, strategy, quota)),
+          Type::text);
     }
 
     private static String text(ResourcesApi.TypeInfo set) {

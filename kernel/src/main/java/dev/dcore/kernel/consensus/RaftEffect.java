@@ -1,6 +1,5 @@
 package dev.dcore.kernel.consensus;
 
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,6 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.node.Chaos;
 import dev.dcore.node.Chaos.Begun;
 import dev.dcore.node.Group;
 import dev.dcore.node.Messages;

@@ -14,7 +14,6 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,6 @@ package dev.dcore.node.messaging;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
 import dev.dcore.node.MessageFailed;
-import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;

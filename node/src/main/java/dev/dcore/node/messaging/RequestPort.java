@@ -1,6 +1,5 @@
 package dev.dcore.node.messaging;
 
-import dev.dcore.node.MessageFailed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

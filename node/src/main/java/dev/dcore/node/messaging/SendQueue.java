@@ -8,7 +8,6 @@ import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.letters.Messenger.Outgoing;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.TooManyRequests;
-import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

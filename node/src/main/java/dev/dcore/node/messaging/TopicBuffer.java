@@ -1,9 +1,6 @@
 package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.node.Backlog;
-import dev.dcore.node.MessageWatch;
-import dev.dcore.node.Messages;
 import dev.dcore.node.Published;
 import dev.dcore.node.Watch;
 import dev.dcore.node.context.Scheduler;

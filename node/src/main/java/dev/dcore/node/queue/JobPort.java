@@ -3,7 +3,6 @@ package dev.dcore.node.queue;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.node.JobOptions;
-import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

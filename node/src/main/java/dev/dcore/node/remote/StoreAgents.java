@@ -3,7 +3,6 @@ package dev.dcore.node.remote;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.api.Caller;
 import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;

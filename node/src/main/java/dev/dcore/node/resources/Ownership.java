@@ -1,17 +1,18 @@
 package dev.dcore.node.resources;
-import dev.dcore.node.context.Scheduler;
-import org.slf4j.LoggerFactory;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.context.Handles;
-import dev.dcore.io.coordinators.KvStoreFailed;
-import java.util.HashSet;
-import dev.dcore.kernel.resources.ResourceSpec;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantLock;
 import dev.dcore.node.context.OrderlyStop;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
+import dev.dcore.node.context.Scheduler;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One resource while this node prepares or owns it: its fencing token and its requests in flight.
 /// A handler sees it as an [OwnedResource]. Thread-safe.
@@ -54,8 +55,13 @@ public final class Ownership {
   final ReentrantLock saving = new ReentrantLock();
 
   /// @param owner the id of this node in the session in which it got it; empty before it has it
-  Ownership(Scheduler scheduler, 
-      ResourceHost host, String name, ResourceSpec spec, String owner, long fencingToken) {
+  Ownership(
+      Scheduler scheduler,
+      ResourceHost host,
+      String name,
+      ResourceSpec spec,
+      String owner,
+      long fencingToken) {
     this.scheduler = scheduler;
     this.host = host;
     this.name = name;
@@ -64,20 +70,33 @@ public final class Ownership {
     this.fencingToken = fencingToken;
   }
 
+  OwnedResource handle() {
+    return handle;
+  }
 
-  OwnedResource handle() { return handle; }
+  public String name() {
+    return name;
+  }
 
-  public String name() { return name; }
+  public ResourceSpec spec() {
+    return spec;
+  }
 
-  public ResourceSpec spec() { return spec; }
+  public long fencingToken() {
+    return fencingToken;
+  }
 
-  public long fencingToken() { return fencingToken; }
+  public boolean held() {
+    return !stopped && host.lasts(owner);
+  }
 
-  public boolean held() { return !stopped && host.lasts(owner); }
+  public void save(byte[] state) throws KvStoreFailed, InterruptedException {
+    host.save(this, state);
+  }
 
-  public void save(byte[] state) throws KvStoreFailed, InterruptedException { host.save(this, state); }
-
-  public void giveUp(String why) { host.giveUp(name, why); }
+  public void giveUp(String why) {
+    host.giveUp(name, why);
+  }
 
   synchronized void open() {
     open = true;
@@ -137,7 +156,12 @@ public final class Ownership {
   ///
   /// @return false when the time is over, the resource is lost, or the thread was interrupted; the
   ///   interrupt is used up
-  public static boolean awaitWhileHeld(Scheduler scheduler, OwnedResource resource, Object monitor, long nanos, BooleanSupplier done) {
+  public static boolean awaitWhileHeld(
+      Scheduler scheduler,
+      OwnedResource resource,
+      Object monitor,
+      long nanos,
+      BooleanSupplier done) {
     long begun = scheduler.nanoTime();
     try {
       while (resource.held()) {

@@ -1,25 +1,25 @@
 package dev.dcore.node.resources;
 
-import dev.dcore.node.MessageFailed;
-import dev.dcore.node.context.Handles;
-import dev.dcore.io.retry.Backoff;
-import dev.dcore.node.Messages;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.messaging.MessageBus;
-import dev.dcore.node.context.NodeContext;
-import java.util.Objects;
-import dev.dcore.node.resources.ResourceMessages.Call;
-import dev.dcore.node.resources.ResourceMessages.Answer;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.Messages;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.resources.ResourceMessages.Answer;
+import dev.dcore.node.resources.ResourceMessages.Call;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -79,23 +79,29 @@ public final class ResourceCalls {
             Call call = new Call(resource, name, body);
             return payloads.decodeAnswer(ask(call, timeout), answer);
           } catch (KvStoreFailed e) {
- throw unreachable(name, e);
- } catch (IOException e) {
+            throw unreachable(name, e);
+          } catch (IOException e) {
             throw Payloads.unsendable(name, e);
           }
         });
   }
 
-  CompletableFuture<byte[]> request(ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
+  CompletableFuture<byte[]> request(
+      ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
     return scheduler.supply(
         () -> {
           long end = scheduler.nanoTime() + MessageBus.nanos(timeout);
           try {
             String resource = target.resource();
             if (resource == null) {
-              resource = nameOf(Objects.requireNonNull(target.type()), Objects.requireNonNull(target.key()), end);
+              resource =
+                  nameOf(
+                      Objects.requireNonNull(target.type()),
+                      Objects.requireNonNull(target.key()),
+                      end);
             }
-            return ask(new Call(resource, name, body), Duration.ofNanos(end - scheduler.nanoTime()));
+            return ask(
+                new Call(resource, name, body), Duration.ofNanos(end - scheduler.nanoTime()));
           } catch (KvStoreFailed e) {
             throw unreachable(name, e);
           }
@@ -103,20 +109,26 @@ public final class ResourceCalls {
   }
 
   /// Waits for a moment when there is none: another node may have just created it.
-  private String nameOf(String type, String key, long endNanos) throws KvStoreFailed, InterruptedException {
+  private String nameOf(String type, String key, long endNanos)
+      throws KvStoreFailed, InterruptedException {
     var _ = directory.all();
     Duration lag = Duration.ofNanos(Math.min(LAG_NANOS, endNanos - scheduler.nanoTime()));
     directory.awaitUntil(() -> directory.nameOf(type, key).isPresent(), lag);
-    return directory.nameOf(type, key).orElseThrow(
-        () -> MessageBus.failed(ErrorCode.NOT_FOUND, "no resource of type " + type + " has the key \"" + key + "\""));
+    return directory
+        .nameOf(type, key)
+        .orElseThrow(
+            () ->
+                MessageBus.failed(
+                    ErrorCode.NOT_FOUND,
+                    "no resource of type " + type + " has the key \"" + key + "\""));
   }
 
   private static MessageFailed unreachable(String name, KvStoreFailed why) {
-    return new MessageFailed(ErrorCode.UNAVAILABLE, "\"" + name + "\" cannot be sent: " + why.sentence());
+    return new MessageFailed(
+        ErrorCode.UNAVAILABLE, "\"" + name + "\" cannot be sent: " + why.sentence());
   }
 
-  private byte[] ask(Call call, Duration timeout)
-      throws KvStoreFailed, InterruptedException {
+  private byte[] ask(Call call, Duration timeout) throws KvStoreFailed, InterruptedException {
     String name = call.resource();
     long began = scheduler.nanoTime();
     long end = began + MessageBus.nanos(timeout);
@@ -128,7 +140,8 @@ public final class ResourceCalls {
         requirePossible(name, kept);
       }
       if (now >= end) {
-        throw MessageBus.failed(ErrorCode.TIMEOUT, name + " did not answer in time: it is on its way");
+        throw MessageBus.failed(
+            ErrorCode.TIMEOUT, name + " did not answer in time: it is on its way");
       }
       if (kept != null && !kept.resource().target().isEmpty()) {
         greet(name, Host.nameOf(kept.resource().target()));
@@ -140,7 +153,9 @@ public final class ResourceCalls {
         }
         if (answer != null && !answer.away()) {
           if (!answer.failure().isEmpty()) {
-            throw MessageBus.failed(answer.unhandled() ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE, answer.failure());
+            throw MessageBus.failed(
+                answer.unhandled() ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE,
+                answer.failure());
           }
           return answer.body();
         }
@@ -163,8 +178,7 @@ public final class ResourceCalls {
     }
     String target = kept.resource().target();
     String next = target.isEmpty() ? kept.resource().owner() : target;
-    Call ping =
-        new Call(call.resource(), ResourceMessages.PING, WHEN_STARTED);
+    Call ping = new Call(call.resource(), ResourceMessages.PING, WHEN_STARTED);
     // Half of the time is for the request itself.
     long wait = Math.min(PING_NANOS, (endNanos - scheduler.nanoTime()) / 2);
     return wait > 0 && isFresh(Host.nameOf(next)) && answers(next, ping, wait)
@@ -221,7 +235,9 @@ public final class ResourceCalls {
     }
     if (!kept.resource().owner().isEmpty() && !kept.resource().runs()) {
       String type = kept.resource().spec().type();
-      throw MessageBus.failed(ErrorCode.FAILED_PRECONDITION, "no program runs resources of type " + type + ", so none answers");
+      throw MessageBus.failed(
+          ErrorCode.FAILED_PRECONDITION,
+          "no program runs resources of type " + type + ", so none answers");
     }
   }
 
@@ -248,13 +264,13 @@ public final class ResourceCalls {
       }
       throw e;
     } catch (IOException e) {
-      throw MessageBus.failed(ErrorCode.INDETERMINATE, "the answer of " + owner + " cannot be read: " + e.getMessage());
+      throw MessageBus.failed(
+          ErrorCode.INDETERMINATE, "the answer of " + owner + " cannot be read: " + e.getMessage());
     }
   }
 
   private byte[] answer(byte[] body) throws IOException {
-    return Answer.CODEC.encode(
-        answer(Payloads.read(Call.CODEC, body)));
+    return Answer.CODEC.encode(answer(Payloads.read(Call.CODEC, body)));
   }
 
   /// @return null when it does not run here
@@ -291,7 +307,8 @@ public final class ResourceCalls {
     return call.name().equals(ResourceMessages.PING)
         ? Answer.AWAY
         : Answer.failed(
-            context.name() + " stopped " + resource.name() + " before the request had ended", false);
+            context.name() + " stopped " + resource.name() + " before the request had ended",
+            false);
   }
 
   private Answer handle(Ownership resource, Call call) {
@@ -300,11 +317,13 @@ public final class ResourceCalls {
     }
     try {
       Object answer =
-          runs.handlerOf(resource).handle(resource.handle(), Handles.make().resourceRequest(call.name(), call.body(), payloads));
+          runs.handlerOf(resource)
+              .handle(
+                  resource.handle(),
+                  Handles.make().resourceRequest(call.name(), call.body(), payloads));
       return Answer.of(payloads.encode(answer));
     } catch (Throwable e) {
-      return Answer.failed(
-          Failures.lineOf(e), e instanceof RequestUnhandled);
+      return Answer.failed(Failures.lineOf(e), e instanceof RequestUnhandled);
     }
   }
 }

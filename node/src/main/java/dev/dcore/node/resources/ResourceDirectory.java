@@ -1,30 +1,31 @@
 package dev.dcore.node.resources;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.io.coordinators.LinearizableStore;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
-import java.util.Optional;
-import dev.dcore.kernel.resources.Inventory.Kept;
-import java.util.function.Consumer;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.dcore.kernel.resources.ResourceSpec;
-import java.util.SortedMap;
-import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.resources.Host;
-import dev.dcore.kernel.resources.ResourceEffect;
-import dev.dcore.kernel.coordinators.Duty;
-import dev.dcore.kernel.resources.ResourceKeys;
-import dev.dcore.node.context.Scheduler;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.function.Function;
-import dev.dcore.kernel.resources.ResourceDuty;
-import java.util.concurrent.atomic.AtomicReference;
+
 import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.resources.Host;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.kernel.resources.ResourceDuty;
+import dev.dcore.kernel.resources.ResourceEffect;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// This node's copy of all resources, which follows the store, and the waits for its changes.
 /// Thread-safe.
@@ -55,9 +56,9 @@ public final class ResourceDirectory {
   /// its revision. Used on the duty's thread.
   private boolean changed;
 
-
   /// @param effects called on the duty's thread
-  ResourceDirectory(LinearizableStore session, Scheduler scheduler, Consumer<ResourceEffect> effects) {
+  ResourceDirectory(
+      LinearizableStore session, Scheduler scheduler, Consumer<ResourceEffect> effects) {
     this.scheduler = scheduler;
     this.effects = effects;
     this.control = session.control(ResourceKeys.ALL, following());
@@ -110,8 +111,9 @@ public final class ResourceDirectory {
     }
   }
 
-
-  Control control() { return control; }
+  Control control() {
+    return control;
+  }
 
   /// Runs an action as soon as there is a resource.
   void whenUsed(Runnable action) {
@@ -129,7 +131,8 @@ public final class ResourceDirectory {
   }
 
   /// Asks the duty on its thread, once all resources are known.
-  public <T> T query(Function<ResourceDuty, T> question) throws KvStoreFailed, InterruptedException {
+  public <T> T query(Function<ResourceDuty, T> question)
+      throws KvStoreFailed, InterruptedException {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var _ =
         known.thenAccept(
@@ -147,7 +150,9 @@ public final class ResourceDirectory {
   }
 
   /// Whether all resources have been read once.
-  boolean isKnown() { return known.isDone(); }
+  boolean isKnown() {
+    return known.isDone();
+  }
 
   /// All resources by name, once they are known. The map follows their changes.
   public SortedMap<String, Kept> all() throws KvStoreFailed, InterruptedException {
@@ -156,7 +161,9 @@ public final class ResourceDirectory {
   }
 
   /// A resource as it is known now; it does not wait.
-  public @Nullable Kept get(String name) { return all.get(name); }
+  public @Nullable Kept get(String name) {
+    return all.get(name);
+  }
 
   /// The name of the resource of a type whose range has this key, as far as known now.
   public Optional<String> nameOf(String type, String key) {
@@ -176,7 +183,9 @@ public final class ResourceDirectory {
   }
 
   /// The revision of the store up to which changes have arrived.
-  public long reached() { return reached; }
+  public long reached() {
+    return reached;
+  }
 
   /// Waits until a write to the keys of resources has arrived, so that this node reads its own.
   public void awaitReached(long revision) throws KvStoreFailed, InterruptedException {
@@ -188,7 +197,8 @@ public final class ResourceDirectory {
   /// @throws KvStoreFailed when it does not arrive
   public void require(BooleanSupplier arrived) throws KvStoreFailed, InterruptedException {
     if (!scheduler.await(changes, TIMEOUT.toNanos(), arrived)) {
-      throw new KvStoreFailed(ErrorCode.INDETERMINATE, "this node does not hear of changes: " + control.trouble());
+      throw new KvStoreFailed(
+          ErrorCode.INDETERMINATE, "this node does not hear of changes: " + control.trouble());
     }
   }
 
@@ -198,7 +208,8 @@ public final class ResourceDirectory {
   }
 
   /// Waits until a resource differs from an earlier state, or the time is over.
-  public void awaitChange(String name, @Nullable Kept before, Duration timeout) throws InterruptedException {
+  public void awaitChange(String name, @Nullable Kept before, Duration timeout)
+      throws InterruptedException {
     awaitUntil(() -> revisionOf(all.get(name)) != revisionOf(before), timeout);
   }
 

@@ -1,32 +1,33 @@
 package dev.dcore.node.resources;
-import dev.dcore.io.coordinators.LinearizableStore;
-import java.util.List;
-import dev.dcore.kernel.resources.Strategy;
-import dev.dcore.node.context.NodeContext;
-import java.util.Objects;
-import dev.dcore.kernel.store.KvAnswer;
-import org.slf4j.LoggerFactory;
-import dev.dcore.kernel.resources.Inventory.Kept;
-import dev.dcore.kernel.cluster.Phase;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.dcore.kernel.store.KvCompare;
-import org.slf4j.Logger;
-import dev.dcore.node.ResourceHandler;
-import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.KvItem;
-import dev.dcore.node.Resources;
-import dev.dcore.kernel.resources.ResourceKeys;
-import dev.dcore.io.coordinators.KvStore;
-import dev.dcore.node.context.Scheduler;
-import dev.dcore.kernel.store.KvMutation;
-import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.kernel.resources.ResourceDuty;
-import java.time.Duration;
-import dev.dcore.kernel.store.KvOp;
+
 import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.kernel.resources.ResourceDuty;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.kernel.resources.Strategy;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.Resources;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// This node as an owner of resources: it offers to run types, saves states, and hands everything
 /// over when it stops. Thread-safe.
@@ -55,11 +56,17 @@ public final class ResourceHost {
     this.directory = new ResourceDirectory(session, scheduler, runs::onEffect);
   }
 
-  public KvStore store() { return store; }
+  public KvStore store() {
+    return store;
+  }
 
-  public ResourceDirectory directory() { return directory; }
+  public ResourceDirectory directory() {
+    return directory;
+  }
 
-  ResourceRuns runs() { return runs; }
+  ResourceRuns runs() {
+    return runs;
+  }
 
   /// Offers to run resources of a type.
   ///
@@ -83,7 +90,8 @@ public final class ResourceHost {
     boolean _ =
         directory.run(
             duty -> {
-              boolean draining = context.phase() == Phase.DRAINING || context.orderlyStop().hasBegun();
+              boolean draining =
+                  context.phase() == Phase.DRAINING || context.orderlyStop().hasBegun();
               duty.describe(context.name(), tags, draining);
               duty.offer(type, capacity);
             });
@@ -93,7 +101,10 @@ public final class ResourceHost {
   }
 
   private Metadata tags() {
-    return context.members().stream().findFirst().orElseThrow(() -> new IllegalStateException("the node is stopped")).metadata();
+    return context.members().stream()
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("the node is stopped"))
+        .metadata();
   }
 
   /// A strategy that throws is replaced by the default for that choice.
@@ -140,7 +151,8 @@ public final class ResourceHost {
       while (true) {
         Kept kept = directory.get(name);
         if (kept == null || kept.fencingToken() != resource.fencingToken() || !resource.held()) {
-          throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, context.name() + " does not own " + name + " now");
+          throw new KvStoreFailed(
+              ErrorCode.FAILED_PRECONDITION, context.name() + " does not own " + name + " now");
         }
         if (resource.savedRevision < 0) {
           KvItem last = runs.saved(name);
@@ -168,8 +180,7 @@ public final class ResourceHost {
 
   /// @return the revision, or 0 when a comparison failed
   public long execute(KvMutation.Txn change) throws KvStoreFailed, InterruptedException {
-    KvAnswer.Decided decided =
-        StoreCalls.await(store.execute(change), KvAnswer.Decided.class);
+    KvAnswer.Decided decided = StoreCalls.await(store.execute(change), KvAnswer.Decided.class);
     return decided.succeeded() ? decided.revision() : 0;
   }
 
@@ -191,7 +202,8 @@ public final class ResourceHost {
         keepUnstored();
         done = true;
       } catch (InterruptedException _) {
-        LOG.warn("{} has not handed all resources over in time: states may be lost", context.name());
+        LOG.warn(
+            "{} has not handed all resources over in time: states may be lost", context.name());
         late = true;
         runs.cutShort();
       } catch (KvStoreFailed | IllegalStateException e) {
@@ -237,7 +249,8 @@ public final class ResourceHost {
       scheduler.sleep(RECHECK_SOON);
     }
     if (waited && !directory.control().lasts()) {
-      LOG.warn("{} stops without the store: resources resume from their saved states", context.name());
+      LOG.warn(
+          "{} stops without the store: resources resume from their saved states", context.name());
     }
   }
 
@@ -250,5 +263,4 @@ public final class ResourceHost {
       }
     }
   }
-
 }

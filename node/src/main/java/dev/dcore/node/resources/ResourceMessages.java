@@ -1,4 +1,5 @@
 package dev.dcore.node.resources;
+
 import dev.dcore.kernel.transport.RecordCodec;
 
 /// The messages in which requests to resources travel between members.

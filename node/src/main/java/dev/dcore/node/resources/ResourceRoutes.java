@@ -1,33 +1,39 @@
 package dev.dcore.node.resources;
 
-import java.util.List;
-import dev.dcore.node.coordination.Sessions;
-import java.util.NoSuchElementException;
-import dev.dcore.node.api.Endpoint;
-import dev.dcore.node.context.Names;
-import java.util.Objects;
-import java.util.Map;
-import dev.dcore.kernel.resources.ResourceSpec;
-import org.jspecify.annotations.Nullable;
-import dev.dcore.io.http.RequestRefused;
-import dev.dcore.kernel.resources.ResourceType;
-import dev.dcore.node.admin.Routes;
-import dev.dcore.node.ResourceView;
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.node.api.Server;
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.Resources;
-import java.util.LinkedHashMap;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.resources.ResourceType;
+import dev.dcore.node.ResourceView;
+import dev.dcore.node.Resources;
+import dev.dcore.node.admin.Routes;
+import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.api.Json;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Names;
+import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.resources.ResourcesApi.ResourceInfo;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Serves [ResourcesApi].
 record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
   void serve(Server server) {
     serve(server, ResourcesApi.LIST, this::list);
-    serve(server, ResourcesApi.CREATE, asked -> info(feature.resources().create(asked.name(), spec(asked))));
-    serve(server, ResourcesApi.MOVE, asked -> info(feature.resources().move(asked.name(), asked.to())));
+    serve(
+        server,
+        ResourcesApi.CREATE,
+        asked -> info(feature.resources().create(asked.name(), spec(asked))));
+    serve(
+        server,
+        ResourcesApi.MOVE,
+        asked -> info(feature.resources().move(asked.name(), asked.to())));
     serve(server, ResourcesApi.DELETE, this::delete);
     serve(server, ResourcesApi.EXPLAIN, this::explain);
     serve(server, ResourcesApi.PLAN, _ -> planned(fresh()));
@@ -37,23 +43,25 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
   }
 
   private <Q, A> void serve(Server server, Endpoint<Q, A> endpoint, Server.Handler<Q, A> handler) {
-    server.serve(endpoint, asked -> {
-      if (!sessions.isShared()) {
-        throw new RequestRefused(
-          409,
-          "the agents share no store that could decide which one owns a resource: use the"
-              + " coordinator raft, etcd or zookeeper");
-      }
-      try {
-        return handler.answer(asked);
-      } catch (KvStoreFailed e) {
-        throw new RequestRefused(e.indeterminate() ? 500 : 409, e.code(), e.sentence());
-      } catch (NoSuchElementException e) {
-        throw new RequestRefused(404, String.valueOf(e.getMessage()));
-      } catch (IllegalStateException e) {
-        throw new RequestRefused(409, ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
-      }
-    });
+    server.serve(
+        endpoint,
+        asked -> {
+          if (!sessions.isShared()) {
+            throw new RequestRefused(
+                409,
+                "the agents share no store that could decide which one owns a resource: use the"
+                    + " coordinator raft, etcd or zookeeper");
+          }
+          try {
+            return handler.answer(asked);
+          } catch (KvStoreFailed e) {
+            throw new RequestRefused(e.indeterminate() ? 500 : 409, e.code(), e.sentence());
+          } catch (NoSuchElementException e) {
+            throw new RequestRefused(404, String.valueOf(e.getMessage()));
+          } catch (IllegalStateException e) {
+            throw new RequestRefused(409, ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   /// What this node knows, if the store answers: otherwise it may be stale.
@@ -64,8 +72,15 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
   }
 
   private static ResourceSpec spec(ResourcesApi.Create asked) {
-    return new ResourceSpec(asked.type(), asked.weight(), orEmpty(asked.spread()), tags("needs", asked.needs()), tags("tags", asked.tags()), "",
-        orEmpty(asked.from()), orEmpty(asked.to()));
+    return new ResourceSpec(
+        asked.type(),
+        asked.weight(),
+        orEmpty(asked.spread()),
+        tags("needs", asked.needs()),
+        tags("tags", asked.tags()),
+        "",
+        orEmpty(asked.from()),
+        orEmpty(asked.to()));
   }
 
   private static String orEmpty(@Nullable String text) {
@@ -86,26 +101,52 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
 
   private static ResourceInfo info(ResourceView view) {
     ResourceSpec spec = view.spec();
-    return new ResourceInfo(view.name(), spec.type(), Json.orNull(view.owner()), Json.orNull(view.target()), view.reason(), view.fencingToken(),
-        spec.weight(), Json.orNull(spec.spread()), spec.needs().asMap(), spec.tags().asMap(), spec.isRange() ? spec.from() : null, spec.isRange() ? spec.to() : null);
+    return new ResourceInfo(
+        view.name(),
+        spec.type(),
+        Json.orNull(view.owner()),
+        Json.orNull(view.target()),
+        view.reason(),
+        view.fencingToken(),
+        spec.weight(),
+        Json.orNull(spec.spread()),
+        spec.needs().asMap(),
+        spec.tags().asMap(),
+        spec.isRange() ? spec.from() : null,
+        spec.isRange() ? spec.to() : null);
   }
 
-  private ResourcesApi.Found list(ResourcesApi.Find asked) throws KvStoreFailed, InterruptedException {
-    return new ResourcesApi.Found(fresh().list().stream()
-        .filter(view -> asked.type() == null || view.spec().type().equals(asked.type())).map(ResourceRoutes::info).toList());
+  private ResourcesApi.Found list(ResourcesApi.Find asked)
+      throws KvStoreFailed, InterruptedException {
+    return new ResourcesApi.Found(
+        fresh().list().stream()
+            .filter(view -> asked.type() == null || view.spec().type().equals(asked.type()))
+            .map(ResourceRoutes::info)
+            .toList());
   }
 
-  private ResourcesApi.Deleted delete(ResourcesApi.Named asked) throws KvStoreFailed, InterruptedException {
+  private ResourcesApi.Deleted delete(ResourcesApi.Named asked)
+      throws KvStoreFailed, InterruptedException {
     feature.resources().delete(asked.name());
     return new ResourcesApi.Deleted(asked.name());
   }
 
-  private ResourcesApi.Explained explain(ResourcesApi.Named asked) throws KvStoreFailed, InterruptedException {
+  private ResourcesApi.Explained explain(ResourcesApi.Named asked)
+      throws KvStoreFailed, InterruptedException {
     Resources resources = fresh();
     String name = asked.name();
-    List<ResourcesApi.Candidate> nodes = resources.options(name).stream()
-        .map(each -> new ResourcesApi.Candidate(each.host().name(), each.weight(), each.host().capacity(), Json.orNull(each.refusal()))).toList();
-    ResourceView view = resources.find(name).orElseThrow(() -> new NoSuchElementException(name + " is deleted"));
+    List<ResourcesApi.Candidate> nodes =
+        resources.options(name).stream()
+            .map(
+                each ->
+                    new ResourcesApi.Candidate(
+                        each.host().name(),
+                        each.weight(),
+                        each.host().capacity(),
+                        Json.orNull(each.refusal())))
+            .toList();
+    ResourceView view =
+        resources.find(name).orElseThrow(() -> new NoSuchElementException(name + " is deleted"));
     return new ResourcesApi.Explained(info(view), nodes);
   }
 
@@ -116,19 +157,38 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
     return planned;
   }
 
-  private static ResourcesApi.Moves planned(Resources resources) throws KvStoreFailed, InterruptedException {
-    return new ResourcesApi.Moves(resources.planned().stream()
-        .map(move -> new ResourcesApi.PlannedMove(move.resource(), Json.orNull(move.from()), Json.orNull(move.to()), move.reason())).toList());
+  private static ResourcesApi.Moves planned(Resources resources)
+      throws KvStoreFailed, InterruptedException {
+    return new ResourcesApi.Moves(
+        resources.planned().stream()
+            .map(
+                move ->
+                    new ResourcesApi.PlannedMove(
+                        move.resource(),
+                        Json.orNull(move.from()),
+                        Json.orNull(move.to()),
+                        move.reason()))
+            .toList());
   }
 
-  private ResourcesApi.TypeInfo configure(ResourcesApi.Configure asked) throws KvStoreFailed, InterruptedException {
-    ResourceType set = feature.resources().configure(asked.type(), now -> new ResourceType(now.handled(),
-        Objects.requireNonNullElse(asked.strategy(), now.strategy()), Objects.requireNonNullElse(asked.quota(), now.quota())));
+  private ResourcesApi.TypeInfo configure(ResourcesApi.Configure asked)
+      throws KvStoreFailed, InterruptedException {
+    ResourceType set =
+        feature
+            .resources()
+            .configure(
+                asked.type(),
+                now ->
+                    new ResourceType(
+                        now.handled(),
+                        Objects.requireNonNullElse(asked.strategy(), now.strategy()),
+                        Objects.requireNonNullElse(asked.quota(), now.quota())));
     return new ResourcesApi.TypeInfo(asked.type(), set.strategy(), set.quota());
   }
 
   private ResourcesApi.Answered request(ResourcesApi.Ask asked) throws RequestRefused {
     String name = Names.require("the name of a message", asked.name());
-    return new ResourcesApi.Answered(Routes.await(feature.request(asked.target(), name, asked.message(), asked.timeout())));
+    return new ResourcesApi.Answered(
+        Routes.await(feature.request(asked.target(), name, asked.message(), asked.timeout())));
   }
 }

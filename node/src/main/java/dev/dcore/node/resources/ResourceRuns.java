@@ -1,7 +1,5 @@
 package dev.dcore.node.resources;
 
-import dev.dcore.node.ResourceHandler;
-import dev.dcore.node.context.NodeContext;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
@@ -16,11 +14,12 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.ResourceHandler;
 import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,10 +88,10 @@ final class ResourceRuns {
   void onEffect(ResourceEffect effect) {
     switch (effect) {
       case ResourceEffect.Changed(String name, Kept kept) -> {
- if (kept == null) {
- scheduler.execute(() -> unstored.forget(name));
-}
-}
+        if (kept == null) {
+          scheduler.execute(() -> unstored.forget(name));
+        }
+      }
       case ResourceEffect.Prepare(String name, var resource) ->
           run(
               name,
@@ -109,7 +108,8 @@ final class ResourceRuns {
                 Ownership before = owned.get(name);
                 boolean comes = before != null && before.isAwaited();
                 Ownership fresh = put(name, kept);
-                handlerOf(fresh).start(fresh.handle(), state == null ? last(fresh, kept, comes) : state);
+                handlerOf(fresh)
+                    .start(fresh.handle(), state == null ? last(fresh, kept, comes) : state);
                 fresh.open();
                 return null;
               });

@@ -1,14 +1,15 @@
 package dev.dcore.node.resources;
-import java.util.List;
-import dev.dcore.node.api.None;
-import dev.dcore.node.api.Endpoint;
-import org.jspecify.annotations.Nullable;
-import dev.dcore.node.api.Param;
-import dev.dcore.kernel.resources.ResourceSpec;
-import java.time.Duration;
-import java.util.Map;
-import dev.dcore.node.api.Field;
+
 import dev.dcore.kernel.letters.Letter;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The admin API of resources. With the gossip coordinator all of it is refused with 409.
 @SuppressWarnings("ArrayRecordComponent") // A message is bytes, and these records are not compared.
@@ -16,37 +17,60 @@ public final class ResourcesApi {
   private static final String NONE = "There is no such resource.";
 
   public static final Endpoint<Find, Found> LIST =
-      Endpoint.get("/v1/resources", "Lists resources with their owners. With the gossip coordinator, all routes of resources are refused with 409.").takes(Find.class).returns(Found.class);
+      Endpoint.get(
+              "/v1/resources",
+              "Lists resources with their owners. With the gossip coordinator, all routes of resources are refused with 409.")
+          .takes(Find.class)
+          .returns(Found.class);
 
   public static final Endpoint<Create, ResourceInfo> CREATE =
       Endpoint.post("/v1/resources/create", "Creates a resource, and answers when a node has it.")
-          .takes(Create.class).returns(ResourceInfo.class).refuses(409, "The name is taken, or the type has reached its quota.");
+          .takes(Create.class)
+          .returns(ResourceInfo.class)
+          .refuses(409, "The name is taken, or the type has reached its quota.");
 
   public static final Endpoint<Move, ResourceInfo> MOVE =
-      Endpoint.post("/v1/resources/move", "Moves a resource to a node, and answers when it is there.")
-          .takes(Move.class).returns(ResourceInfo.class).refuses(404, NONE);
+      Endpoint.post(
+              "/v1/resources/move", "Moves a resource to a node, and answers when it is there.")
+          .takes(Move.class)
+          .returns(ResourceInfo.class)
+          .refuses(404, NONE);
 
   public static final Endpoint<Named, Deleted> DELETE =
       Endpoint.post("/v1/resources/delete", "Deletes a resource, and answers when it has stopped.")
-          .takes(Named.class).returns(Deleted.class).refuses(404, NONE);
+          .takes(Named.class)
+          .returns(Deleted.class)
+          .refuses(404, NONE);
 
   public static final Endpoint<Named, Explained> EXPLAIN =
-      Endpoint.get("/v1/resources/explain", "Says why a resource is where it is, and where else it could be.")
-          .takes(Named.class).returns(Explained.class).refuses(404, NONE);
+      Endpoint.get(
+              "/v1/resources/explain",
+              "Says why a resource is where it is, and where else it could be.")
+          .takes(Named.class)
+          .returns(Explained.class)
+          .refuses(404, NONE);
 
   public static final Endpoint<None, Moves> PLAN =
-      Endpoint.get("/v1/resources/balance", "Lists the moves that a rebalance would make.").returns(Moves.class);
+      Endpoint.get("/v1/resources/balance", "Lists the moves that a rebalance would make.")
+          .returns(Moves.class);
 
   public static final Endpoint<None, Moves> REBALANCE =
-      Endpoint.post("/v1/resources/balance", "Starts a rebalance, and lists its moves.").returns(Moves.class);
+      Endpoint.post("/v1/resources/balance", "Starts a rebalance, and lists its moves.")
+          .returns(Moves.class);
 
   public static final Endpoint<Configure, TypeInfo> CONFIGURE =
-      Endpoint.post("/v1/resources/type", "Changes the rules of a type; a rule that is not given stays.")
-          .takes(Configure.class).returns(TypeInfo.class);
+      Endpoint.post(
+              "/v1/resources/type", "Changes the rules of a type; a rule that is not given stays.")
+          .takes(Configure.class)
+          .returns(TypeInfo.class);
 
   public static final Endpoint<Ask, Answered> REQUEST =
-      Endpoint.post("/v1/resources/request", "Sends a request to the owner of a resource. While the resource moves, the request waits.")
-          .takes(Ask.class).returns(Answered.class).refuses(409, "The request was not handled; the code says why.");
+      Endpoint.post(
+              "/v1/resources/request",
+              "Sends a request to the owner of a resource. While the resource moves, the request waits.")
+          .takes(Ask.class)
+          .returns(Answered.class)
+          .refuses(409, "The request was not handled; the code says why.");
 
   private ResourcesApi() {}
 
@@ -57,8 +81,14 @@ public final class ResourcesApi {
   public record Create(
       String name,
       String type,
-      @Param(value = "Its part of a node's load.", max = ResourceSpec.WEIGHT_MAX, orElse = "1", refusal = "weight must be a whole number, 0 or more") long weight,
-      @Param("A tag of nodes, over whose values the type is spread evenly.") @Nullable String spread,
+      @Param(
+              value = "Its part of a node's load.",
+              max = ResourceSpec.WEIGHT_MAX,
+              orElse = "1",
+              refusal = "weight must be a whole number, 0 or more")
+          long weight,
+      @Param("A tag of nodes, over whose values the type is spread evenly.")
+          @Nullable String spread,
       @Param("Tags as KEY=VALUE that its node must have.") List<String> needs,
       @Param("Tags as KEY=VALUE of the resource itself.") List<String> tags,
       @Param("The first key of its range.") @Nullable String from,
@@ -69,7 +99,11 @@ public final class ResourcesApi {
   public record Configure(
       String type,
       @Param("`least`, `hash`, `local` or `random`.") @Nullable String strategy,
-      @Param(value = "The most that there may be, or 0 for any number.", max = ResourceSpec.WEIGHT_MAX, refusal = "quota must be a whole number, 0 or more") @Nullable Long quota) {}
+      @Param(
+              value = "The most that there may be, or 0 for any number.",
+              max = ResourceSpec.WEIGHT_MAX,
+              refusal = "quota must be a whole number, 0 or more")
+          @Nullable Long quota) {}
 
   /// Which resource a request is for: one by name, or that of a type whose range has a key.
   public record Target(
@@ -82,9 +116,13 @@ public final class ResourcesApi {
       }
     }
 
-    public static Target named(String resource) { return new Target(resource, null, null); }
+    public static Target named(String resource) {
+      return new Target(resource, null, null);
+    }
 
-    public static Target ofKey(String type, String key) { return new Target(null, type, key); }
+    public static Target ofKey(String type, String key) {
+      return new Target(null, type, key);
+    }
   }
 
   public record Ask(
@@ -113,7 +151,9 @@ public final class ResourcesApi {
 
   public record Deleted(@Field("The name of the resource.") String deleted) {}
 
-  public record Explained(@Field(flat = true) ResourceInfo resource, @Field("The nodes that take its type; its next place comes first.") List<Candidate> nodes) {}
+  public record Explained(
+      @Field(flat = true) ResourceInfo resource,
+      @Field("The nodes that take its type; its next place comes first.") List<Candidate> nodes) {}
 
   public record Candidate(
       String name,
@@ -123,7 +163,8 @@ public final class ResourcesApi {
 
   public record Moves(List<PlannedMove> moves) {}
 
-  public record PlannedMove(String name, @Nullable String from, @Nullable String to, String reason) {}
+  public record PlannedMove(
+      String name, @Nullable String from, @Nullable String to, String reason) {}
 
   public record TypeInfo(String type, String strategy, long quota) {}
 }

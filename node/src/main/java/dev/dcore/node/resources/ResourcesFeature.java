@@ -1,19 +1,20 @@
 package dev.dcore.node.resources;
-import dev.dcore.node.members.MembersFeature;
-import java.util.concurrent.CompletableFuture;
-import dev.dcore.node.coordination.Sessions;
-import dev.dcore.node.context.Handles;
+
 import dev.dcore.kernel.identity.Metadata;
-import dev.dcore.node.api.Server;
-import dev.dcore.node.api.Served;
 import dev.dcore.node.Resources;
-import java.time.Duration;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.coordination.Sessions;
+import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import dev.dcore.node.context.NodeContext;
-import dev.dcore.node.context.Feature;
-import dev.dcore.node.messaging.MessagingFeature;
 
 /// The [Resources] of a node. They cost nothing before their first use.
 public final class ResourcesFeature implements Feature, Served {
@@ -27,7 +28,12 @@ public final class ResourcesFeature implements Feature, Served {
   private final AtomicBoolean handedOver = new AtomicBoolean();
   private volatile @Nullable Opened opened;
 
-  public ResourcesFeature(NodeContext context, StoreFeature store, MessagingFeature messaging, MembersFeature members, Sessions sessions) {
+  public ResourcesFeature(
+      NodeContext context,
+      StoreFeature store,
+      MessagingFeature messaging,
+      MembersFeature members,
+      Sessions sessions) {
     this.context = context;
     this.store = store;
     this.messaging = messaging;
@@ -42,7 +48,8 @@ public final class ResourcesFeature implements Feature, Served {
   }
 
   /// Sends bytes to the owner of a resource, as [Resources#request] does.
-  public CompletableFuture<byte[]> request(ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
+  public CompletableFuture<byte[]> request(
+      ResourcesApi.Target target, String name, byte[] body, Duration timeout) {
     return open().calls.request(target, name, body, timeout);
   }
 
@@ -63,8 +70,10 @@ public final class ResourcesFeature implements Feature, Served {
       if (!store.sharesKeyValues()) {
         var _ = store.replicated(); // Throws, with the reason.
       }
-      ResourceHost host = new ResourceHost(context, sessions.get(Sessions.Purpose.INTERNAL), this::report);
-      ResourceCalls calls = new ResourceCalls(context, messaging.messages(), messaging.payloads(), host);
+      ResourceHost host =
+          new ResourceHost(context, sessions.get(Sessions.Purpose.INTERNAL), this::report);
+      ResourceCalls calls =
+          new ResourceCalls(context, messaging.messages(), messaging.payloads(), host);
       current = new Opened(host, calls, Handles.make().resources(context, host, calls));
       opened = current;
     }

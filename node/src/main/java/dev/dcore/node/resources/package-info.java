@@ -1,7 +1,8 @@
 /// Cluster sharding: it follows where resources are, runs those that this node owns, and routes
 /// requests to their owners. Start at [dev.dcore.node.resources.ResourceHost].
 ///
-/// Invariant: this package never sends a request to a second owner when the first may have handled it.
+/// Invariant: this package never sends a request to a second owner when the first may have handled
+/// it.
 @NullMarked
 package dev.dcore.node.resources;
 

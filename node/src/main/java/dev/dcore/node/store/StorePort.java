@@ -1,7 +1,6 @@
 package dev.dcore.node.store;
 
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.GroupFailed;
 import java.util.concurrent.CompletableFuture;
 
 /// The state machines of the replicated store, as a member or a client reaches them. A handle that

@@ -2,7 +2,6 @@ package dev.dcore.node.topics;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.KeptMessage;
-import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
