@@ -22,7 +22,7 @@ final class OrderService {
   private final KeptTopic<Billed> billed;
   private final Setting<BigDecimal> limit;
 
-  OrderService(Dcore dcore) {
+  OrderService(Dcore dcore) throws DcoreException {
     this.dcore = dcore;
     billing = dcore.queue("billing", Order.class);
     billed = dcore.durableTopic("billed", Billed.class);
