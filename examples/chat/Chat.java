@@ -35,7 +35,7 @@ public class Chat implements Application {
   }
 
   private static Answer inRoom(Node node, Request request, String[] path) throws Exception {
-    KeyValues store = node.group().orElseThrow().keyValues();
+    KeyValues store = node.keyValues().bytes();
     Room room = room(node, request, path.length == 1 ? "" : path[1]);
     switch (request.method() + " " + path.length) {
       case "GET 2" -> {

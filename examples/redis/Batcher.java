@@ -167,7 +167,7 @@ final class Batcher {
     Reply batch = begin(now);
     new Batch.Run(false, sent.run.typed(), List.of(), sent.run.calls().subList(0, 1)).write(batch);
     machine
-        .ask(batch.toBytes(), ReadLevel.FOLLOWER)
+        .query(batch.toBytes(), ReadLevel.FOLLOWER)
         .whenComplete(
             (bytes, failure) ->
                 loop.execute(
