@@ -358,8 +358,8 @@ public final class NodeBuilder {
     return this;
   }
 
-  /// A token of `dcore token create`, with which a node without credentials, or with a certificate
-  /// that has ended or whose authority was replaced, gets them from its seeds.
+  /// A token of `dcore join-token create`, with which a node without credentials, or with a
+  /// certificate that has ended or whose authority was replaced, gets them from its seeds.
   public NodeBuilder joinToken(String value) {
     joinToken = JoinToken.parse(value);
     return this;

@@ -42,7 +42,7 @@ public record JoinToken(String id, String secret, String authority) {
     Matcher text = TEXT.matcher(TypedText.word(typed).toLowerCase(Locale.ROOT));
     if (!text.matches()) {
       throw new IllegalArgumentException(
-          "that is no join token, as the command token create prints it on a member");
+          "that is no join token, as the command join-token create prints it on a member");
     }
     return new JoinToken(text.group(1), text.group(2), text.group(3));
   }
