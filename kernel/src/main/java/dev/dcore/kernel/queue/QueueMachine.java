@@ -107,8 +107,13 @@ public final class QueueMachine implements StateMachine {
         });
   }
 
-  private static QueueAnswer jobs(QueueQuestion.Jobs question, StateHistory state, long nowNanos) {
+  private static QueueAnswer jobs(QueueQuestion.Jobs question, StateHistory state, long nowNanos)
+      throws UnknownQuery {
     String queue = question.queue();
+    String refusal = NamedRules.name("a queue's name", queue);
+    if (!refusal.isEmpty()) {
+      throw new UnknownQuery(refusal);
+    }
     byte[] all = NamedRules.keys(QueueState.ORDER, queue);
     KeyRange range =
         question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(all);

@@ -6,6 +6,7 @@ import dev.dcore.kernel.store.AppliedMachine;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
+import dev.dcore.kernel.store.UnknownQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
@@ -74,6 +75,10 @@ final class Jobs {
 
   <A extends QueueAnswer> A ask(QueueQuestion question, Class<A> type) {
     return machine.ask(question, type);
+  }
+
+  byte[] query(byte[] question) throws UnknownQuery {
+    return machine.state().query(NamedMachines.request(QueueMachine.NAME, question));
   }
 
   String refusal(QueueCommand command, long heldBytesMax) {

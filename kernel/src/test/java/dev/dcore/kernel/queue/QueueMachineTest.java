@@ -2,9 +2,11 @@ package dev.dcore.kernel.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.UnknownQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,16 @@ class QueueMachineTest {
     assertEquals(List.of("c"), texts(jobs.take(3, 2, 20)));
     assertEquals(List.of(), jobs.take(11.9, 5, 10));
     assertEquals(List.of("a", "b"), texts(jobs.take(12, 5, 10)));
+  }
+
+  /// With the separator in it, the name would match the keys of another queue's jobs.
+  @Test
+  void aQuestionAboutAnIllegalNameIsRefused() {
+    long _ = jobs.put(1, "a", 5);
+    byte[] question =
+        QueueMessages.QUESTIONS.encode(new QueueQuestion.Jobs("q\0", false, NOTHING, 1));
+
+    assertThrows(UnknownQuery.class, () -> jobs.query(question));
   }
 
   @Test
