@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.queue.QueueAnswer;
@@ -101,6 +103,25 @@ class StoreTransactionTest {
     Step[] many =
         Collections.nCopies(StoreTransaction.STEPS_MAX + 1, put("a")).toArray(Step[]::new);
     assertTrue(refusal(many).contains("the limit is 1000"));
+  }
+
+  @Test
+  void aFullStoreTakesNoJobsOrMessagesAndStillTakesAcknowledgements() throws Exception {
+    apply(new Operation.AllowVersion(3));
+    apply(Operation.Execute.once(put("held").command()));
+    QueuedJob job = take().getFirst();
+    Step ack = ack(job.number(), job.taken());
+
+    assertEquals(ErrorCode.STORE_FULL, refusalWhenFull(ack, put("a")).code());
+    assertEquals(ErrorCode.STORE_FULL, refusalWhenFull(ack, publish("x")).code());
+    assertEquals("", refusalWhenFull(ack).sentence());
+  }
+
+  private Refusal refusalWhenFull(Step... steps) {
+    KvMutation.Txn noKeys = new KvMutation.Txn(List.of(), List.of(), List.of());
+    byte[] command = KvMessages.TRANSACTIONS.encode(new StoreTransaction(noKeys, List.of(steps)));
+    Abilities full = new Abilities(3, 1, List.of(".queue/2", ".topic/2"));
+    return state.codedRefusal(Operation.Execute.once(command), 0, full);
   }
 
   private static Step put(String body) {
