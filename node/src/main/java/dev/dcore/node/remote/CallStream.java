@@ -36,6 +36,13 @@ final class CallStream {
   /// A call that is expected to take no more, with its answer, needs no share of the agent's room.
   private static final int SMALL_BYTES = 16 << 10;
 
+  /// The most that one stream holds of that room, so a client that stops reading delays no other.
+  private static final int SHARE_BYTES = 4 << 20;
+
+  /// With this much unwritten, a read whose answer is larger than expected waits for room, and runs
+  /// again.
+  private static final int BACKLOG_BYTES = 2 << 20;
+
   /// Expected of an answer until the stream has seen some: a large value.
   private static final int FIRST_ANSWER_BYTES = 256 << 10;
 
@@ -51,6 +58,7 @@ final class CallStream {
   private final Request request;
   private final BodyParts body;
   private final Semaphore room;
+  private final Semaphore share = new Semaphore(SHARE_BYTES, true);
   private final CountDownLatch ended = new CountDownLatch(1);
 
   // Confined to the reading thread.
@@ -172,7 +180,7 @@ final class CallStream {
       next = admit() ? read : null;
     } finally {
       if (next == null) {
-        room.release(roomBytes);
+        free(roomBytes);
       }
     }
     if (next != null) {
@@ -196,12 +204,23 @@ final class CallStream {
     if (bytes <= SMALL_BYTES) {
       return 0;
     }
-    room.acquireUninterruptibly(bytes);
+    reserve(bytes);
     return bytes;
   }
 
+  private void reserve(int bytes) {
+    share.acquireUninterruptibly(bytes);
+    room.acquireUninterruptibly(bytes);
+  }
+
+  private void free(int bytes) {
+    room.release(bytes);
+    share.release(bytes);
+  }
+
   private boolean admit() {
-    boolean leaving = context.phase() == Phase.LEAVING;
+    Phase phase = context.phase();
+    boolean leaving = phase == Phase.LEAVING || phase == Phase.DOWN;
     lock.lock();
     try {
       if (ending || leaving) {
@@ -223,17 +242,48 @@ final class CallStream {
       onEnded(new Reply(id, ErrorCode.PERMISSION_DENIED, refusal), roomBytes);
       return;
     }
+    execute(id, call, roomBytes, !call.kind().writes());
+    if (call.kind().writes()) {
+      writeAuditedNanos = audit(OK, writeAuditedNanos, now);
+    }
+  }
+
+  private void execute(int id, Call call, int roomBytes, boolean mayDefer) {
     var _ =
         calls
             .submit(call)
             .whenComplete(
-                (answer, failure) ->
-                    onEnded(
-                        failure == null ? new Reply(id, null, answer) : replyTo(id, failure),
-                        roomBytes));
-    if (call.kind().writes()) {
-      writeAuditedNanos = audit(OK, writeAuditedNanos, now);
+                (answer, failure) -> {
+                  if (failure != null) {
+                    onEnded(replyTo(id, call, failure), roomBytes);
+                  } else if (mayDefer
+                      && answer.length > roomBytes + SMALL_BYTES
+                      && isBacklogged()) {
+                    defer(id, call, roomBytes, Math.min(answer.length, SHARE_BYTES));
+                  } else {
+                    onEnded(new Reply(id, null, answer), roomBytes);
+                  }
+                });
+  }
+
+  private boolean isBacklogged() {
+    lock.lock();
+    try {
+      return replies.frames.size() > BACKLOG_BYTES;
+    } finally {
+      lock.unlock();
     }
+  }
+
+  private void defer(int id, Call read, int heldBytes, int neededBytes) {
+    free(heldBytes);
+    context
+        .scheduler()
+        .execute(
+            () -> {
+              reserve(neededBytes);
+              execute(id, read, neededBytes, false);
+            });
   }
 
   /// @return when such a line was last written
@@ -245,10 +295,13 @@ final class CallStream {
     return nowNanos;
   }
 
-  /// @return null when the node has stopped and has not taken the call: another agent may take it
-  private static @Nullable Reply replyTo(int id, Throwable failure) {
+  /// A store that closes under a write does not say whether it was done, so that is indeterminate.
+  ///
+  /// @return null for a read that found the store closed: another agent may take it
+  private static @Nullable Reply replyTo(int id, Call call, Throwable failure) {
     Throwable cause = Failures.causeOf(failure);
-    return cause instanceof IllegalStateException && !(cause instanceof Coded)
+    boolean closed = cause instanceof IllegalStateException && !(cause instanceof Coded);
+    return closed && !call.kind().writes()
         ? null
         : new Reply(id, ErrorCode.of(cause), Failures.lineOf(cause));
   }
@@ -320,7 +373,7 @@ final class CallStream {
   }
 
   private void release(Replies written) {
-    room.release(written.roomBytes);
+    free(written.roomBytes);
     lock.lock();
     try {
       held -= written.calls;

@@ -1,0 +1,200 @@
+package dev.dcore.node.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.node.Coordinator;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.agent.Agent;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.remote.CallFrames.Call;
+import dev.dcore.node.remote.CallFrames.Kind;
+import dev.dcore.node.remote.CallFrames.Reply;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An agent whose keys are at a coordinator that the test controls.
+class CallStreamTest {
+  /// The coordinator closes while it writes this key.
+  private static final byte[] CLOSING = Bytes.utf8("closing");
+
+  /// Its reads are answered when [#RELEASED] is done.
+  private static final byte[] HELD = Bytes.utf8("held");
+
+  /// Its reads are answered at once.
+  private static final byte[] LARGE = Bytes.utf8("large");
+
+  private static final KvAnswer LARGE_ANSWER =
+      new KvAnswer.Found(1, List.of(new KvItem(LARGE, new byte[256 << 10], 1, 1, 1, 0)), false);
+
+  private static final CompletableFuture<KvAnswer> RELEASED = new CompletableFuture<>();
+  private static final Semaphore HELD_READS = new Semaphore(0);
+  private static final Semaphore CLOSING_WRITES = new Semaphore(0);
+
+  @TempDir private static Path directory;
+  private static Agent agent;
+
+  @BeforeAll
+  static void start() throws Exception {
+    var coordinator =
+        new Coordinator<>(
+            "scripted", "", LinearizableStore.class, _ -> new LinearizableStore(scripted(), "n1"));
+    String id = Node.identity(directory).toString();
+    agent =
+        Agent.start(
+            Node.builder().name("n1").bind("127.0.0.1:0").voters(id).coordinator(coordinator),
+            directory,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  @AfterAll
+  static void stop() {
+    agent.close();
+  }
+
+  private static KvStore scripted() {
+    KvStore memory = new MemoryStore();
+    return (KvStore)
+        Proxy.newProxyInstance(
+            KvStore.class.getClassLoader(),
+            new Class<?>[] {KvStore.class},
+            (_, method, arguments) ->
+                switch (arguments == null ? "" : arguments[0]) {
+                  case KvOp.Put put when Arrays.equals(put.key(), CLOSING) -> {
+                    CLOSING_WRITES.release();
+                    yield CompletableFuture.failedFuture(new IllegalStateException("it is closed"));
+                  }
+                  case KvQuery.Get get when Arrays.equals(get.key(), HELD) -> {
+                    HELD_READS.release();
+                    yield RELEASED.copy();
+                  }
+                  case KvQuery.Get get when Arrays.equals(get.key(), LARGE) ->
+                      CompletableFuture.completedFuture(LARGE_ANSWER);
+                  default -> method.invoke(memory, arguments);
+                });
+  }
+
+  @Test
+  void aWriteUnderWhichTheCoordinatorClosesIsNotRepeated() throws Exception {
+    try (DcoreClient client = DcoreClient.connect(directory)) {
+      GroupFailed failed =
+          assertThrows(GroupFailed.class, () -> client.keyValues().put("closing", ""));
+
+      assertEquals(ErrorCode.INDETERMINATE, failed.code());
+      assertEquals(1, CLOSING_WRITES.availablePermits());
+    }
+  }
+
+  @Test
+  void aTransactionWithJobsIsRefusedWhereTheKeysAreNotInTheStore() throws Exception {
+    try (DcoreClient client = DcoreClient.connect(directory)) {
+      for (Dcore dcore : List.of(agent.node(), client)) {
+        JobQueue<String> queue = dcore.queue("mails", String.class);
+        GroupFailed failed =
+            assertThrows(
+                GroupFailed.class,
+                () ->
+                    dcore
+                        .keyValues()
+                        .transact(
+                            tx -> {
+                              tx.put("order", "1");
+                              queue.putIn(tx, "mail");
+                              return null;
+                            }));
+
+        assertEquals(ErrorCode.FAILED_PRECONDITION, failed.code());
+        assertEquals(Optional.empty(), dcore.keyValues().get("order"));
+        assertEquals(List.of(), queue.take(1, Duration.ofMinutes(1), Duration.ZERO).get());
+      }
+    }
+  }
+
+  /// If the first client had all of the agent's room, the second would be served only when the
+  /// agent has disconnected the first.
+  @Test
+  void aClientThatStopsReadingDelaysNoOther() throws Exception {
+    int count = 200;
+    try (CallSocket stalled = connect();
+        CallSocket other = connect()) {
+      read(stalled, LARGE, count);
+      awaitAnswers(stalled, 1);
+
+      for (int i = 0; i < 20; i++) {
+        read(other, LARGE, 1);
+        awaitAnswers(other, 1);
+      }
+      awaitAnswers(stalled, count - 1);
+    }
+  }
+
+  @Test
+  void unexpectedlyLargeAnswersAreNotAllBufferedForAClientThatDoesNotRead() throws Exception {
+    int count = 128;
+    try (CallSocket socket = connect()) {
+      read(socket, Bytes.utf8("absent"), 8);
+      awaitAnswers(socket, 8);
+      read(socket, HELD, count);
+      HELD_READS.acquire(count);
+
+      RELEASED.complete(LARGE_ANSWER);
+
+      awaitAnswers(socket, count);
+      assertTrue(HELD_READS.availablePermits() > 0, "some were dropped, and read again");
+    }
+  }
+
+  private static CallSocket connect() throws IOException {
+    return new CallSocket(AdminClient.of(agent.facts(), directory));
+  }
+
+  private static void read(CallSocket socket, byte[] key, int count) throws IOException {
+    Call call = new Call(Kind.QUERY, "", KvMessages.QUERIES.encode(new KvQuery.Get(key, 0)));
+    ByteArrayOutputStream batch = new ByteArrayOutputStream();
+    for (int id = 1; id <= count; id++) {
+      batch.writeBytes(CallFrames.encode(id, call));
+    }
+    socket.send(batch.toByteArray());
+  }
+
+  private static void awaitAnswers(CallSocket socket, int count) throws IOException {
+    Set<Integer> ids = new HashSet<>();
+    while (ids.size() < count) {
+      Reply reply = socket.receive();
+      assertNull(reply.code());
+      assertTrue(reply.id() == CallFrames.HEARTBEAT || (reply.id() > 0 && ids.add(reply.id())));
+    }
+  }
+}
