@@ -1,5 +1,7 @@
 package dev.dcore.node.api;
 
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,7 +13,8 @@ record AgentCaller(AdminClient agent) implements Caller {
   @Override
   public <Q, A> A call(Endpoint<Q, A> endpoint, Q request) throws IOException {
     String target = endpoint.target(request);
-    return endpoint.read(
+    return read(
+        endpoint,
         endpoint.form == Endpoint.Form.LIST
             ? agent.list(target)
             : agent.send(endpoint.method(), target, endpoint.body(request)));
@@ -20,7 +23,29 @@ record AgentCaller(AdminClient agent) implements Caller {
   @Override
   public <Q, A> A call(Endpoint<Q, A> endpoint, Q request, CompletableFuture<?> withdrawn)
       throws IOException {
-    return endpoint.read(agent.postUntil(withdrawn, endpoint.target(request)));
+    return read(endpoint, agent.postUntil(withdrawn, endpoint.target(request)));
+  }
+
+  private static <A> A read(Endpoint<?, A> endpoint, Object answer) throws IOException {
+    try {
+      return endpoint.read(answer);
+    } catch (IOException e) {
+      throw endpoint.method().equals("GET") ? e : new Unreadable(e);
+    }
+  }
+
+  /// The agent has answered a request that changes something, so it must not be repeated.
+  private static final class Unreadable extends IOException implements Coded {
+    private static final long serialVersionUID = 1;
+
+    Unreadable(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+
+    @Override
+    public ErrorCode code() {
+      return ErrorCode.INDETERMINATE;
+    }
   }
 
   @Override

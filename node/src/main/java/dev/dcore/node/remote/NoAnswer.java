@@ -12,8 +12,7 @@ public final class NoAnswer extends IOException implements Coded {
 
   NoAnswer(AdminClient agent, IOException cause) {
     super("the agent " + agent.name() + " does not answer: " + cause.getMessage(), cause);
-    this.code =
-        cause instanceof AdminClient.Unanswered ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
+    this.code = cause instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE;
   }
 
   /// @param lookup why no agent was found

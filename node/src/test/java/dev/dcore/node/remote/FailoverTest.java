@@ -79,6 +79,19 @@ class FailoverTest {
   }
 
   @Test
+  void aWriteWhoseAnswerCannotBeReadIsNotRepeated() {
+    String path = RemoteApi.EXECUTE.path();
+    first.routes.put(path, _ -> Routes.json(new JsonObject().with("answer", true)));
+    second.routes.put(path, _ -> Routes.json(new JsonObject()));
+    RemoteApi.Command command = new RemoteApi.Command(new byte[0]);
+
+    NoAnswer failed =
+        assertThrows(
+            NoAnswer.class, () -> failover.caller(TIMEOUT).call(RemoteApi.EXECUTE, command));
+    assertEquals(ErrorCode.INDETERMINATE, failed.code());
+  }
+
+  @Test
   void aWithdrawnWaitDoesNotMoveTheClient() {
     CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
     first.routes.put(
