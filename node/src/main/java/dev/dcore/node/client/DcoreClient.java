@@ -177,7 +177,11 @@ public final class DcoreClient implements Dcore {
   ///
   /// @throws IOException when there are none now
   public static DcoreClient of(Directory directory) throws IOException {
-    return of(directory.agents(), directory);
+    List<AdminClient> agents = directory.agents();
+    if (agents.isEmpty()) {
+      throw new IOException("no agent runs");
+    }
+    return of(agents, directory);
   }
 
   private static DcoreClient connect(@Nullable Trust trust, List<Agent> agents) {
@@ -443,8 +447,7 @@ public final class DcoreClient implements Dcore {
     return () -> follower.stop(stopTime);
   }
 
-  // ------------------------------------------------------------------ topics that retain no
-  // message
+  // ----------------------------------------------------------------- topics that retain no message
 
   /// Sends a message to all current subscribers of a topic.
   public void publish(String topic, Object message) throws ClientFailed {

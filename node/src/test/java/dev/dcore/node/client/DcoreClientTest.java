@@ -59,6 +59,7 @@ class DcoreClientTest {
   @Test
   void aClientUsesTheClusterAndGoesToAnotherAgentWhenItsOwnIsGone() throws Exception {
     assertThrows(IOException.class, () -> DcoreClient.connect(directory));
+    assertThrows(IOException.class, () -> DcoreClient.of(List::of));
     Agent one = start("n1");
     try (Agent two = start("n2", one.node().address().toString())) {
       DcoreClient client = DcoreClient.connect(directory);
