@@ -277,6 +277,9 @@ final class CallPipeline implements AutoCloseable {
 
     private int lastId;
 
+    /// The latest check whether to leave an agent that cannot reach the store.
+    private CompletableFuture<?> checked = CompletableFuture.completedFuture(null);
+
     /// Takes no more calls.
     private boolean retired;
 
@@ -363,12 +366,25 @@ final class CallPipeline implements AutoCloseable {
       } else if (code.indeterminate() && mayRetry(pending, 0)) {
         leave();
         again.add(pending);
+      } else if (code == ErrorCode.UNAVAILABLE && failover.agentCount() > 1) {
+        // The agent may be cut off from the others, so the caller's retry goes to the next one.
+        checked = checked.isDone() ? scheduler.supply(this::leaveIfReplaceable) : checked;
+        var _ =
+            checked.whenComplete((_, _) -> fail(pending, new GroupFailed(code, reply.sentence())));
       } else {
         fail(pending, new GroupFailed(code, reply.sentence()));
       }
       if (retired || !waiting.isEmpty()) {
         sendable.signal();
       }
+    }
+
+    private boolean leaveIfReplaceable() {
+      boolean leaves = failover.isAt(agent) && failover.isReplaceable(agent);
+      if (leaves) {
+        failover.leave(agent);
+      }
+      return leaves;
     }
 
     /// The agent has taken none of the calls in flight. If it is leaving, it refuses the next

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of two scripted agents; it begins with the first.
 @Timeout(60)
@@ -156,6 +158,39 @@ class CallPipelineTest {
     assertEquals(ErrorCode.INDETERMINATE, code(write));
     second.echo(next(second, "read"));
     assertEquals("read", text(read.get()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anAgentThatCannotReachTheStoreIsLeftIfOthersHaveTheSameStore(boolean shared)
+      throws Exception {
+    var coordinator =
+        new RemoteApi.Coordinator(
+            "n1",
+            "raft",
+            shared,
+            "LINEARIZABLE",
+            1,
+            true,
+            "EVERY_CHANGE",
+            "SHARED",
+            "MAJORITY",
+            null);
+    first.routes.put(RemoteApi.COORDINATOR.path(), _ -> RemoteApi.COORDINATOR.answer(coordinator));
+    Future<byte[]> refused = write("refused");
+    first.reply(new Reply(next(first, "refused").id(), ErrorCode.UNAVAILABLE, "no leader"));
+    assertEquals(ErrorCode.UNAVAILABLE, code(refused));
+
+    ScriptedAgent expected = shared ? second : first;
+    // The question to the agent has a second of real time, so under load it takes more than one.
+    while (shared && failover.isAt(first.client())) {
+      Future<byte[]> again = write("again");
+      first.reply(new Reply(next(first, "again").id(), ErrorCode.UNAVAILABLE, "no leader"));
+      assertEquals(ErrorCode.UNAVAILABLE, code(again));
+    }
+    Future<byte[]> retried = write("retried");
+    expected.echo(next(expected, "retried"));
+    assertEquals("retried", text(retried.get()));
   }
 
   @Test
