@@ -22,7 +22,7 @@ public final class Output extends HelpOption {
   @Option(names = "--json", description = "Prints JSON.")
   private boolean json;
 
-  /// Whether the command has printed its answer, which a failure then leaves as the only JSON.
+  /// Whether the command has begun to print its answer, to which a failure then adds no JSON.
   private boolean answered;
 
   /// An answer as text for people.
@@ -37,8 +37,15 @@ public final class Output extends HelpOption {
     String of(A answer) throws E;
   }
 
+  /// Whether to print JSON, for a command that is about to print its answer itself.
   public boolean json() {
+    answered = true;
     return json;
+  }
+
+  /// Whether to tell people of progress before the answer.
+  public boolean showsProgress() {
+    return !json;
   }
 
   /// Prints an answer on one line.

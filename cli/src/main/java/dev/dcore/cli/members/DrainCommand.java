@@ -82,7 +82,7 @@ public final class DrainCommand extends AskingCommand {
       if (left == 0) {
         return;
       }
-      if (left != shown && !output.json()) {
+      if (left != shown && output.showsProgress()) {
         System.err.println("dcore: " + drained + " has " + Output.count(left, "resource"));
       }
       shown = left;

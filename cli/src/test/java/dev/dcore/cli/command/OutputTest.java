@@ -2,11 +2,31 @@ package dev.dcore.cli.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.cli.StandardStreams;
+import dev.dcore.kernel.errors.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class OutputTest {
+  /// A second document would break a reader of the first, or of a stream's lines.
+  @Test
+  void aFailureAddsNoJsonToAnAnswerThatTheCommandPrintsItself() {
+    Output output = CommandLine.populateCommand(new Output(), "--json");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (StandardStreams _ =
+        StandardStreams.redirect(InputStream.nullInputStream(), out, new ByteArrayOutputStream())) {
+      System.out.print(output.json() ? "{}" : "done");
+      output.failure(ErrorCode.UNAVAILABLE, "the agent is gone");
+    }
+
+    assertEquals("{}", out.toString(StandardCharsets.UTF_8));
+  }
+
   @Test
   void columnsAreAsWideAsTheirWidestCell() {
     assertEquals(
