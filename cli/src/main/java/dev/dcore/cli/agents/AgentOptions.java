@@ -221,16 +221,6 @@ public final class AgentOptions {
     }
   }
 
-  /// As [#askStore(Question)], of [#ofKeys].
-  public <T> T askKeys(Question<T> question) throws CommandFailed, InterruptedException {
-    return askStore(ofKeys(""), question);
-  }
-
-  /// As [#askStore(Question)], of any agent: it says itself when it cannot answer.
-  public <T> T askAny(Question<T> question) throws CommandFailed, InterruptedException {
-    return askStore(any(), question);
-  }
-
   /// As [#ofStore], but an agent whose replica has stopped only when no other answers: it has no
   /// state to give.
   public AdminClient withState() throws CommandFailed {
