@@ -58,5 +58,11 @@ public sealed interface RequestMessage {
     public String reason() {
       return refusal().sentence();
     }
+
+    @Override
+    public String toString() {
+      return "Reply[id=%d, accepted=%b, body=%d bytes, reason=%s]"
+          .formatted(id, accepted, body.length, reason());
+    }
   }
 }
