@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.HttpPort;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.DcoreException;
@@ -143,6 +144,16 @@ class ErrorCodesTest {
     assertFails(ErrorCode.UNSUPPORTED, group().submit(new byte[] {77}));
     assertFails(ErrorCode.STORE_FULL, follower.queue("q", String.class).put(LARGE));
     assertFails(ErrorCode.STORE_FULL, follower.durableTopic("t", String.class).publish(LARGE));
+  }
+
+  @Test
+  void aChangeOfTheConfigurationHasTheCodeOfTheStore() {
+    byte[] large = utf8(LARGE);
+    var refused =
+        assertThrows(KvStoreFailed.class, () -> follower.configuration().set("k", large, "me"));
+
+    assertEquals(ErrorCode.STORE_FULL, refused.code(), refused.getMessage());
+    assertTrue(refused.sentence().startsWith("the store "), refused.getMessage());
   }
 
   @Test

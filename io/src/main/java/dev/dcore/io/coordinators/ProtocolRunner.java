@@ -149,6 +149,6 @@ final class ProtocolRunner {
 
   private static HolderInput.Failed failed(int request, @Nullable Throwable failure) {
     KvStoreFailed why = StoreCalls.failure(failure);
-    return new HolderInput.Failed(request, String.valueOf(why.getMessage()), why.indeterminate());
+    return new HolderInput.Failed(request, why.code(), why.sentence());
   }
 }

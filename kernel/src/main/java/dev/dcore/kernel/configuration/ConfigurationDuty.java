@@ -1,6 +1,7 @@
 package dev.dcore.kernel.configuration;
 
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvItem;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,9 +53,9 @@ public final class ConfigurationDuty implements Duty {
         && more + keys.values().stream().mapToLong(ConfigurationKey::bytes).sum() > BYTES_MAX) {
       listener.failed(
           proposal,
+          ErrorCode.STORE_FULL,
           "the configuration and its history are full with %d MiB: keep large data under keys"
-              .formatted(BYTES_MAX >> 20),
-          false);
+              .formatted(BYTES_MAX >> 20));
     } else {
       of(proposal.key()).propose(proposal);
     }
@@ -79,7 +80,12 @@ public final class ConfigurationDuty implements Duty {
 
   @Override
   public void onFailure(String subject, String reason, boolean unknown) {
-    keys.values().forEach(key -> key.onFailure(subject, reason, unknown));
+    onFailure(subject, unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+  }
+
+  @Override
+  public void onFailure(String subject, ErrorCode code, String reason) {
+    keys.values().forEach(key -> key.onFailure(subject, code, reason));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.configuration;
 
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
@@ -220,7 +221,7 @@ final class ConfigurationKey {
       listener.decided(wanted, change);
     } else if (state.decided() >= number + KEPT) {
       forget(wanted);
-      listener.failed(wanted, "there were too many other changes", true);
+      listener.failed(wanted, ErrorCode.INDETERMINATE, "there were too many other changes");
     } else if (state.decided() == wanted.after()
         && change.number() != number
         && writes.free(name + PROPOSE)) {
@@ -235,12 +236,12 @@ final class ConfigurationKey {
   }
 
   /// Of what is not known the state will tell. The same is true of an attempt before this one.
-  void onFailure(String subject, String reason, boolean unknown) {
-    if (!unknown && subject.equals(name + PROPOSE)) {
+  void onFailure(String subject, ErrorCode code, String reason) {
+    if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
       for (Proposal each : List.copyOf(proposals)) {
         if (each.id() == attempted) {
           forget(each);
-          listener.failed(each, reason, attempts > 1);
+          listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);
         }
       }
     }

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.errors.ErrorCode;
+
 /// The program for which a [ConfigurationDuty] works. Each method returns at once.
 public interface ConfigurationListener {
   /// Asks whether a value may take effect; the answer is a call of [ConfigurationDuty#judged].
@@ -21,4 +23,9 @@ public interface ConfigurationListener {
   ///
   /// @param unknown whether it may still take effect
   void failed(Proposal proposal, String reason, boolean unknown);
+
+  /// As [#failed(Proposal, String, boolean)], for a listener that needs the failure's code.
+  default void failed(Proposal proposal, ErrorCode code, String reason) {
+    failed(proposal, reason, code.indeterminate());
+  }
 }

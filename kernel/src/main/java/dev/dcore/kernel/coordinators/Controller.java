@@ -2,6 +2,7 @@ package dev.dcore.kernel.coordinators;
 
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;
@@ -109,17 +110,18 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
           onPage(nowNanos, answer, effects);
         } else {
           if (answer instanceof KvAnswer.Failed failed) {
-            onFailure(number, failed.message(), false);
+            onFailure(number, failed.failure().code(), failed.message());
           }
           onWritten(nowNanos, number, answer);
         }
       }
-      case HolderInput.Failed(int number, String reason, boolean unknown) -> {
-        effects.add(new HolderEffect.Troubled(reason));
+      case HolderInput.Failed failed -> {
+        int number = failed.request();
+        effects.add(new HolderEffect.Troubled(failed.reason()));
         if (number == reading || number == watching) {
           readNanos = nowNanos + BACKOFF_NANOS;
         } else {
-          onFailure(number, reason, unknown);
+          onFailure(number, failed.code(), failed.reason());
           onWritten(nowNanos, number, null);
         }
       }
@@ -255,11 +257,11 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     }
   }
 
-  private void onFailure(int number, String reason, boolean unknown) {
+  private void onFailure(int number, ErrorCode code, String reason) {
     works.forEach(
         (subject, work) -> {
           if (work.request == number) {
-            duty.onFailure(subject, reason, unknown);
+            duty.onFailure(subject, code, reason);
           }
         });
   }
@@ -272,7 +274,7 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
       if (work.revision <= position || work.overNanos <= nowNanos) {
         each.remove();
         if (!work.answered) {
-          duty.onFailure(entry.getKey(), "it did not answer", true);
+          duty.onFailure(entry.getKey(), ErrorCode.INDETERMINATE, "it did not answer");
         }
       }
     }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.coordinators;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 
@@ -21,6 +22,11 @@ public interface Duty {
   ///
   /// @param unknown whether it may be executed all the same
   default void onFailure(String subject, String reason, boolean unknown) {}
+
+  /// As [#onFailure(String, String, boolean)], for a duty that needs the failure's code.
+  default void onFailure(String subject, ErrorCode code, String reason) {
+    onFailure(subject, reason, code.indeterminate());
+  }
 
   /// Writes of one review.
   interface Writes {

@@ -1,8 +1,11 @@
 package dev.dcore.kernel.coordinators;
 
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.WatchNotice;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Inputs of a [Session], a [Claim] and a [Controller].
 public sealed interface HolderInput {
@@ -13,7 +16,38 @@ public sealed interface HolderInput {
 
   /// @param request the number of a [HolderEffect]
   /// @param unknown whether the request may have been executed all the same, or may still be
-  record Failed(int request, String reason, boolean unknown) implements HolderInput {}
+  record Failed(int request, String reason, boolean unknown) implements HolderInput {
+    public Failed(int request, ErrorCode code, String reason) {
+      this(request, new Refusal(code, reason).packed(), code.indeterminate());
+    }
+
+    public ErrorCode code() {
+      return unknown ? ErrorCode.INDETERMINATE : Refusal.unpack(reason).code();
+    }
+
+    @Override
+    public String reason() {
+      return Refusal.unpack(reason).sentence();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Failed that
+          && request == that.request
+          && reason().equals(that.reason())
+          && unknown == that.unknown;
+    }
+
+    @Override
+    public int hashCode() {
+      return request;
+    }
+
+    @Override
+    public String toString() {
+      return "Failed[request=" + request + ", reason=" + reason() + ", unknown=" + unknown + "]";
+    }
+  }
 
   /// @param request the number of a [HolderEffect.Watch]
   record Noticed(int request, List<WatchNotice> notices) implements HolderInput {

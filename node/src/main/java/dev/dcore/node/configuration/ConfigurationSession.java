@@ -159,9 +159,13 @@ public final class ConfigurationSession {
 
     @Override
     public void failed(Proposal proposal, String reason, boolean unknown) {
+      failed(proposal, unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+    }
+
+    @Override
+    public void failed(Proposal proposal, ErrorCode code, String reason) {
       CompletableFuture<Change> waits = proposed.get(proposal.id());
       if (waits != null) {
-        ErrorCode code = unknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION;
         waits.completeExceptionally(new KvStoreFailed(code, reason));
       }
     }

@@ -31,8 +31,8 @@ class ConfigurationMutantsTest {
           new Mutant(
               "refusal-is-told-though-an-earlier-attempt-may-succeed",
               KEY,
-              "listener.failed(each, reason, attempts > 1);",
-              "listener.failed(each, reason, false);",
+              "listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);",
+              "listener.failed(each, code, reason);",
               30));
 
   static List<Mutant> tried() {
