@@ -31,6 +31,10 @@ public @interface Param {
   /// The error message for a wrong value, if the one made from type and bounds does not do.
   String refusal() default "";
 
+  /// Whether a boolean takes every value but `true` as false. Only for parameters that were
+  /// released so: others refuse a misspelt value.
+  boolean lenient() default false;
+
   /// Makes the component the request's body, of at most this many bytes: bytes as they are, text in
   /// UTF-8, or a record as JSON.
   int body() default 0;

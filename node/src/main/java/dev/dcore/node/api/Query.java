@@ -171,6 +171,9 @@ final class Query {
   }
 
   private static Object parse(Part part, String text) throws RequestRefused {
+    if (part.lenient) {
+      return text.equals("true");
+    }
     Object value = convert(part.type, text, part.min, max(part));
     if (value == null) {
       throw new RequestRefused(

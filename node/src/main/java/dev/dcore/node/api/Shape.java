@@ -109,6 +109,7 @@ final class Shape {
     final long max;
     final String orElse;
     final String refusal;
+    final boolean lenient;
     final int bodyBytesMax;
 
     private final RecordComponent component;
@@ -136,6 +137,7 @@ final class Shape {
       max = param == null ? Long.MAX_VALUE : param.max();
       orElse = param == null ? "" : param.orElse();
       refusal = param == null ? "" : param.refusal();
+      lenient = param != null && param.lenient();
       bodyBytesMax = param == null ? 0 : param.body();
     }
 

@@ -61,7 +61,8 @@ public final class ChaosApi {
   public record Inject(
       @Param("Like `partition n1 / n2,n3`.") String fault,
       @Param(value = "At most an hour.", name = "for", min = 1, orElse = "60000") Duration lasts,
-      @Param("Also if it takes the majority from the voters.") boolean force,
+      @Param(value = "Also if it takes the majority from the voters.", lenient = true)
+          boolean force,
       @Param("Of a fault that other agents have injected: only this agent injects it.")
           @Nullable String id) {}
 
@@ -71,7 +72,7 @@ public final class ChaosApi {
       @Field(name = "forMillis") Duration lasts,
       @Field("The members that could not be notified.") List<String> missing) {}
 
-  public record Heal(@Param("Only at this agent.") boolean alone) {}
+  public record Heal(@Param(value = "Only at this agent.", lenient = true) boolean alone) {}
 
   public record Healed(
       String name, @Field("The members that could not be notified.") List<String> missing) {}

@@ -352,7 +352,8 @@ public final class MembersApi {
 
   public record SendEvent(
       String name,
-      @Param("Replaces older events of this name that are still in flight.") boolean coalesced,
+      @Param(value = "Replaces older events of this name that are still in flight.", lenient = true)
+          boolean coalesced,
       @Param(value = "At most 512 bytes.", body = BODY_BYTES_MAX) byte[] payload) {}
 
   public record EventSent(@Field("The event's name.") String sent, String origin) {}

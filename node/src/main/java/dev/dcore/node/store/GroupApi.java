@@ -128,7 +128,9 @@ public final class GroupApi {
 
   public record SetPolicy(
       @Param("As for `dcore quorum set`.") String policy,
-      @Param("Also when the voters that are alive do not meet it, so that writes wait.")
+      @Param(
+              value = "Also when the voters that are alive do not meet it, so that writes wait.",
+              lenient = true)
           boolean force) {}
 
   public record QuorumStatus(
