@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /// A node cannot start or go on. The message is one sentence that says what to do.
 public final class NodeFailed extends DcoreException {
@@ -14,6 +15,10 @@ public final class NodeFailed extends DcoreException {
 
   public NodeFailed(String message, Throwable cause) {
     super(ErrorCode.FAILED_PRECONDITION, message, cause);
+  }
+
+  public NodeFailed(ErrorCode code, String message, @Nullable Throwable cause) {
+    super(code, message, cause);
   }
 
   /// Why a future of the node failed, in the node's own words where it has said why.

@@ -14,6 +14,8 @@ import dev.dcore.node.WriteTraces;
 import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.api.OpenApi;
 import dev.dcore.node.api.Server;
+import dev.dcore.node.api.Unfinished;
+import dev.dcore.node.context.Failures;
 import dev.dcore.node.monitoring.AgentMetrics;
 import dev.dcore.node.security.Access;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -246,8 +249,16 @@ public final class Routes implements RequestHandler, AutoCloseable {
       status = answer.status();
       return answer;
     } catch (RequestRefused e) {
-      status = e.status();
-      throw e;
+      boolean harmless =
+          holder == null
+              || request.method().equals("GET")
+              || (asked != null && asked.role == Role.READ);
+      RequestRefused refusal =
+          harmless && e instanceof Unfinished unfinished
+              ? new RequestRefused(503, unfinished.why())
+              : e;
+      status = refusal.status();
+      throw refusal;
     } finally {
       String method = methods.containsKey(request.method()) ? request.method() : "other";
       metrics.answered(method, path, status, System.nanoTime() - began);
@@ -415,9 +426,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
             new RequestRefused(503, many.code(), String.valueOf(many.getMessage()));
         case NoSuchElementException none ->
             new RequestRefused(404, String.valueOf(none.getMessage()));
-        // The node is stopping.
+        case Failures.StoppedInFlight _, CancellationException _ ->
+            new Unfinished(Failures.causeOf(e));
+        // The node is stopped, and has not taken the call.
         case IllegalStateException why -> new RequestRefused(503, String.valueOf(why.getMessage()));
-        case null, default -> new RequestRefused(503, "the node is stopping");
+        case null, default -> new Unfinished(Failures.causeOf(e));
       };
     }
   }

@@ -3,6 +3,8 @@ package dev.dcore.node.api;
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Watch;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Role;
@@ -18,8 +20,9 @@ import java.util.function.Function;
 /// tokens, roles and bounds before a handler runs, and writes the audit log.
 ///
 /// A handler runs on a virtual thread of its own, and may block. A [RequestRefused] that it throws
-/// is the answer. An `IllegalArgumentException` is a 400, and a failed call of the node, or an
-/// `IllegalStateException`, is what [Routes#await] makes of it.
+/// is the answer. An `IllegalArgumentException` is a 400, so a handler checks its arguments before
+/// it writes. An `IllegalStateException` may come after a write, and is [Unfinished]. A failed call
+/// of the node is what [Routes#await] makes of it.
 public final class Server {
   private static final int CITED_CHARS_MAX = 200;
 
@@ -123,9 +126,29 @@ public final class Server {
       case RequestRefused refused -> refused;
       case IllegalArgumentException wrong ->
           new RequestRefused(400, String.valueOf(wrong.getMessage()));
+      case IllegalStateException stopped when !(stopped instanceof Coded) ->
+          new Unfinished(stopped);
       case RuntimeException bug when !(bug instanceof IllegalStateException) -> throw bug;
       default -> Routes.await(CompletableFuture.<RequestRefused>failedFuture(failure));
     };
+  }
+
+  /// Runs the step of a handler that comes before its first write, such as opening a handle. If the
+  /// node is stopped or unsuited, the answer is 503, and the client may ask another agent.
+  public static <T, E extends Exception> T beforeWriting(Step<T, E> step)
+      throws E, RequestRefused, InterruptedException {
+    try {
+      return step.run();
+    } catch (IllegalStateException e) {
+      ErrorCode code = e instanceof Coded coded ? coded.code() : ErrorCode.UNAVAILABLE;
+      throw new RequestRefused(503, code, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// See [#beforeWriting].
+  @FunctionalInterface
+  public interface Step<T, E extends Exception> {
+    T run() throws E, InterruptedException;
   }
 
   /// Checks the token again: it may have expired or been revoked since the request began.

@@ -83,7 +83,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
     if (Registration.PROGRAM.equalsIgnoreCase(check)) {
       throw new RequestRefused(400, "a program registers its own function, by the API of a node");
     }
-    Catalogue catalogue = feature.catalogue();
+    Catalogue catalogue = Server.beforeWriting(feature::catalogue);
     String host = asked.address();
     Instance registered =
         host == null
@@ -100,7 +100,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
 
   private CatalogueApi.Removed remove(CatalogueApi.Remove asked)
       throws KvStoreFailed, RequestRefused, InterruptedException {
-    Catalogue catalogue = feature.catalogue();
+    Catalogue catalogue = Server.beforeWriting(feature::catalogue);
     String service = Registration.service(asked.service());
     Address id = asked.id() == null ? null : Catalogue.numeric(Address.parse(asked.id()));
     boolean removed = id == null ? catalogue.remove(service) : catalogue.remove(service, id);

@@ -42,12 +42,15 @@ final class ConfigurationRoutes {
     server.serve(ConfigurationApi.GET, this::get);
     server.serve(
         ConfigurationApi.PUT,
-        put ->
-            changed(put.key(), feature.configuration().set(put.key(), put.value(), by(put.by()))));
+        put -> changed(put.key(), writable().set(put.key(), put.value(), by(put.by()))));
     server.serve(ConfigurationApi.DELETE, this::delete);
     server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
     server.serve(ConfigurationApi.HISTORY, this::history);
     server.serve(ConfigurationApi.ROLLBACK, this::rollback);
+  }
+
+  private Configuration writable() throws RequestRefused, InterruptedException {
+    return Server.beforeWriting(feature::configuration);
   }
 
   /// Who asked for a change, as far as the client says, and the member that was asked.
@@ -74,8 +77,7 @@ final class ConfigurationRoutes {
   private Changed delete(ConfigurationApi.Delete asked)
       throws KvStoreFailed, RequestRefused, InterruptedException {
     String key = asked.key();
-    return changed(
-        key, feature.configuration().delete(key, by(asked.by())).orElseThrow(() -> none(key)));
+    return changed(key, writable().delete(key, by(asked.by())).orElseThrow(() -> none(key)));
   }
 
   private ConfigurationApi.Keys list(Request request)
@@ -95,9 +97,9 @@ final class ConfigurationRoutes {
   }
 
   private Changed rollback(ConfigurationApi.Rollback asked)
-      throws KvStoreFailed, InterruptedException {
+      throws KvStoreFailed, RequestRefused, InterruptedException {
     long to = Objects.requireNonNullElse(asked.to(), 0L);
-    return changed(asked.key(), feature.configuration().rollback(asked.key(), to, by(asked.by())));
+    return changed(asked.key(), writable().rollback(asked.key(), to, by(asked.by())));
   }
 
   /// With whole values as long as there is room, and then with the beginnings of long ones.

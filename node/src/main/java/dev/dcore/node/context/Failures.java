@@ -16,7 +16,7 @@ public final class Failures {
   private Failures() {}
 
   /// The node took a command, and stopped before it was answered.
-  static final class StoppedInFlight extends IllegalStateException {
+  public static final class StoppedInFlight extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
     StoppedInFlight(String sentence) {

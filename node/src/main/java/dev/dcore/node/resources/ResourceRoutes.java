@@ -59,6 +59,9 @@ record ResourceRoutes(Sessions sessions, ResourcesFeature feature) {
           } catch (NoSuchElementException e) {
             throw new RequestRefused(404, String.valueOf(e.getMessage()));
           } catch (IllegalStateException e) {
+            if (!endpoint.method().equals("GET")) {
+              throw e; // It may come after the write.
+            }
             throw new RequestRefused(409, ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()));
           }
         });

@@ -6,6 +6,7 @@ import dev.dcore.io.identity.Enrolment;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.node.Messages;
@@ -113,6 +114,7 @@ public final class AuthorityChange {
       return members;
     } catch (IOException e) {
       throw new NodeFailed(
+          ErrorCode.INDETERMINATE, // Some members may trust the new authority already.
           "the old authority is still trusted, since "
               + e.getMessage()
               + ": replace it again when all members are well and run this release",

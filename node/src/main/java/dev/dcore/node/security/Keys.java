@@ -3,6 +3,7 @@ package dev.dcore.node.security;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
@@ -74,7 +75,7 @@ public final class Keys {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NodeFailed("the caller was interrupted", e);
+      throw new NodeFailed(ErrorCode.INDETERMINATE, "the caller was interrupted", e);
     }
   }
 

@@ -74,7 +74,9 @@ final class SecurityRoutes {
         asked -> {
           try {
             return handler.answer(asked);
-          } catch (NodeFailed | IllegalStateException e) {
+          } catch (NodeFailed e) {
+            throw new RequestRefused(e.indeterminate() ? 500 : 409, e.code(), e.sentence());
+          } catch (IllegalStateException e) {
             throw new RequestRefused(409, String.valueOf(e.getMessage()));
           }
         });

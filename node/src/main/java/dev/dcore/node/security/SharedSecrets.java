@@ -1,6 +1,7 @@
 package dev.dcore.node.security;
 
 import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.kernel.service.Question;
@@ -45,11 +46,13 @@ public final class SharedSecrets {
     String failure = await(loop.secretsSaved());
     if (!failure.isEmpty()) {
       throw new NodeFailed(
+          ErrorCode.INDETERMINATE,
           "the change is in effect, but "
               + context.name()
               + " cannot save it ("
               + failure
-              + "): make its data directory writable, and repeat the change");
+              + "): make its data directory writable, and repeat the change",
+          null);
     }
   }
 
@@ -57,7 +60,13 @@ public final class SharedSecrets {
     try {
       return context.ask(question).join();
     } catch (CompletionException e) {
-      throw new NodeFailed(String.valueOf(Failures.causeOf(e).getMessage()), e);
+      Throwable cause = Failures.causeOf(e);
+      boolean lost =
+          cause instanceof Failures.StoppedInFlight && question instanceof SecretSharing.Change;
+      throw new NodeFailed(
+          lost ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION,
+          String.valueOf(cause.getMessage()),
+          e);
     }
   }
 

@@ -8,8 +8,10 @@ import dev.dcore.node.Node;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.None;
 import dev.dcore.node.api.OpenApi;
 import dev.dcore.node.api.Param;
+import dev.dcore.node.api.Server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The server, the client, the OpenAPI document and the manual agree with the declarations.
 final class DeclaredRoutesTest {
@@ -55,6 +60,13 @@ final class DeclaredRoutesTest {
   private static final Endpoint<Echo, Echo> ECHO =
       Endpoint.post("/echo/{name}", "Returns the request.").takes(Echo.class).returns(Echo.class);
 
+  record Failing(String how) {}
+
+  private static final Endpoint<Failing, None> FAILING_READ =
+      Endpoint.get("/failing", "Fails.").takes(Failing.class);
+  private static final Endpoint<Failing, None> FAILING_WRITE =
+      Endpoint.post("/failing", "Fails.").takes(Failing.class);
+
   @TempDir private static Path directory;
   private static Agent agent;
   private static AdminClient client;
@@ -66,7 +78,10 @@ final class DeclaredRoutesTest {
     Routes.Subject echo =
         (_, routes) -> {
           shipped = new TreeSet<>(routes.parameters().keySet());
-          routes.server("test").serve(ECHO, asked -> asked);
+          Server server = routes.server("test");
+          server.serve(ECHO, asked -> asked);
+          server.serve(FAILING_READ, asked -> fail(asked));
+          server.serve(FAILING_WRITE, asked -> fail(asked));
         };
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     agent = Agent.start(Node.builder().name("n1"), directory, anyPort, echo);
@@ -74,7 +89,22 @@ final class DeclaredRoutesTest {
     document = client.get(OpenApi.DOCUMENT.path());
     JsonObject paths = document.object("paths");
     paths.remove(ECHO.path());
+    paths.remove(FAILING_READ.path());
     document.put("paths", paths);
+  }
+
+  private static None fail(Failing asked) throws Exception {
+    var stopped = new IllegalStateException("stopped");
+    return switch (asked.how()) {
+      case "not taken" -> Routes.await(CompletableFuture.<None>failedFuture(stopped));
+      case "late" -> Routes.await(CompletableFuture.<None>failedFuture(new TimeoutException()));
+      case "opening" ->
+          Server.<None, RuntimeException>beforeWriting(
+              () -> {
+                throw stopped;
+              });
+      default -> throw stopped;
+    };
   }
 
   @AfterAll
@@ -131,6 +161,39 @@ final class DeclaredRoutesTest {
             got.loud(),
             got.tag(),
             got.text()));
+  }
+
+  /// After a 503 a client repeats a write at another agent.
+  @ParameterizedTest
+  @CsvSource({
+    "not taken, 503 UNAVAILABLE",
+    "opening, 503 UNAVAILABLE",
+    "late, 500 INDETERMINATE",
+    "midway, 500 INDETERMINATE"
+  })
+  void onlyAWriteThatHasNotBegunIsSaidToHaveNoEffect(String how, String ofWrite) {
+    assertEquals(ofWrite, failure(FAILING_WRITE, how));
+    assertEquals("503 UNAVAILABLE", failure(FAILING_READ, how));
+  }
+
+  private static String failure(Endpoint<Failing, None> endpoint, String how) {
+    var refused =
+        assertThrows(
+            AdminClient.Refused.class, () -> Caller.of(client).call(endpoint, new Failing(how)));
+    return refused.status() + " " + refused.code();
+  }
+
+  /// Release 0.2 takes every value but `true` as false in these parameters.
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0", "1", "False"})
+  void releasedFlagsTakeAnyValue(String value) throws IOException {
+    assertEquals("e", client.post("/v1/event?name=e&coalesced=" + value).text("sent"));
+    // This agent allows no faults and has no group, which it says only of a well-formed request.
+    for (String target :
+        List.of("/v1/chaos?fault=pause+n1&force=", "/v1/quorum?policy=none&force=")) {
+      var refused = assertThrows(AdminClient.Refused.class, () -> client.post(target + value));
+      assertEquals(409, refused.status(), refused.getMessage());
+    }
   }
 
   /// An older agent would refuse a parameter that it does not know.
