@@ -58,6 +58,7 @@
     <google-java-format.version>1.36.1</google-java-format.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
+    <jnats.version>2.20.5</jnats.version>
     <jraft.version>1.4.1</jraft.version>
     <junit.version>6.1.3</junit.version>
     <microraft.version>0.7</microraft.version>

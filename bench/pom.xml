@@ -152,6 +152,14 @@
       </exclusions>
     </dependency>
 
+    <!-- The client of a queue that ours is measured beside. -->
+    <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+      <version>${jnats.version}</version>
+      <scope>provided</scope>
+    </dependency>
+
     <!-- What messages are measured beside, in processes of their own as well. -->
     <dependency>
       <groupId>org.jgroups</groupId>

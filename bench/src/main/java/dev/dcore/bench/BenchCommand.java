@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
       "ground: start-up, idle agents, the command line, the simulator.",
       "membership: how fast a cluster forms and detects failures, its mistakes and its traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
-      "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft.",
+      "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft; its queues, against"
+          + " beanstalkd and NATS JetStream.",
       "messaging: messages between two nodes, against Netty, gRPC, JGroups and Artery.",
       "coordination: locks, elections and watches, against etcd, ZooKeeper and their clients.",
       "resources: plans for many resources, and requests while all nodes are replaced.",
@@ -87,7 +88,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "
               + "wal: appends, application, recovery, large, checkpoint, crashes. kv: load, "
-              + "failures, state, monitoring. messaging: requests, messages. "
+              + "client, queues, failures, state, monitoring. messaging: requests, messages. "
               + "coordination: load, failover, handovers. "
               + "resources: plans, restarts. redis: load. dashboard: death, tasks.")
   private List<String> parts = new ArrayList<>();
@@ -96,8 +97,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "STORE",
       description =
-          "kv: compares only with this one: etcd, zookeeper, ratis or jraft; repeatable "
-              + "(default: all, and etcd with --quick).")
+          "kv: the part load compares only with this one: etcd, zookeeper, ratis or jraft;"
+              + " repeatable (default: all, and etcd with --quick).")
   private List<String> peers = new ArrayList<>();
 
   @Option(

@@ -4,12 +4,6 @@ import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,7 +15,6 @@ final class EtcdServers implements KvServers {
   private static final int SNAPSHOT_COUNT = 100_000;
 
   private static final String COMMAND = "etcd";
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   private final KvPlace place;
   private final String version;
@@ -95,17 +88,7 @@ final class EtcdServers implements KvServers {
   }
 
   private String metrics(int node) throws TestbedFailed {
-    try {
-      URLConnection connection =
-          URI.create(clientUrls.get(node) + "/metrics").toURL().openConnection();
-      connection.setConnectTimeout((int) ANSWER_MAX.toMillis());
-      connection.setReadTimeout((int) ANSWER_MAX.toMillis());
-      try (InputStream body = connection.getInputStream()) {
-        return new String(body.readAllBytes(), StandardCharsets.UTF_8);
-      }
-    } catch (IOException e) {
-      throw new TestbedFailed("etcd n" + node + " does not answer: " + e, e);
-    }
+    return KvServers.page("etcd n" + node, clientUrls.get(node) + "/metrics");
   }
 
   private static double metric(String metrics, String name) throws TestbedFailed {

@@ -2,15 +2,16 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Figure;
-import dev.dcore.bench.figures.Rounds;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,11 +32,14 @@ public final class Kv {
 
       Written by `./dcore bench kv --report docs`; not to be edited.
 
-      - Each store runs as three processes on one host and syncs a write before it acknowledges it. The notes name its version and settings. Each is used through its own client.
+      - Each store of keys runs as three processes on one host and syncs a write before it acknowledges it. The notes name its version and settings. Each is used through its own client.
       - One other process sends the load: values of 256 bytes, with as many operations under way as the row says. It shares the processors with the stores.
       - The stores take turns of three seconds, in an order that changes. At each load each store first does 20,000 operations, or half a minute of them, that do not count. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
       - Syncs and bytes are counted in turns of their own. Bytes are all that the disk wrote.
       - *÷* is our value divided by that of the store in the column *beside*.
+      - *Ours* in the rows with operations *under way*, and *our member*, is a node that joins the cluster and holds no replica. *Our client* is `DcoreClient`, which is no member and calls the admin API; it loads the same agents as the member. Like jetcd, it is given the leader's address. The rows with operations *in flight* and those of jobs have turns of two seconds, and at most ten of them that do not count; 256 in flight are measured before one.
+      - *Jobs* have 256 bytes. One process puts them and runs 16 workers, with 256 jobs that are put and have not reached a worker yet. A worker takes one job, does nothing with it, acknowledges it, and waits for the answer before it takes the next. A job counts, and its latency ends, when its put is confirmed and a worker has it, so at most 16 of those counted are not acknowledged yet. Ours is `DcoreClient` with `JobQueue.work`.
+      - The queues do not promise the same. Ours syncs each put, take and acknowledgement on a majority of three agents before it answers, many in one sync. beanstalkd is one process without a replica; it syncs each put and each delete by itself, and does not log a take. NATS JetStream confirms a put when a majority of three servers has it, but answers without a sync: it syncs on a timer, a minute or more apart, so a power failure can lose confirmed jobs. Version 2.9 has no setting for that.
       - *State*: agents with `--state rocksdb --memory 320m`, values of 60 KiB, 64 writes under way.
       - *Monitored*: the agents send metrics, logs and the traces of one write in a hundred to a collector. Both kinds of agents are loaded over HTTP, with 64 writes under way, in turns of two seconds. Both count what `/metrics` shows.
       - A row with errors does not meet its target.
@@ -52,6 +56,8 @@ public final class Kv {
           "16, 64 and 1,000 under way",
           "all peers but etcd",
           "syncs with 256 under way",
+          "the client",
+          "queues",
           "failover",
           "restart");
 
@@ -60,17 +66,13 @@ public final class Kv {
   private static final int READS_OUTSTANDING = 256;
   private static final int ROUNDS = 7;
 
-  /// A JVM compiles a method for good after 5,000 to 15,000 calls. Until then one writer measures
-  /// the compilers, which take both processors.
-  private static final int WARM_OPERATIONS = 20_000;
-
-  private static final int WARM_TURNS_MAX = 10;
   private static final int QUICK_ROUNDS = 3;
   private static final Duration TURN = Duration.ofSeconds(3);
   private static final Duration QUICK_TURN = Duration.ofSeconds(1);
 
   private final Dcore dcore;
   private final Consumer<String> progress;
+  private int races;
 
   private Kv(Dcore dcore, Consumer<String> progress) {
     this.dcore = dcore;
@@ -84,8 +86,9 @@ public final class Kv {
     Set<KvKind> peers = peers(beside);
     Kv kv = new Kv(dcore, progress);
     Set<KvKind> etcd = EnumSet.of(KvKind.ETCD);
-    Set<KvKind> all = peers.isEmpty() ? EnumSet.allOf(KvKind.class) : peers;
+    Set<KvKind> all = peers.isEmpty() ? EnumSet.copyOf(KvKind.peers()) : peers;
     Set<KvKind> few = peers.isEmpty() ? etcd : peers;
+    ClientRaces clients = new ClientRaces(progress);
     return new Benchmark(
         "kv",
         "kv-bench",
@@ -96,6 +99,8 @@ public final class Kv {
             new Benchmark.Part(
                 "load",
                 () -> kv.beside(all, each -> kv.load(each, OUTSTANDING, ROUNDS, TURN, 1_000))),
+            new Benchmark.Part("client", () -> kv.among(ClientRaces.KEYS, clients::keys)),
+            new Benchmark.Part("queues", () -> kv.among(ClientRaces.QUEUES, clients::queues)),
             // A leader that is killed, and a restart with a large log, beside etcd alone.
             new Benchmark.Part("failures", () -> kv.beside(etcd, new KvFailures(progress)::rows)),
             new Benchmark.Part("state", () -> new KvLargeState(dcore, progress).rows()),
@@ -112,7 +117,7 @@ public final class Kv {
   /// @param words on the command line
   private static Set<KvKind> peers(List<String> words) throws CommandFailed {
     Map<String, KvKind> known = new LinkedHashMap<>();
-    EnumSet.complementOf(EnumSet.of(KvKind.DCORE)).forEach(kind -> known.put(kind.word(), kind));
+    KvKind.peers().forEach(kind -> known.put(kind.word(), kind));
     Set<KvKind> peers = EnumSet.noneOf(KvKind.class);
     for (String word : words) {
       KvKind kind = known.get(word);
@@ -131,13 +136,26 @@ public final class Kv {
   }
 
   private List<Row> beside(Set<KvKind> peers, Race race) throws InterruptedException {
+    Set<KvKind> kinds = EnumSet.of(KvKind.DCORE);
+    kinds.addAll(peers);
+    return among(List.copyOf(kinds), race);
+  }
+
+  private List<Row> among(List<KvKind> kinds, Race race) throws InterruptedException {
     List<KvContender> contenders = new ArrayList<>();
+    // No race finds the data of the one before.
+    Path directory = dcore.scratch().resolve("race-" + ++races);
+    Dcore own = new Dcore(dcore.root(), dcore.java(), dcore.classPath(), directory);
+    Map<KvKind, KvSystem> systems = new EnumMap<>(KvKind.class);
     try {
-      Set<KvKind> kinds = EnumSet.of(KvKind.DCORE);
-      kinds.addAll(peers);
       for (KvKind kind : kinds) {
-        progress.accept("a cluster of " + kind.title());
-        KvContender contender = new KvContender(new KvSystem(new KvPlace(dcore, kind)));
+        KvSystem system = systems.get(kind.served());
+        if (system == null) {
+          progress.accept("a cluster of " + kind.title());
+          system = new KvSystem(new KvPlace(own, kind.served()));
+          systems.put(kind.served(), system);
+        }
+        KvContender contender = new KvContender(system, kind);
         contenders.add(contender);
         contender.start();
         progress.accept(contender.version());
@@ -174,13 +192,7 @@ public final class Kv {
   private void race(List<KvContender> contenders, String load, int rounds, KvContender.Turn turn)
       throws InterruptedException {
     progress.accept(load);
-    for (KvContender contender : contenders) {
-      contender.warmUp(turn, WARM_OPERATIONS, rounds == QUICK_ROUNDS ? 1 : WARM_TURNS_MAX);
-    }
-    for (int round = 0; round < rounds; round++) {
-      for (KvContender contender : Rounds.order(contenders, round)) {
-        contender.take(load, turn);
-      }
-    }
+    int warmTurnsMax = rounds == QUICK_ROUNDS ? 1 : KvContender.WARM_TURNS_MAX;
+    KvContender.race(contenders, load, warmTurnsMax, rounds, turn);
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.bench.kv;
 
+import dev.dcore.bench.figures.Rounds;
 import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
@@ -29,7 +30,14 @@ final class KvContender implements AutoCloseable {
     }
   }
 
+  /// A JVM compiles a method for good after 5,000 to 15,000 calls. Until then one writer measures
+  /// the compilers, which take both processors.
+  private static final int WARM_OPERATIONS = 20_000;
+
+  static final int WARM_TURNS_MAX = 10;
+
   private final KvSystem system;
+  private final KvKind kind;
   private final Map<String, List<KvMeasured>> turns = new LinkedHashMap<>();
   private final Map<String, Counted> counts = new LinkedHashMap<>();
   private @Nullable KvLoader loader;
@@ -37,8 +45,25 @@ final class KvContender implements AutoCloseable {
   private String version = "";
   private int led = -1;
 
-  KvContender(KvSystem system) {
+  /// @param system which it may share with a contender that has another client
+  KvContender(KvSystem system, KvKind kind) {
     this.system = system;
+    this.kind = kind;
+  }
+
+  /// Warms all up, then lets them take turns.
+  ///
+  /// @param load by which the turns are remembered
+  static void race(List<KvContender> all, String load, int warmTurnsMax, int rounds, Turn turn)
+      throws InterruptedException {
+    for (KvContender contender : all) {
+      contender.warmUp(turn, WARM_OPERATIONS, warmTurnsMax);
+    }
+    for (int round = 0; round < rounds; round++) {
+      for (KvContender contender : Rounds.order(all, round)) {
+        contender.take(load, turn);
+      }
+    }
   }
 
   KvSystem system() {
@@ -46,7 +71,7 @@ final class KvContender implements AutoCloseable {
   }
 
   KvKind kind() {
-    return system.place().kind();
+    return kind;
   }
 
   /// What it is of, and how it is set up.
@@ -164,7 +189,7 @@ final class KvContender implements AutoCloseable {
     int leader = system.leader();
     if (loader == null || leader != led) {
       closeLoader();
-      loader = system.loader();
+      loader = system.loader(kind);
       led = leader;
     }
     return loader;

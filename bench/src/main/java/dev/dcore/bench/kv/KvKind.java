@@ -1,21 +1,33 @@
 package dev.dcore.bench.kv;
 
 import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/// The stores that are measured beside each other.
+/// The stores and the queues that are measured beside each other, each with its client.
 public enum KvKind {
   DCORE("ours"),
   ETCD("etcd"),
   ZOOKEEPER("ZooKeeper"),
   RATIS("Ratis"),
-  JRAFT("SOFAJRaft");
+  JRAFT("SOFAJRaft"),
+  /// Our store through a program that is no member.
+  CLIENT("our client"),
+  /// A queue in our store, through such a program.
+  QUEUE("ours"),
+  BEANSTALKD("beanstalkd"),
+  NATS("NATS JetStream");
 
   private final String title;
 
   KvKind(String title) {
     this.title = title;
+  }
+
+  /// The other stores of keys and values.
+  static List<KvKind> peers() {
+    return List.of(ETCD, ZOOKEEPER, RATIS, JRAFT);
   }
 
   /// For people.
@@ -28,12 +40,19 @@ public enum KvKind {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /// The kind whose servers this one loads.
+  KvKind served() {
+    return this == CLIENT || this == QUEUE ? DCORE : this;
+  }
+
   KvServers servers(KvPlace place) throws TestbedFailed {
     return switch (this) {
-      case DCORE -> new DcoreServers(place);
+      case DCORE, CLIENT, QUEUE -> new DcoreServers(place);
       case ETCD -> new EtcdServers(place);
       case ZOOKEEPER -> new ZooKeeperServers(place);
       case RATIS, JRAFT -> new PeerServers(place);
+      case BEANSTALKD -> new BeanstalkServer(place);
+      case NATS -> new NatsServers(place);
     };
   }
 
@@ -45,6 +64,10 @@ public enum KvKind {
       case ZOOKEEPER -> new ZooKeeperClient(servers);
       case RATIS -> new RatisClient(servers);
       case JRAFT -> new JraftClient(servers);
+      case CLIENT -> new RemoteClient(Path.of(servers.getFirst()));
+      case QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst())));
+      case BEANSTALKD -> JobLoad.start(new BeanstalkQueue(Integer.parseInt(servers.getFirst())));
+      case NATS -> JobLoad.start(new NatsQueue(servers));
     };
   }
 }

@@ -39,8 +39,8 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
     return dcore.jvm(JVM, dcore.peersClassPath(), main, arguments);
   }
 
-  List<String> loader(List<String> servers) throws TestbedFailed {
-    List<String> arguments = new ArrayList<>(List.of(kind.name()));
+  List<String> loader(KvKind client, List<String> servers) throws TestbedFailed {
+    List<String> arguments = new ArrayList<>(List.of(client.name()));
     arguments.addAll(servers);
     String path = kind == KvKind.DCORE ? dcore.classPath() : dcore.peersClassPath();
     return dcore.jvm(JVM, path, KvLoadMain.class.getName(), arguments);

@@ -42,7 +42,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
           String name = "p50 ÷ " + peer.kind().title() + ": " + load;
           Figure p50 =
               Figure.atMost(name, "ratio", peer.kind() == KvKind.ETCD ? P50_RATIO_ETCD : 1);
-          rows.add(ratio(p50, peer, load, KvMeasured::p50Nanos));
+          rows.add(ratio(p50, ours(), peer, load, KvMeasured::p50Nanos));
         }
         if (peer.kind() == KvKind.ETCD) {
           addBesideEtcd(rows, peer, each);
@@ -89,13 +89,17 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
       case RATIS -> 2;
       case ZOOKEEPER -> 1.5;
       case JRAFT -> 1.2;
-      case DCORE -> NONE;
+      case DCORE, CLIENT, QUEUE, BEANSTALKD, NATS -> NONE;
     };
   }
 
   private static Row own(KvContender contender, String load) {
+    return own(contender, contender.kind().title(), load, "operations/s");
+  }
+
+  static Row own(KvContender contender, String title, String load, String unit) {
     KvContender.Turns turns = contender.turns(load);
-    Figure figure = Figure.atLeast(load + ": " + contender.kind().title(), "operations/s", NONE);
+    Figure figure = Figure.atLeast(load + ": " + title, unit, NONE);
     Samples rates = new Samples(turns.values(KvMeasured::perSecond)).withErrors(turns.error());
     Row row = Row.of(figure, rates).with("version", contender.version());
     if (!rates.isEmpty()) {
@@ -116,13 +120,22 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   }
 
   private Row rates(KvContender peer, String load, double target) {
-    String name = "ours ÷ " + peer.kind().title() + ": " + load;
-    return ratio(Figure.atLeast(name, "ratio", target), peer, load, KvMeasured::perSecond);
+    return rates(ours(), "ours", peer, load, target);
+  }
+
+  static Row rates(KvContender one, String title, KvContender peer, String load, double target) {
+    String name = title + " ÷ " + peer.kind().title() + ": " + load;
+    return ratio(Figure.atLeast(name, "ratio", target), one, peer, load, KvMeasured::perSecond);
   }
 
   /// Round by round.
-  private Row ratio(Figure figure, KvContender peer, String load, ToDoubleFunction<KvMeasured> of) {
-    KvContender.Turns ours = ours().turns(load);
+  private static Row ratio(
+      Figure figure,
+      KvContender one,
+      KvContender peer,
+      String load,
+      ToDoubleFunction<KvMeasured> of) {
+    KvContender.Turns ours = one.turns(load);
     KvContender.Turns others = peer.turns(load);
     Samples ratios = Samples.ratios(ours.values(of), others.values(of));
     return Row.of(figure, ratios.withErrors(ours.error(), others.error()));

@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
-/// Three processes on this host that replicate keys and values, with the defaults of their makers.
-/// Used by one thread.
+/// The processes of a store or a queue on this host, with the defaults of their makers: three,
+/// unless it does not replicate. Used by one thread.
 public final class KvSystem implements AutoCloseable {
   static final int NODES = 3;
-  private static final List<Integer> ALL = List.of(0, 1, 2);
 
   /// So long after a sync all counters have it.
   static final Duration COUNTS_LATE = Duration.ofMillis(2_500);
 
   private final KvPlace place;
   private final KvServers servers;
+  private final List<Integer> all;
   private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
 
@@ -35,6 +36,7 @@ public final class KvSystem implements AutoCloseable {
     this.place = place;
     this.options = options;
     this.servers = place.kind().servers(place);
+    this.all = IntStream.range(0, servers.count()).boxed().toList();
   }
 
   KvPlace place() {
@@ -50,9 +52,9 @@ public final class KvSystem implements AutoCloseable {
   }
 
   /// Starts those that do not run, with the data they have; returns when there is a leader and all
-  /// three answer.
+  /// answer.
   public void start() throws TestbedFailed, InterruptedException {
-    for (int node : ALL) {
+    for (int node : all) {
       if (!running.containsKey(node)) {
         String name = place.kind().title() + " n" + node;
         Path said = place.home().resolve("n" + node + ".out");
@@ -67,7 +69,7 @@ public final class KvSystem implements AutoCloseable {
         running.values(),
         () -> {
           List<KvServers.Role> roles = new ArrayList<>();
-          for (int node : ALL) {
+          for (int node : all) {
             roles.add(role(node));
           }
           boolean led = !roles.contains(KvServers.Role.NONE);
@@ -131,7 +133,7 @@ public final class KvSystem implements AutoCloseable {
   /// Of each server, see [KvServers#syncs]; at most [#COUNTS_LATE] late.
   List<Long> syncs() throws TestbedFailed, InterruptedException {
     List<Long> syncs = new ArrayList<>();
-    for (int node : ALL) {
+    for (int node : all) {
       syncs.add(servers.syncs(node, running(node)));
     }
     return syncs;
@@ -139,17 +141,23 @@ public final class KvSystem implements AutoCloseable {
 
   /// Starts the process that loads it through the leader.
   public KvLoader loader() throws TestbedFailed, InterruptedException {
-    return loader(List.of(leader()));
+    return loader(place.kind());
+  }
+
+  /// The same with the client of this kind. Ours that are no members find the leader by its data
+  /// directory.
+  KvLoader loader(KvKind kind) throws TestbedFailed, InterruptedException {
+    return loader(kind, kind == place.kind() ? knownLeader() : List.of(home(leader()).toString()));
   }
 
   /// The same, where the client is to find a new leader by itself.
   KvLoader loaderOfAll() throws TestbedFailed {
-    return loader(ALL);
+    return loader(place.kind(), known());
   }
 
   /// What a client needs to know to reach all of them.
   public List<String> known() throws TestbedFailed {
-    return servers.known(ALL);
+    return servers.known(all);
   }
 
   /// What a client needs to know to reach the leader.
@@ -157,12 +165,12 @@ public final class KvSystem implements AutoCloseable {
     return servers.known(List.of(leader()));
   }
 
-  private KvLoader loader(List<Integer> nodes) throws TestbedFailed {
+  private KvLoader loader(KvKind kind, List<String> known) throws TestbedFailed {
     return new KvLoader(
         Child.start(
-            "the load of " + place.kind().title(),
-            place.loader(servers.known(nodes)),
-            place.home().resolve("load.out")));
+            "the load of " + kind.title(),
+            place.loader(kind, known),
+            place.home().resolve("load-" + kind.word() + ".out")));
   }
 
   /// Kills all; their data stays.

@@ -1,0 +1,131 @@
+package dev.dcore.bench.kv;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/// beanstalkd by its text protocol, since its makers have no client for Java. Puts are pipelined on
+/// one connection, and each worker has its own.
+final class BeanstalkQueue implements QueueClient {
+  private final int port;
+  private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final Connection producer;
+  private final Queue<CompletableFuture<Void>> unconfirmed = new ConcurrentLinkedQueue<>();
+
+  BeanstalkQueue(int port) throws IOException {
+    this.port = port;
+    this.producer = connect();
+    Thread.ofPlatform().daemon().start(this::confirm);
+  }
+
+  private record Connection(InputStream in, OutputStream out) {
+    /// Each part is followed by the end of a line.
+    void send(String command, byte[]... body) throws IOException {
+      out.write((command + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      for (byte[] each : body) {
+        out.write(each);
+        out.write(new byte[] {'\r', '\n'});
+      }
+      out.flush();
+    }
+
+    /// The words of the next line, which has to begin with this one.
+    String[] expect(String word) throws IOException {
+      StringBuilder line = new StringBuilder();
+      for (int next = in.read(); next != '\n'; next = in.read()) {
+        if (next < 0) {
+          throw new EOFException("beanstalkd has closed the connection");
+        }
+        line.append((char) next);
+      }
+      String[] words = line.toString().strip().split(" ", -1);
+      if (!words[0].equals(word)) {
+        throw new IOException("beanstalkd answers " + words[0] + ", not " + word);
+      }
+      return words;
+    }
+  }
+
+  private Connection connect() throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    sockets.add(socket);
+    socket.setTcpNoDelay(true);
+    return new Connection(
+        new BufferedInputStream(socket.getInputStream()),
+        new BufferedOutputStream(socket.getOutputStream()));
+  }
+
+  @Override
+  public synchronized CompletableFuture<?> put(byte[] job) {
+    CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    unconfirmed.add(confirmed);
+    try {
+      // Priority, delay, and the seconds for which a worker has the job.
+      producer.send("put 0 0 30 " + job.length, job);
+    } catch (IOException e) {
+      confirmed.completeExceptionally(e);
+    }
+    return confirmed;
+  }
+
+  private void confirm() {
+    try {
+      while (true) {
+        var _ = producer.expect("INSERTED");
+        unconfirmed.remove().complete(null);
+      }
+    } catch (IOException e) {
+      unconfirmed.forEach(each -> each.completeExceptionally(e));
+    }
+  }
+
+  @Override
+  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try {
+                work(connect(), handler);
+              } catch (IOException e) {
+                failed.accept(e);
+              }
+            });
+  }
+
+  private static void work(Connection server, Consumer<byte[]> handler) throws IOException {
+    while (true) {
+      server.send("reserve");
+      String[] reserved = server.expect("RESERVED");
+      byte[] job = server.in().readNBytes(Integer.parseInt(reserved[2]));
+      server.in().skipNBytes(2);
+      handler.accept(job);
+      server.send("delete " + reserved[1]);
+      var _ = server.expect("DELETED");
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

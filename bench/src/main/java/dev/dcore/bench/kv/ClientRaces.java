@@ -1,0 +1,67 @@
+package dev.dcore.bench.kv;
+
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// What a program that is no member gets: keys beside etcd, and jobs beside other queues.
+///
+/// @param progress told in a few words what is measured next
+record ClientRaces(Consumer<String> progress) {
+  static final List<KvKind> KEYS = List.of(KvKind.DCORE, KvKind.CLIENT, KvKind.ETCD);
+  static final List<KvKind> QUEUES = List.of(KvKind.QUEUE, KvKind.BEANSTALKD, KvKind.NATS);
+
+  private static final int MANY = 256;
+  private static final double MANY_RATIO = 2;
+  private static final int ROUNDS = 7;
+  private static final Duration TURN = Duration.ofSeconds(2);
+
+  /// @param contenders as in [#KEYS]
+  List<Row> keys(List<KvContender> contenders) throws InterruptedException {
+    List<Row> rows = new ArrayList<>();
+    for (int each : List.of(MANY, 1)) {
+      double target = each == MANY ? MANY_RATIO : 1;
+      String inFlight = ", " + each + " in flight";
+      rows.addAll(keys(contenders, "writes" + inFlight, target, load -> load.write(each, TURN)));
+      String reads = "linearizable reads" + inFlight;
+      rows.addAll(keys(contenders, reads, target, load -> load.read(each, TURN)));
+    }
+    return rows;
+  }
+
+  private List<Row> keys(
+      List<KvContender> contenders, String load, double target, KvContender.Turn turn)
+      throws InterruptedException {
+    race(contenders, load, turn);
+    KvContender member = contenders.get(0);
+    KvContender client = contenders.get(1);
+    KvContender etcd = contenders.get(2);
+    return List.of(
+        KvRows.own(client, "our client", load, "operations/s"),
+        KvRows.own(member, "our member", load, "operations/s"),
+        KvRows.own(etcd, "etcd", load, "operations/s"),
+        KvRows.rates(client, "our client", etcd, load, target),
+        KvRows.rates(member, "our member", etcd, load, Figure.NONE));
+  }
+
+  /// @param contenders as in [#QUEUES]
+  List<Row> queues(List<KvContender> contenders) throws InterruptedException {
+    String load = "jobs, " + JobLoad.WORKERS + " workers";
+    race(contenders, load, loader -> loader.write(MANY, TURN));
+    List<Row> rows = new ArrayList<>();
+    contenders.forEach(each -> rows.add(KvRows.own(each, each.kind().title(), load, "jobs/s")));
+    for (KvContender peer : contenders.subList(1, contenders.size())) {
+      rows.add(KvRows.rates(contenders.getFirst(), "ours", peer, load, 1));
+    }
+    return rows;
+  }
+
+  private void race(List<KvContender> contenders, String load, KvContender.Turn turn)
+      throws InterruptedException {
+    progress.accept(load);
+    KvContender.race(contenders, load, KvContender.WARM_TURNS_MAX, ROUNDS, turn);
+  }
+}

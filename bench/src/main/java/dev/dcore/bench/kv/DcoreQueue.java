@@ -1,0 +1,36 @@
+package dev.dcore.bench.kv;
+
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.client.DcoreClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// A queue of ours through a client, with the workers that [JobQueue#work] starts.
+final class DcoreQueue implements QueueClient {
+  private final DcoreClient client;
+  private final JobQueue<byte[]> queue;
+
+  /// @param agent its data directory
+  DcoreQueue(Path agent) throws IOException {
+    this.client = DcoreClient.connect(agent);
+    this.queue = client.queue("jobs", byte[].class);
+  }
+
+  @Override
+  public CompletableFuture<?> put(byte[] job) {
+    return queue.put(job);
+  }
+
+  /// These workers retry what fails.
+  @Override
+  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+    var _ = queue.work((body, _) -> handler.accept(body));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

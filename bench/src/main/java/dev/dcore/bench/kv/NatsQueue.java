@@ -1,0 +1,119 @@
+package dev.dcore.bench.kv;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStream;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamSubscription;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.PullSubscribeOptions;
+import io.nats.client.api.AckPolicy;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/// A work queue of NATS JetStream in files, with three replicas, through jnats. All share one
+/// connection to the leader of the stream, and the workers one durable pull consumer.
+final class NatsQueue implements QueueClient {
+  private static final String NAME = "jobs";
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+  private static final int ATTEMPTS = 30;
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final Connection connection;
+  private final JetStream stream;
+
+  /// @param servers in the order of their names, n0 first
+  NatsQueue(List<String> servers) throws IOException, InterruptedException {
+    this.connection = Nats.connect(servers.get(create(servers.getFirst())));
+    this.stream = connection.jetStream();
+  }
+
+  /// Servers that have just chosen a leader refuse a stream until all have reported to it.
+  ///
+  /// @return the number of the server that leads the stream
+  private static int create(String server) throws IOException, InterruptedException {
+    Connection first = Nats.connect(server);
+    try {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return create(first.jetStreamManagement());
+        } catch (IOException | JetStreamApiException e) {
+          if (attempt == ATTEMPTS) {
+            throw new IOException("NATS makes no stream: " + e.getMessage(), e);
+          }
+          Thread.sleep(PAUSE);
+        }
+      }
+    } finally {
+      first.close();
+    }
+  }
+
+  private static int create(JetStreamManagement streams) throws IOException, JetStreamApiException {
+    streams.addStream(
+        StreamConfiguration.builder()
+            .name(NAME)
+            .subjects(NAME)
+            .retentionPolicy(RetentionPolicy.WorkQueue)
+            .storageType(StorageType.File)
+            .replicas(KvSystem.NODES)
+            .build());
+    streams.addOrUpdateConsumer(
+        NAME, ConsumerConfiguration.builder().durable(NAME).ackPolicy(AckPolicy.Explicit).build());
+    return Integer.parseInt(streams.getStreamInfo(NAME).getClusterInfo().getLeader().substring(1));
+  }
+
+  @Override
+  public CompletableFuture<?> put(byte[] job) {
+    return stream.publishAsync(NAME, job);
+  }
+
+  @Override
+  public void work(Consumer<byte[]> handler, Consumer<Exception> failed) {
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try {
+                work(stream.subscribe(null, PullSubscribeOptions.bind(NAME, NAME)), handler);
+              } catch (IOException
+                  | JetStreamApiException
+                  | TimeoutException
+                  | InterruptedException
+                  | RuntimeException e) {
+                failed.accept(e);
+              }
+            });
+  }
+
+  private static void work(JetStreamSubscription jobs, Consumer<byte[]> handler)
+      throws TimeoutException, InterruptedException {
+    while (true) {
+      jobs.pull(1);
+      Message job = null;
+      while (job == null) {
+        job = jobs.nextMessage(ANSWER_MAX);
+      }
+      handler.accept(job.getData());
+      job.ackSync(ANSWER_MAX);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
