@@ -73,8 +73,18 @@ final class Transcript implements AutoCloseable {
     return dcore.workDirectory().resolve(name);
   }
 
+  /// A command has its fields under each of its aliases too.
   Promises seen() {
+    addAliases(commands.getCommandName(), commands);
     return seen;
+  }
+
+  private void addAliases(String typed, CommandLine command) {
+    String name = command.getCommandSpec().qualifiedName();
+    if (!typed.equals(name) && seen.subjects().contains(name)) {
+      seen.addAll(typed, seen.of(name));
+    }
+    command.getSubcommands().forEach((word, each) -> addAliases(typed + " " + word, each));
   }
 
   /// Runs a command with `--json`.
