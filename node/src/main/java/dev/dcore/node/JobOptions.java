@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.node.context.Texts;
 import java.time.Duration;
 
 /// Choices for a job that is put into a [JobQueue].
@@ -11,6 +12,10 @@ import java.time.Duration;
 /// @param attempts number of times that workers may take it; after that it is dead
 public record JobOptions(String id, Duration delay, int attempts) {
   public static final JobOptions DEFAULT = new JobOptions("", Duration.ZERO, 5);
+
+  public JobOptions {
+    Texts.requireEncodable(id);
+  }
 
   public JobOptions withId(String other) {
     return new JobOptions(other, delay, attempts);

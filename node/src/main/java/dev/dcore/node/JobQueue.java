@@ -7,6 +7,7 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.node.context.Names;
+import dev.dcore.node.context.Texts;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.queue.QueueCalls;
 import dev.dcore.node.queue.Queues;
@@ -40,7 +41,7 @@ public final class JobQueue<T> {
 
   JobQueue(Queues queues, String name, Class<T> type, Payloads payloads) {
     this.queues = queues;
-    this.name = name;
+    this.name = Texts.requireEncodable(name);
     this.type = type;
     this.payloads = payloads;
   }

@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.node.context.Texts;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.topics.TopicFollower;
 import dev.dcore.node.topics.TopicFollower.Reading;
@@ -39,7 +40,7 @@ public final class KeptTopic<T> {
 
   KeptTopic(Topics topics, String name, Class<T> type, Payloads payloads) {
     this.topics = topics;
-    this.name = name;
+    this.name = Texts.requireEncodable(name);
     this.type = type;
     this.payloads = payloads;
     this.publisher = topics.publisher(name);

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /// store; the changes of one transaction share it.
 public sealed interface KeyChange {
   /// All watched keys with their values: replace what you know by them. It comes first, and again
-  /// in place of the changes that a slow watcher has missed.
+  /// in place of the changes that a watcher has missed: it was slow, or its agent failed.
   record Snapshot(SortedMap<String, String> keys) implements KeyChange {
     public Snapshot {
       keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));

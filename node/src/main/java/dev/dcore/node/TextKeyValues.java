@@ -1,9 +1,9 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Texts;
 import dev.dcore.node.store.RenewedLeases;
 import dev.dcore.node.store.StorePort;
 import dev.dcore.node.store.TextWatch;
@@ -44,22 +44,22 @@ public final class TextKeyValues {
   }
 
   public void put(String key, String value) throws GroupFailed, InterruptedException {
-    await(bytes.put(Bytes.utf8(key), Bytes.utf8(value)));
+    await(bytes.put(Texts.utf8(key), Texts.utf8(value)));
   }
 
   /// As [#put(String, String)], of a key that is gone when the lease ends.
   public void put(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
-    await(bytes.put(Bytes.utf8(key), Bytes.utf8(value), lease.id()));
+    await(bytes.put(Texts.utf8(key), Texts.utf8(value), lease.id()));
   }
 
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
-    return await(bytes.get(Bytes.utf8(key))).map(item -> text(item.value()));
+    return await(bytes.get(Texts.utf8(key))).map(item -> text(item.value()));
   }
 
   /// @return whether there was such a key
   public boolean delete(String key) throws GroupFailed, InterruptedException {
-    return await(bytes.delete(Bytes.utf8(key))).keys() > 0;
+    return await(bytes.delete(Texts.utf8(key))).keys() > 0;
   }
 
   /// All keys with this prefix, with their values. They are read a thousand at a time, with writes
@@ -69,7 +69,7 @@ public final class TextKeyValues {
     byte @Nullable [] after = null;
     KvAnswer.Found page;
     do {
-      page = await(bytes.list(Bytes.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE));
+      page = await(bytes.list(Texts.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE));
       for (KvItem item : page.items()) {
         all.put(text(item.key()), text(item.value()));
         after = item.key();
@@ -81,7 +81,7 @@ public final class TextKeyValues {
   /// Puts the key if there is none.
   public Compared putIfAbsent(String key, String value) throws GroupFailed, InterruptedException {
     return compared(
-        await(bytes.compareAndSet(Bytes.utf8(key), null, Bytes.utf8(value))), Optional.empty());
+        await(bytes.compareAndSet(Texts.utf8(key), null, Texts.utf8(value))), Optional.empty());
   }
 
   /// As [#putIfAbsent(String, String)], of a key that is gone when the lease ends: the way to a
@@ -89,7 +89,7 @@ public final class TextKeyValues {
   public Compared putIfAbsent(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
     return compared(
-        await(bytes.compareAndSet(Bytes.utf8(key), null, Bytes.utf8(value), lease.id())),
+        await(bytes.compareAndSet(Texts.utf8(key), null, Texts.utf8(value), lease.id())),
         Optional.empty());
   }
 
@@ -97,7 +97,7 @@ public final class TextKeyValues {
   public Compared compareAndSet(String key, String expected, String value)
       throws GroupFailed, InterruptedException {
     return compared(
-        await(bytes.compareAndSet(Bytes.utf8(key), Bytes.utf8(expected), Bytes.utf8(value))),
+        await(bytes.compareAndSet(Texts.utf8(key), Texts.utf8(expected), Texts.utf8(value))),
         Optional.of(expected));
   }
 
@@ -173,7 +173,7 @@ public final class TextKeyValues {
   /// Watches the keys with this prefix. The first event is a [KeyChange.Snapshot] of them, and
   /// every later change follows once and in order. Close the watch when done.
   public Watch<KeyChange> watch(String prefix) throws GroupFailed, InterruptedException {
-    byte[] start = Bytes.utf8(prefix);
+    byte[] start = Texts.utf8(prefix);
     TextWatch watch = new TextWatch(bytes, start, await(bytes.watch(start, 0)), bytes.scheduler());
     try {
       await(watch.firstRead());

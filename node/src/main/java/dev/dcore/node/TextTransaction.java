@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -8,6 +7,7 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.Texts;
 import dev.dcore.node.store.HotKeys;
 import dev.dcore.node.store.MachineSteps;
 import dev.dcore.node.store.StorePort;
@@ -69,7 +69,7 @@ public final class TextTransaction {
     Optional<KvItem> found = known.get(key);
     if (found == null) {
       // This node may lag: then the store says so in the end.
-      found = TextKeyValues.await(store.get(Bytes.utf8(key), ReadLevel.LOCAL));
+      found = TextKeyValues.await(store.get(Texts.utf8(key), ReadLevel.LOCAL));
       known.put(key, found);
     }
     read.add(key);
@@ -120,10 +120,10 @@ public final class TextTransaction {
     List<KvOp> reads = new ArrayList<>();
     for (String key : read) {
       compares.add(same(key, Objects.requireNonNull(known.get(key))));
-      reads.add(new KvOp.Get(Bytes.utf8(key)));
+      reads.add(new KvOp.Get(Texts.utf8(key)));
     }
     List<KvOp> writes = new ArrayList<>();
-    written.forEach((key, value) -> writes.add(step(Bytes.utf8(key), value)));
+    written.forEach((key, value) -> writes.add(step(Texts.utf8(key), value)));
     if (compares.isEmpty() && writes.isEmpty() && steps.isEmpty()) {
       return true;
     }
@@ -177,18 +177,18 @@ public final class TextTransaction {
 
   /// A key that was just written, with the two facts that transactions use: value and revision.
   private static Optional<KvItem> item(String key, Optional<String> value, long revision) {
-    return value.map(text -> new KvItem(Bytes.utf8(key), Bytes.utf8(text), 0, revision, 0, 0));
+    return value.map(text -> new KvItem(Texts.utf8(key), Texts.utf8(text), 0, revision, 0, 0));
   }
 
   private static KvCompare same(String key, Optional<KvItem> found) {
     return found
         .map(item -> KvCompare.revisionIs(item.key(), item.revision()))
-        .orElseGet(() -> KvCompare.absent(Bytes.utf8(key)));
+        .orElseGet(() -> KvCompare.absent(Texts.utf8(key)));
   }
 
   private static KvOp step(byte[] key, Optional<String> value) {
     return value
-        .<KvOp>map(text -> new KvOp.Put(key, Bytes.utf8(text)))
+        .<KvOp>map(text -> new KvOp.Put(key, Texts.utf8(text)))
         .orElseGet(() -> KvOp.Delete.of(key));
   }
 }

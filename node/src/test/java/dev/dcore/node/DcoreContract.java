@@ -227,6 +227,29 @@ abstract class DcoreContract {
         GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> keys.put("k", "v".repeat(600 << 10)));
   }
 
+  /// Half of a surrogate pair would be stored as a question mark, and so name something else.
+  @Test
+  void textThatUtf8CannotEncodeIsRefused() throws Exception {
+    String whole = own("\uD83D\uDE00");
+    String cut = whole.substring(0, whole.length() - 1);
+    TextKeyValues keys = at(1).keyValues();
+    keys.put(whole, whole);
+
+    assertEquals(Optional.of(whole), keys.get(whole));
+    for (Executable call :
+        List.<Executable>of(
+            () -> keys.put(cut, ""),
+            () -> keys.put(whole, cut),
+            () -> keys.get(cut),
+            () -> keys.transact(each -> each.get(cut)),
+            () -> at(1).locks().lock(cut),
+            () -> at(1).queue(cut, Mail.class),
+            () -> at(1).durableTopic(cut, Mail.class),
+            () -> JobOptions.DEFAULT.withId(cut))) {
+      assertThrows(IllegalArgumentException.class, call);
+    }
+  }
+
   @Test
   void aLockHasOneHolderAndAnElectionOneLeader() throws Exception {
     String name = own("lock");
@@ -344,6 +367,10 @@ abstract class DcoreContract {
     assertTrue(new String(await(other.askLeader(new byte[3])), UTF_8).startsWith("3 "));
     assertFails(GroupFailed.class, ErrorCode.FAILED_PRECONDITION, () -> await(other.submit(word)));
     assertThrows(IllegalArgumentException.class, () -> at(1).stateMachine(""));
+    ReplicatedMachine none = at(1).stateMachine("none");
+    for (var call : List.of(none.submit(word), none.query(word), none.askLeader(word))) {
+      assertFails(GroupFailed.class, ErrorCode.UNSUPPORTED, () -> await(call));
+    }
   }
 
   // ---------------------------------------------------------------------------------------- queues
@@ -698,6 +725,8 @@ abstract class DcoreContract {
     KeptTopic<String> topic = dcore.durableTopic(name, String.class);
     Requests requests = dcore.requests();
     ReplicatedMachine words = dcore.stateMachine("words");
+    Watch<KeyChange> watch = keys.watch(name + "/none");
+    assertInstanceOf(KeyChange.Snapshot.class, watch.poll(LONG));
     Grant grant = dcore.locks().lock(name).acquire(LONG);
     keys.put(name, "leased", keys.lease(Duration.ofHours(1)));
     for (String text : List.of("first", "second")) {
@@ -720,6 +749,8 @@ abstract class DcoreContract {
     dcore.close();
 
     assertEquals(List.of("true leased"), List.copyOf(ended));
+    assertEquals(Optional.empty(), watch.next(LONG));
+    assertTrue(watch.isClosed());
     at(1).locks().lock(name).acquire(Duration.ofSeconds(5)).close();
     assertEquals(Optional.empty(), at(1).keyValues().get(name));
     JobQueue<String> left = at(1).queue(name, String.class);

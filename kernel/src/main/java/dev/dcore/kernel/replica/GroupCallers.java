@@ -346,7 +346,7 @@ final class GroupCallers {
       byte[] answer = companion.askedAsLeader(nowNanos, question, state.reader());
       return new GroupAnswer.Replied(new ClientReply.Answered(state.position(), answer));
     } catch (UnknownQuery e) {
-      return GroupAnswer.rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+      return GroupAnswer.rejected(e.code(), String.valueOf(e.getMessage()));
     }
   }
 

@@ -5,7 +5,6 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -139,7 +138,7 @@ final class GroupState {
     try {
       return new GroupAnswer.Replied(new ClientReply.Answered(position(), state.query(question)));
     } catch (UnknownQuery e) {
-      return GroupAnswer.rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+      return GroupAnswer.rejected(e.code(), String.valueOf(e.getMessage()));
     }
   }
 

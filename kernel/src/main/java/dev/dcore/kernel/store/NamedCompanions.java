@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.store.NamedMachines.Request;
 import dev.dcore.kernel.store.ReplicatedState.KeySpace;
@@ -109,7 +110,8 @@ final class NamedCompanions implements Companion {
   private Companion of(Request request) throws UnknownQuery {
     Named found = named.get(request.name());
     if (found == null) {
-      throw new UnknownQuery("no state machine \"" + request.name() + "\" can be watched here");
+      throw new UnknownQuery(
+          ErrorCode.UNSUPPORTED, "no state machine \"" + request.name() + "\" can be watched here");
     }
     return found.companion;
   }

@@ -122,7 +122,7 @@ public final class NamedMachines implements StateMachine {
     }
     StateMachine machine = named.get(request.name);
     if (machine == null) {
-      throw new UnknownQuery(request.absent("the node that was asked"));
+      throw new UnknownQuery(ErrorCode.UNSUPPORTED, request.absent("the node that was asked"));
     }
     return machine.query(request.body, state.of(request.keys()));
   }

@@ -26,7 +26,8 @@ public final class NamedRules {
     boolean legal =
         !name.isBlank()
             && name.length() <= NAME_MAX
-            && name.chars().noneMatch(Character::isISOControl);
+            && name.chars().noneMatch(Character::isISOControl)
+            && name.codePoints().noneMatch(each -> Character.getType(each) == Character.SURROGATE);
     return legal
         ? ""
         : what + " must have 1 to " + NAME_MAX + " characters, and none that controls a terminal";

@@ -1,12 +1,27 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
+
 /// A question that this version cannot answer. Only its caller hears of it.
-public final class UnknownQuery extends Exception {
+public final class UnknownQuery extends Exception implements Coded {
   private static final long serialVersionUID = 1L;
+
+  private final ErrorCode code;
 
   /// @param reason in one sentence
   public UnknownQuery(String reason) {
+    this(ErrorCode.INVALID_ARGUMENT, reason);
+  }
+
+  UnknownQuery(ErrorCode code, String reason) {
     // No stack trace: a client that sends garbage must not cost this node much.
     super(reason, null, false, false);
+    this.code = code;
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
   }
 }

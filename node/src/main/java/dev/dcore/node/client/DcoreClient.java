@@ -4,7 +4,6 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.retry.Backoff;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -30,6 +29,7 @@ import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.Names;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.context.Texts;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.Payloads;
@@ -329,7 +329,7 @@ public final class DcoreClient implements Dcore {
   @Deprecated(since = "0.3")
   public Optional<String> get(String key) throws ClientFailed {
     try {
-      var get = new KvApi.Get(Bytes.utf8(key), ReadLevel.LINEARIZABLE);
+      var get = new KvApi.Get(Texts.utf8(key), ReadLevel.LINEARIZABLE);
       return Optional.of(text(call(KvApi.GET, get, storeTimeout).item().value()));
     } catch (ClientFailed e) {
       if (e.code() == ErrorCode.NOT_FOUND) {
@@ -346,7 +346,7 @@ public final class DcoreClient implements Dcore {
     byte @Nullable [] after = null;
     KvApi.Page page;
     do {
-      var list = new KvApi.ListKeys(Bytes.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE);
+      var list = new KvApi.ListKeys(Texts.utf8(prefix), after, PAGE, ReadLevel.LINEARIZABLE);
       page = call(KvApi.LIST, list, storeTimeout);
       for (KvApi.Item item : page.keys()) {
         all.put(text(item.key()), text(item.value()));
@@ -359,14 +359,14 @@ public final class DcoreClient implements Dcore {
   /// @deprecated Use [#keyValues].
   @Deprecated(since = "0.3")
   public void put(String key, String value) throws ClientFailed {
-    var put = new KvApi.Put(Bytes.utf8(key), KvApi.Expiry.NONE, Bytes.utf8(value));
+    var put = new KvApi.Put(Texts.utf8(key), KvApi.Expiry.NONE, Texts.utf8(value));
     var _ = call(KvApi.PUT, put, storeTimeout);
   }
 
   /// @deprecated Use [#keyValues].
   @Deprecated(since = "0.3")
   public boolean delete(String key) throws ClientFailed {
-    return call(KvApi.DELETE, new KvApi.Delete(Bytes.utf8(key)), storeTimeout).existed();
+    return call(KvApi.DELETE, new KvApi.Delete(Texts.utf8(key)), storeTimeout).existed();
   }
 
   /// As [#locks], in a session of its own, which the caller closes. It survives the end of an agent

@@ -9,6 +9,7 @@ import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.Codec;
 import dev.dcore.node.context.JsonRecords;
+import dev.dcore.node.context.Texts;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -38,7 +39,7 @@ record SettingValues<T>(Class<T> type, T initial) {
   byte[] write(T value) throws IOException {
     return switch (value) {
       case byte[] bytes -> bytes.clone();
-      case String text -> Bytes.utf8(text);
+      case String text -> Texts.utf8(text);
       case Duration span -> Bytes.utf8(TypedSpan.text(span.toMillis()));
       case Enum<?> constant -> Bytes.utf8(constant.name());
       default -> Codec.JSON_RECORDS.encode(value);

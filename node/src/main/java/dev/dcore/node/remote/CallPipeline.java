@@ -117,7 +117,7 @@ final class CallPipeline implements AutoCloseable {
   CompletableFuture<byte[]> send(Call call, Duration timeout) {
     if (call.body().length > CallFrames.BODY_BYTES_MAX) {
       String sentence =
-          "the request has %s bytes; the limit is %s"
+          "the request has %s bytes; no request may exceed %s, and values have a lower limit"
               .formatted(call.body().length, CallFrames.BODY_BYTES_MAX);
       return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, sentence));
     }

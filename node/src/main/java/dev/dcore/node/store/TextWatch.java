@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /// Turns the notices of a prefix into a snapshot of its keys and the changes after it. Thread-safe.
 ///
 /// The keys are read in pages, with writes in between. So each page has a revision of its own, and
-/// a change is skipped when the page of its key already contains it.
+/// a change is skipped when the page of its key already contains it. When the notices break, as
+/// they do with a client's agent, it subscribes again and reads a new snapshot.
 public final class TextWatch implements Watch<KeyChange> {
   private static final int PAGE = 1_000;
 
@@ -52,8 +53,9 @@ public final class TextWatch implements Watch<KeyChange> {
 
   private final KeyValues store;
   private final byte[] prefix;
-  private final Watch<WatchNotice> notices;
   private final Scheduler scheduler;
+  private volatile Watch<WatchNotice> notices;
+  private volatile boolean closed;
   private volatile CompletableFuture<Listing> reading;
 
   // The fields below are guarded by the lock.
@@ -102,11 +104,12 @@ public final class TextWatch implements Watch<KeyChange> {
 
   @Override
   public boolean isClosed() {
-    return notices.isClosed();
+    return closed;
   }
 
   @Override
   public void close() {
+    closed = true;
     notices.close();
     reading.cancel(false);
   }
@@ -115,7 +118,10 @@ public final class TextWatch implements Watch<KeyChange> {
   private boolean awaitNotice(Listing known, long nanos) throws InterruptedException {
     switch (notices.poll(Duration.ofNanos(nanos))) {
       case null -> {
-        return false;
+        if (closed || !notices.isClosed()) {
+          return false;
+        }
+        readAfter(backoff.next());
       }
       case WatchNotice.Events(long _, List<KvEvent> events) ->
           events.stream()
@@ -147,11 +153,11 @@ public final class TextWatch implements Watch<KeyChange> {
         readAfter(backoff.next());
         return true;
       }
-      if (!isClosed()) {
+      if (!closed && !(Failures.causeOf(e) instanceof IllegalStateException)) {
         LoggerFactory.getLogger(TextWatch.class)
             .warn("a watch of keys ends: {}", Failures.lineOf(Failures.causeOf(e)));
       }
-      notices.close();
+      close();
       return false;
     }
   }
@@ -162,10 +168,21 @@ public final class TextWatch implements Watch<KeyChange> {
         scheduler.supply(
             () -> {
               scheduler.sleep(pause);
+              resubscribe();
               return list();
             });
     if (isClosed()) {
       reading.cancel(false);
+    }
+  }
+
+  /// Comes before the keys are read, so that no change falls between the two.
+  private void resubscribe() {
+    if (notices.isClosed() && !closed) {
+      notices = store.watch(prefix, 0).join();
+      if (closed) {
+        notices.close();
+      }
     }
   }
 

@@ -11,8 +11,10 @@ import dev.dcore.node.Awaited;
 import dev.dcore.node.KeptMessage;
 import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
+import dev.dcore.node.KeyChange;
 import dev.dcore.node.Node;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.Watch;
 import dev.dcore.node.agent.Agent;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -73,6 +76,26 @@ class DcoreClientTest {
       }
       awaitRefusal(Address.parse(one.facts().admin()));
       assertEquals("hi", client.request("n2", "echo", "hi", String.class, SOON));
+    }
+  }
+
+  /// Each of these agents has a store of its own, so the snapshot shows which one is watched.
+  @Test
+  void aWatchResumesAtAnotherAgent() throws Exception {
+    Agent one = start("n1");
+    try (one;
+        Agent two = start("n2", one.node().address().toString());
+        DcoreClient client = DcoreClient.connect(directory);
+        Watch<KeyChange> watch = client.keyValues().watch("")) {
+      try (DcoreClient other = DcoreClient.connect(directory.resolve("n2"))) {
+        other.put("where", two.node().name());
+      }
+      assertEquals(new KeyChange.Snapshot(new TreeMap<>()), watch.poll(SOON));
+      one.close();
+
+      assertEquals(
+          new KeyChange.Snapshot(new TreeMap<>(Map.of("where", "n2"))),
+          watch.poll(Duration.ofMinutes(1)));
     }
   }
 

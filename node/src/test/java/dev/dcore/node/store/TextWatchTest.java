@@ -96,6 +96,22 @@ class TextWatchTest {
   }
 
   @Test
+  void aBrokenWatchResumesWithASnapshotAndEndsWithItsStore() throws Exception {
+    try (Watch<KeyChange> watch = keys.watch("")) {
+      assertEquals(snapshot(Map.of()), watch.poll(PATIENCE));
+      store.brokenWatches.addAll(List.of(ErrorCode.INDETERMINATE, ErrorCode.UNAVAILABLE));
+      put("a", "1");
+      assertEquals(snapshot(Map.of("a", "1")), watch.poll(PATIENCE));
+      long next = put("a", "2");
+      assertEquals(new KeyChange.Put("a", "2", next), watch.poll(PATIENCE));
+
+      store.close();
+      assertNull(watch.poll(PATIENCE));
+      assertTrue(watch.isClosed());
+    }
+  }
+
+  @Test
   void aWatchThatMayNotReadTheKeysFailsOrEnds() throws Exception {
     store.failures.add(ErrorCode.PERMISSION_DENIED);
     assertEquals(
@@ -123,6 +139,7 @@ class TextWatchTest {
   private static final class Disturbed implements KvStore {
     final Queue<Runnable> beforeReads = new ConcurrentLinkedQueue<>();
     final Queue<ErrorCode> failures = new ConcurrentLinkedQueue<>();
+    final Queue<ErrorCode> brokenWatches = new ConcurrentLinkedQueue<>();
     volatile boolean losesNotices;
     private final MemoryStore memory = new MemoryStore();
 
@@ -153,7 +170,11 @@ class TextWatchTest {
 
     @Override
     public CompletableFuture<Notices> watch(KvWatch watch) {
-      return memory.watch(watch).thenApply(Lossy::new);
+      return brokenWatches.isEmpty() ? memory.watch(watch).thenApply(Lossy::new) : broken();
+    }
+
+    private <T> CompletableFuture<T> broken() {
+      return CompletableFuture.failedFuture(new KvStoreFailed(brokenWatches.remove(), "gone"));
     }
 
     @Override
@@ -175,6 +196,9 @@ class TextWatchTest {
 
       @Override
       public CompletableFuture<List<WatchNotice>> next() {
+        if (!brokenWatches.isEmpty()) {
+          return broken();
+        }
         return all.next()
             .thenApply(
                 taken ->

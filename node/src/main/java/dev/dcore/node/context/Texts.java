@@ -1,0 +1,28 @@
+package dev.dcore.node.context;
+
+import dev.dcore.kernel.base.Bytes;
+
+/// Users' texts on their way into the store. UTF-8 cannot encode half of a surrogate pair, and Java
+/// writes a question mark for it, so that two different keys would become one.
+public final class Texts {
+  private Texts() {}
+
+  /// @throws IllegalArgumentException as [#requireEncodable] does
+  public static byte[] utf8(String text) {
+    return Bytes.utf8(requireEncodable(text));
+  }
+
+  /// @return the same text
+  /// @throws IllegalArgumentException when it has half of a surrogate pair
+  public static String requireEncodable(String text) {
+    for (int at = 0; at < text.length(); ) {
+      int point = text.codePointAt(at);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw new IllegalArgumentException(
+            "the text has half of a surrogate pair at index " + at + ", which UTF-8 cannot encode");
+      }
+      at += Character.charCount(point);
+    }
+    return text;
+  }
+}
