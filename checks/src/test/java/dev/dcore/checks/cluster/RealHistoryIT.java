@@ -9,15 +9,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What clients see of a replicated store is linearizable while its agents are killed, frozen and
 /// cut off. `-Ddcore.history.seconds=300` makes it last, and `-Ddcore.history.seed=7` has the
 /// faults of an earlier run.
+///
+/// It runs alone and last in its JVM. Its clients are nodes inside network namespaces, and a
+/// carrier thread that one of them happens to start inherits that namespace: other tests' virtual
+/// threads would then find their loopback ports closed.
+@Isolated
+@Order(Integer.MAX_VALUE)
 @Tag("slow")
 @Tag("soak")
 @Tag("turn-2")
