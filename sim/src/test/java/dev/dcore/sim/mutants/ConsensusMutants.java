@@ -103,7 +103,7 @@ final class ConsensusMutants {
               FOLLOWER,
               "if (!has(previous, message.previousTerm())) {",
               "if (previous > replica.log.lastIndex()) {",
-              5),
+              8),
           new Mutant(
               "read-index-without-a-round-of-heartbeats",
               READS,
@@ -115,7 +115,7 @@ final class ConsensusMutants {
               READS,
               "return replica.log.term(replica.commit()) == replica.term();",
               "return true;",
-              13),
+              50),
           new Mutant(
               "joint-majority-is-one-of-all",
               CONFIGURATION,

@@ -83,7 +83,7 @@ final class MembershipMutants {
               VIEW,
               "return table.digest() + ViewDigest.part(MemberIndex.hash(self.id()), self.rank());",
               "return 0;",
-              2),
+              3),
           new Mutant(
               "suspicion-has-no-end",
               VIEW,

@@ -6,5 +6,5 @@ package dev.dcore.sim.mutants;
 /// @param source the file, from the project's root
 /// @param line the line that is replaced, without its indentation; it stands there once
 /// @param replacement what stands there instead
-/// @param seed of a run that is known to find it
+/// @param seed of a run that is known to find it; for [ShrunkMistakesTest], one that shrinks well
 record Mutant(String name, String source, String line, String replacement, long seed) {}
