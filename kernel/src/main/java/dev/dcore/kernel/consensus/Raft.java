@@ -389,6 +389,11 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
         && replication.confirmedRound() == 0;
   }
 
+  /// Whether this leader is so new that a voter may still be about to tell its version.
+  public boolean awaitsVersions() {
+    return replica.leads() && replication.awaitsVersions();
+  }
+
   public long term() {
     return replica.term();
   }

@@ -276,6 +276,11 @@ final class Replication {
     return new Abilities(version, bytes, features);
   }
 
+  boolean awaitsVersions() {
+    return replica.now() - begunNanos < replica.config.electionNanos()
+        && abilitiesOfAll().version() == 0;
+  }
+
   /// The newest version of commands that voters and learners all know; 0 until learners have had
   /// time to find this leader.
   int versionOfAllReplicas() {

@@ -218,8 +218,15 @@ final class GroupCallers {
   /// @param bytesInFlight of entries that were proposed before and are not applied
   /// @param all what all replicas can execute and hold
   /// @param obstacle why nothing is committed that is proposed now, or empty
+  /// @param versionRises whether newer commands are about to be allowed: the first proposal that
+  ///   needs them stays gathered, and so do the callers' proposals after it
   RaftInput.Propose take(
-      long nowNanos, boolean leads, long bytesInFlight, Abilities all, String obstacle) {
+      long nowNanos,
+      boolean leads,
+      long bytesInFlight,
+      Abilities all,
+      String obstacle,
+      boolean versionRises) {
     List<Proposal> taken = gathered;
     gathered = new ArrayList<>();
     List<RaftInput.Proposal> allowed = new ArrayList<>(taken.size());
@@ -227,6 +234,8 @@ final class GroupCallers {
     for (Proposal each : taken) {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NOTHING));
+      } else if (versionRises && waitsForVersion(each, bytes, all)) {
+        gathered.add(each);
       } else if (!refused(each, bytes, all, obstacle)) {
         byte[] entry = new ReplicatedEntry(clock(nowNanos), each.operation).encode();
         allowed.add(new RaftInput.Proposal(each.caller, entry));
@@ -234,6 +243,17 @@ final class GroupCallers {
       }
     }
     return new RaftInput.Propose(allowed);
+  }
+
+  private boolean waitsForVersion(Proposal proposal, long bytesInFlight, Abilities all) {
+    if (proposal.caller.equals(Caller.NONE)) {
+      return false;
+    }
+    if (!gathered.isEmpty()) {
+      return true;
+    }
+    Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, all);
+    return !refusal.isEmpty() && refusal.code() == ErrorCode.UNSUPPORTED;
   }
 
   private boolean refused(Proposal proposal, long bytesInFlight, Abilities all, String obstacle) {

@@ -494,9 +494,23 @@ public final class GroupReplica {
       Abilities all = raft.abilitiesOfAll();
       toRaft(
           nowNanos,
-          callers.take(nowNanos, raft.leads(), raft.waitingBytes(), all, raft.obstacle()));
+          callers.take(
+              nowNanos,
+              raft.leads(),
+              raft.waitingBytes(),
+              all,
+              raft.obstacle(),
+              versionRises(all)));
       heed(nowNanos);
     }
+  }
+
+  /// Whether the group is about to allow the commands that callers need, as a new group is.
+  private boolean versionRises(Abilities all) {
+    int allowed = state.replicated().version();
+    return stopped.isEmpty()
+        && allowed < versionRequired
+        && (all.version() > allowed || raft.awaitsVersions());
   }
 
   // -------------------------------------------------------------------------------------- requests

@@ -54,6 +54,15 @@ final class CommandVersionTest {
   }
 
   @Test
+  void aNewGroupTakesANewCommandAtOnce() {
+    machines.forEach(each -> each.release = 2);
+    group.startAll();
+    group.awaitFirstLeader();
+
+    written(NEW);
+  }
+
+  @Test
   void anOptionalCommandAlsoWaitsForReplicasWithoutAVote() {
     machines.forEach(each -> each.optional = true);
     group.startAll();

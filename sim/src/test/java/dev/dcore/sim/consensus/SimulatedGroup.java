@@ -192,6 +192,11 @@ final class SimulatedGroup implements Observer {
     return known;
   }
 
+  /// Returns in the instant in which it is elected.
+  void awaitFirstLeader() {
+    boolean _ = simulation.queue().runUntil(() -> leader != null, 60_000_000_000L);
+  }
+
   KvAnswer submit(SimProcess at, KvMutation mutation) {
     return outcome(begin(at, mutation));
   }
