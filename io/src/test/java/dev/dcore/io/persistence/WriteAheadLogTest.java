@@ -154,6 +154,8 @@ final class WriteAheadLogTest {
     try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
       append(log, 0, 1);
     }
+    // The next life sets the length of the segment before its own, a moment after it has opened.
+    WriteAheadLog.open(directory, SMALL).close();
     try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
       try (RandomAccessFile file =
           new RandomAccessFile(directory.resolve("0000000000000001.log").toFile(), "rw")) {
