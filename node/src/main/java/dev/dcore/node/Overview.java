@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 /// One view of what all members say of themselves.
 ///
 /// @param observer the member that asked the others
-/// @param members those that answered
+/// @param members those that answered, in the order of their names
 /// @param silent the members that did not, each with the reason
 /// @param conflicts where members contradict each other, each one sentence
 public record Overview(
@@ -17,7 +18,7 @@ public record Overview(
     Map<String, String> silent,
     List<String> conflicts) {
   public Overview {
-    members = List.copyOf(members);
+    members = members.stream().sorted(Comparator.comparing(MemberReport::name)).toList();
     conflicts = List.copyOf(conflicts);
   }
 

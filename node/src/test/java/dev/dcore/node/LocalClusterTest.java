@@ -200,6 +200,11 @@ class LocalClusterTest {
       assertEquals(6, overview.numbers("sessions").getSum());
       assertEquals(Map.of("n2", "no answer within 1 s"), overview.reports("hangs"));
       assertEquals(Map.of(), overview.silent());
+      Overview atLast =
+          Awaited.value(
+              () -> cluster.node(3).cluster().overview().join(), it -> it.members().size() == 3);
+      assertEquals(
+          List.of("n1", "n2", "n3"), atLast.members().stream().map(MemberReport::name).toList());
     } finally {
       never.countDown();
     }
