@@ -25,11 +25,17 @@ module dev.dcore.io {
   exports dev.dcore.io.http;
   exports dev.dcore.io.identity;
   exports dev.dcore.io.persistence;
+  exports dev.dcore.io.platform to
+      dev.dcore.node,
+      dev.dcore.sim;
   exports dev.dcore.io.retry to
       dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.node;
   exports dev.dcore.io.runtime;
+  exports dev.dcore.io.transport to
+      dev.dcore.node,
+      dev.dcore.sim;
 
   uses dev.dcore.io.coordinators.KvConnector;
   uses dev.dcore.io.persistence.StateBackend;

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.applications.ApplicationRuns;
 import dev.dcore.node.catalogue.ServiceRegistry;
 import dev.dcore.node.configuration.ConfigurationSession;
@@ -50,6 +51,11 @@ final class HandleFactory extends Handles {
   @Override
   public NodeStore nodeStore(NodeContext context, Group alone) {
     return new NodeStore(context, alone);
+  }
+
+  @Override
+  public Platform platformOf(Node node) {
+    return node.platform;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -41,6 +42,7 @@ public final class LocalCluster implements AutoCloseable {
   /// No test takes longer.
   private static final Duration FAULT_LASTS = Duration.ofHours(1);
 
+  private final Platform platform = Platform.current();
   private final Path directory;
   private final String[] voters;
   private final Consumer<NodeBuilder> more;
@@ -49,6 +51,9 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Those under way, by the id that the nodes know them by.
   private final SortedMap<String, Fault> faults = new TreeMap<>();
+
+  /// When the simulator's faults began. Virtual time stands still until the caller blocks.
+  private long healthyNanos = Long.MIN_VALUE;
 
   private LocalCluster(int count, Consumer<NodeBuilder> more) throws IOException {
     this.more = more;
@@ -86,10 +91,22 @@ public final class LocalCluster implements AutoCloseable {
       for (Node node : cluster.nodes) {
         cluster.awaitMembers(node, System.nanoTime() + START.toNanos());
       }
+      cluster.beginSimulatedFaults();
       return cluster;
     } catch (NodeFailed | InterruptedException | RuntimeException e) {
       cluster.close();
       throw e;
+    }
+  }
+
+  private void beginSimulatedFaults() throws NodeFailed, InterruptedException {
+    if (!platform.equals(Platform.REAL)) {
+      awaitHealthy();
+      for (int i = 1; i <= voters.length; i++) {
+        allowCrashes(i);
+      }
+      healthyNanos = System.nanoTime();
+      platform.beginFaults();
     }
   }
 
@@ -100,6 +117,16 @@ public final class LocalCluster implements AutoCloseable {
     running().stream().findFirst().ifPresent(node -> builder.seeds(node.address().toString()));
     more.accept(builder);
     return builder.tracer(events.of(name, builder.tracer())).start();
+  }
+
+  private void allowCrashes(int number) {
+    node(number).platform.onReboot(() -> replace(number, startNode(number)));
+  }
+
+  private synchronized Node replace(int number, Node node) {
+    nodes.set(number - 1, node);
+    faults.forEach((id, fault) -> node.chaos().join(id, fault, FAULT_LASTS));
+    return node;
   }
 
   /// @param number from 1 on
@@ -126,7 +153,9 @@ public final class LocalCluster implements AutoCloseable {
   /// it dead. Its data stays. Does nothing when it has stopped.
   public void kill(int number) {
     Node node = node(number);
-    if (!node.whenDown().isDone()) {
+    boolean runs = !node.whenDown().isDone();
+    node.platform.crash();
+    if (runs) {
       events.add(node.name(), "killed");
       node.halt();
     }
@@ -137,12 +166,19 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @return the new node
   /// @throws NodeFailed when it does not start, in one sentence
-  public synchronized Node restart(int number) throws NodeFailed, InterruptedException {
-    kill(number);
-    Node node = startNode(number);
-    nodes.set(number - 1, node);
-    faults.forEach((id, fault) -> node.chaos().join(id, fault, FAULT_LASTS));
-    return faults.isEmpty() ? node.awaitUp(START) : node;
+  public Node restart(int number) throws NodeFailed, InterruptedException {
+    Node node;
+    boolean calm;
+    synchronized (this) {
+      kill(number);
+      node = replace(number, startNode(number));
+      calm = faults.isEmpty();
+    }
+    if (calm) {
+      node.awaitUp(patience());
+    }
+    allowCrashes(number);
+    return node;
   }
 
   /// Cuts a node off: it and the others do not hear each other until [#heal].
@@ -163,8 +199,9 @@ public final class LocalCluster implements AutoCloseable {
     running().forEach(node -> node.chaos().join(id, parsed, FAULT_LASTS));
   }
 
-  /// Ends all faults. Nodes that were killed stay so.
+  /// Ends all faults, also those of the simulator. Nodes that this program killed stay so.
   public synchronized void heal() {
+    platform.endFaults();
     faults.clear();
     running().forEach(node -> node.chaos().healAlone());
   }
@@ -177,10 +214,17 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Waits until the nodes that run agree: each sees exactly these alive, and each replica of their
-  /// store follows one leader among them and has all that is acknowledged.
+  /// store follows one leader among them and has all that is acknowledged. In the simulator it
+  /// first waits for the end of the faults, unless the cluster has only just started.
   ///
   /// @throws NodeFailed when they do not within half a minute, in one sentence that says why
   public LocalCluster awaitHealthy() throws NodeFailed, InterruptedException {
+    if (System.nanoTime() == healthyNanos) {
+      return this;
+    }
+    while (platform.faultsLeft().isPositive()) {
+      Thread.sleep(REPLICA_PAUSE);
+    }
     long end = System.nanoTime() + START.toNanos();
     for (Node node : running()) {
       awaitMembers(node, end);
@@ -196,7 +240,7 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @throws NodeFailed when there is none within half a minute
   public int leader() throws NodeFailed, InterruptedException {
-    long end = System.nanoTime() + START.toNanos();
+    long end = System.nanoTime() + patience().toNanos();
     while (true) {
       SortedMap<Integer, GroupAnswer.Status> replicas = replicas();
       for (int leader : replicas.keySet()) {
@@ -220,6 +264,10 @@ public final class LocalCluster implements AutoCloseable {
                 (fault.stopsReplica() && fault.victim().equals(one))
                     || fault.link(one, other).isCut()
                     || fault.link(other, one).isCut());
+  }
+
+  private Duration patience() {
+    return START.plus(platform.faultsLeft());
   }
 
   private static void pause(long end, String trouble) throws NodeFailed, InterruptedException {
@@ -305,6 +353,7 @@ public final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     // A farewell to members that stop as well would only take time.
+    nodes().forEach(node -> node.platform.crash());
     nodes().forEach(Node::halt);
     if (Files.notExists(directory)) {
       return;

@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.IdentityDirectory;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.Traffic;
@@ -43,6 +44,7 @@ import java.util.function.Consumer;
 /// ```
 public final class Node implements Dcore {
 
+  final Platform platform = Platform.current();
   final Features features;
   final Lifecycle lifecycle;
   private final NodeContext context;

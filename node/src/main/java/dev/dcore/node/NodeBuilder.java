@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import dev.dcore.io.identity.JoinToken;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
@@ -389,14 +390,26 @@ public final class NodeBuilder {
   /// @throws IllegalArgumentException in one sentence, when a value above is not legal
   /// @throws InterruptedException when the caller was interrupted; then no node runs
   public Node start() throws NodeFailed, InterruptedException {
-    Node node = admin == null ? startNode() : startWithAdmin(admin);
+    String member = MemberName.require("a member's name", name == null ? "" : name);
+    Platform platform = Platform.current();
+    Path directory =
+        platform.directory(dataDirectory == null ? Path.of(".dcore", member) : dataDirectory);
+    Node node =
+        platform.launch(
+            member,
+            directory,
+            () ->
+                admin == null
+                    ? startNode(member, directory)
+                    : startWithAdmin(member, directory, admin));
     if (closeOnShutdown) {
       closeOnShutdown(node);
     }
     return node;
   }
 
-  private Node startWithAdmin(String address) throws NodeFailed, InterruptedException {
+  private Node startWithAdmin(String member, Path directory, String address)
+      throws NodeFailed, InterruptedException {
     InetSocketAddress socket = listenAddress(address);
     if (socket.isUnresolved()) {
       throw new NodeFailed("the host of the admin address \"" + address + "\" cannot be resolved");
@@ -404,7 +417,7 @@ public final class NodeBuilder {
     AdminListener listener = new AdminListener(socket);
     Node node = null;
     try {
-      node = startNode();
+      node = startNode(member, directory);
       if (!socket.getAddress().isLoopbackAddress() && !insecure && node.credentials().isEmpty()) {
         throw new NodeFailed(
             "the admin address "
@@ -424,10 +437,10 @@ public final class NodeBuilder {
     }
   }
 
-  private Node startNode() throws NodeFailed, InterruptedException {
-    String checkedName = MemberName.require("a member's name", name == null ? "" : name);
+  private Node startNode(String checkedName, Path directory)
+      throws NodeFailed, InterruptedException {
+    Platform platform = Platform.current();
     Supervisor supervisor = new Supervisor(specs);
-    Path directory = dataDirectory == null ? Path.of(".dcore", checkedName) : dataDirectory;
     InetSocketAddress socket = socket();
     Path certified = credentials(checkedName, directory, socket);
     StateKind kind = stateKind(directory);
@@ -436,7 +449,8 @@ public final class NodeBuilder {
 
     RealLoop bridge = new RealLoop();
     NodeContext context =
-        new NodeContext(checkedName, directory, bridge, Scheduler.SYSTEM, stopTimeout, tracer());
+        new NodeContext(
+            checkedName, directory, bridge, Scheduler.of(platform), stopTimeout, tracer());
     MessagingFeature messaging = new MessagingFeature(context, codec);
     List<Service.Factory> all = new ArrayList<>(services);
     all.add(grouping.founding(group));
@@ -460,8 +474,8 @@ public final class NodeBuilder {
             group,
             kind,
             all,
-            context.tracer(),
-            context.outlet());
+            platform.observed(context.tracer()),
+            platform.observed(context.outlet()));
     NodeLoop loop = bridge.start(options, faults);
     Deployment deployment = new Deployment(socket.getHostString(), applications, specs, supervisor);
     Node node =
@@ -476,9 +490,14 @@ public final class NodeBuilder {
                 coordinator,
                 deployment,
                 hosts()));
+    return begin(node, faults);
+  }
+
+  private Node begin(Node node, @Nullable Faults faults) throws NodeFailed, InterruptedException {
     if (faults != null) {
       faults.killBy(node::halt);
     }
+    node.platform.launched(node::halt, node::close);
     listeners.forEach(node::subscribe);
     node.lifecycle.start();
     return node;

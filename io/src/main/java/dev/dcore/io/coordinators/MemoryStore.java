@@ -12,8 +12,8 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchNotice;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -145,7 +145,7 @@ public final class MemoryStore implements KvStore {
 
     // The fields below are confined to the loop.
     final MemoryKeys keys = new MemoryKeys(StoreLimits.DEFAULT, System.nanoTime());
-    final Set<MemoryStore> connections = new HashSet<>();
+    final Set<MemoryStore> connections = new LinkedHashSet<>();
     final Map<Long, Watching> watches = new LinkedHashMap<>();
     long lastWatch;
     private long wokenAtNanos = Companion.NEVER;

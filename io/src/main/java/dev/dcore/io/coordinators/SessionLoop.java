@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.coordinators.Session;
@@ -27,6 +28,7 @@ final class SessionLoop implements AutoCloseable {
   /// A longer wait is for ever, and its end is still a `long`.
   private static final Duration WAIT_MAX = Duration.ofDays(36_500);
 
+  private final Platform platform = Platform.current();
   private final KvStore store;
   private final long leaseNanos;
   private final ScheduledThreadPoolExecutor loop =
@@ -53,7 +55,7 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// A session, which may be on its way.
-  static final class Open {
+  final class Open {
     private final Set<ProtocolRunner> claims = Collections.synchronizedSet(new LinkedHashSet<>());
     final ProtocolRunner holder;
 
@@ -68,11 +70,11 @@ final class SessionLoop implements AutoCloseable {
 
     /// Whether what was held with it is held, as far as this machine's clock runs right.
     boolean lasts() {
-      return !holder.ended.isDone() && System.nanoTime() < holder.endNanos;
+      return !holder.ended.isDone() && platform.nanoTime() < holder.endNanos;
     }
 
     Duration remaining() {
-      long nanos = holder.endNanos - System.nanoTime();
+      long nanos = holder.endNanos - platform.nanoTime();
       return Duration.ofNanos(holder.ended.isDone() ? 0 : Math.max(0, nanos));
     }
   }
@@ -176,8 +178,11 @@ final class SessionLoop implements AutoCloseable {
   /// @return whether it is not closed
   boolean run(Runnable step) {
     try {
-      loop.execute(step);
-      return true;
+      return platform.within(
+          () -> {
+            loop.execute(step);
+            return true;
+          });
     } catch (RejectedExecutionException _) {
       return false;
     }

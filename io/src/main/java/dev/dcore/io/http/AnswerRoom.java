@@ -1,10 +1,10 @@
 package dev.dcore.io.http;
 
+import dev.dcore.io.platform.OrderedSet;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// Memory for the answers that clients have yet to read. Clients that do not read cannot keep it
 /// from those that do: when it is full, the one that has read nothing for longest is disconnected.
@@ -25,7 +25,7 @@ final class AnswerRoom {
   private final Room room;
   private final Room reserve;
   private final long stallNanos;
-  private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
+  private final Set<Holder> holders = new OrderedSet<>();
 
   AnswerRoom(HttpLimits limits) {
     this.room = new Room(limits.answerBytesMax());

@@ -8,6 +8,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public final class DirectoryLock {
   /// @throws IOException with one sentence for people
   public static DirectoryLock acquire(Path path) throws IOException {
     Path directory = create(path);
-    if (!HELD.add(directory)) {
+    if (!hold(directory)) {
       throw taken(path, own());
     }
     try {
@@ -65,7 +66,7 @@ public final class DirectoryLock {
       return;
     }
     Path directory = path.toRealPath();
-    if (!HELD.add(directory)) {
+    if (!hold(directory)) {
       throw taken(path, own());
     }
     try (FileChannel channel = open(path, directory, StandardOpenOption.READ)) {
@@ -89,6 +90,11 @@ public final class DirectoryLock {
     } finally {
       HELD.remove(directory);
     }
+  }
+
+  /// A simulated file system has a lock for each simulated process.
+  private static boolean hold(Path directory) {
+    return !directory.getFileSystem().equals(FileSystems.getDefault()) || HELD.add(directory);
   }
 
   private static Path create(Path path) throws IOException {

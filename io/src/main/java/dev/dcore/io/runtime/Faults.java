@@ -1,12 +1,13 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.chaos.Link;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.transport.Address;
-import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +53,11 @@ public final class Faults {
   }
 
   private final String member;
+  private final Platform platform = Platform.current();
   private final Map<Address, String> names = new ConcurrentHashMap<>();
   private final List<Active> active = new CopyOnWriteArrayList<>();
   private volatile Runnable death = () -> {};
-  private @Nullable EventLoop loop;
+  private @Nullable Loop loop;
 
   /// Faults that were to begin soon do not when this has changed.
   private volatile int heals;
@@ -67,7 +69,7 @@ public final class Faults {
 
   /// Those that are in progress, the oldest first.
   public List<Active> active() {
-    return active.stream().filter(each -> !each.left().isZero()).toList();
+    return active.stream().filter(each -> each.endNanos() > platform.uptimeNanos()).toList();
   }
 
   /// How the node dies when it is killed.
@@ -89,14 +91,14 @@ public final class Faults {
     }
     LOG.warn("Chaos begins, for {}: {}", TypedSpan.text(lasts.toMillis()), fault);
     Duration known = fault instanceof Fault.Kill ? DETECTION_MAX : lasts;
-    Active begun = new Active(id, fault, known, MonotonicClock.nowNanos() + known.toNanos());
+    Active begun = new Active(id, fault, known, platform.uptimeNanos() + known.toNanos());
     active.add(begun);
-    EventLoop driven = driver();
+    Loop driven = driver();
     try {
       if (fault.victim().equals(member)) {
         strike(begun, driven);
       }
-      var _ = driven.schedule(() -> end(begun), known.toNanos(), TimeUnit.NANOSECONDS);
+      driven.after(known, () -> end(begun));
     } catch (RejectedExecutionException _) {
       // The node stops.
     }
@@ -105,26 +107,24 @@ public final class Faults {
   /// As [#begin], in a moment: the answer to the member that asks for it leaves this node before.
   public synchronized void beginSoon(String id, Fault fault, Duration lasts) {
     int before = heals;
-    var _ =
-        driver()
-            .schedule(
-                () -> {
-                  if (before == heals) {
-                    begin(id, fault, lasts);
-                  }
-                },
-                SOON.toNanos(),
-                TimeUnit.NANOSECONDS);
+    driver()
+        .after(
+            SOON,
+            () -> {
+              if (before == heals) {
+                begin(id, fault, lasts);
+              }
+            });
   }
 
-  private EventLoop driver() {
+  private Loop driver() {
     return Objects.requireNonNull(loop, "the node has not started");
   }
 
   /// Does what the ports cannot.
-  private void strike(Active begun, EventLoop driven) {
+  private void strike(Active begun, Loop driven) {
     switch (begun.fault()) {
-      case Fault.Pause _ -> driven.execute(() -> standStill(begun));
+      case Fault.Pause _ -> driven.later(() -> standStill(begun));
       case Fault.Kill _ ->
           CompletableFuture.delayedExecutor(KILL_DELAY.toMillis(), TimeUnit.MILLISECONDS)
               .execute(death);
@@ -161,7 +161,7 @@ public final class Faults {
   }
 
   /// Called before the node uses its ports.
-  synchronized void drive(EventLoop by) {
+  synchronized void drive(Loop by) {
     loop = by;
   }
 

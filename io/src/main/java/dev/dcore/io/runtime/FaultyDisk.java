@@ -1,9 +1,9 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// A disk that is slow, full or failing when [Faults] say so. The real disk does each operation,
@@ -25,7 +24,7 @@ final class FaultyDisk extends DiskLayer {
 
   private final Path directory;
   private final Faults faults;
-  private final EventLoop loop;
+  private final Loop loop;
   private final Consumer<DiskEvent> sink;
 
   /// Operations that fail when they end, by ticket.
@@ -36,7 +35,7 @@ final class FaultyDisk extends DiskLayer {
 
   private long lastNanos;
 
-  FaultyDisk(Disk real, Path directory, Faults faults, EventLoop loop, Consumer<DiskEvent> sink) {
+  FaultyDisk(Disk real, Path directory, Faults faults, Loop loop, Consumer<DiskEvent> sink) {
     super(real);
     this.directory = directory;
     this.faults = faults;
@@ -57,11 +56,10 @@ final class FaultyDisk extends DiskLayer {
       return;
     }
     // None overtakes one that ended before the disk became quicker.
-    long now = loop.ticker().nanoTime();
+    long now = loop.nanoTime();
     lastNanos = late.isEmpty() ? now + slow.toNanos() : Math.max(lastNanos, now + slow.toNanos());
     late.add(told);
-    var _ =
-        loop.schedule(() -> sink.accept(late.removeFirst()), lastNanos - now, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(lastNanos - now, () -> sink.accept(late.removeFirst()));
   }
 
   /// A full disk takes what fits into the blocks that a file has.

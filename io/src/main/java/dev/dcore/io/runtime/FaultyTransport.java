@@ -1,16 +1,15 @@
 package dev.dcore.io.runtime;
 
 import dev.dcore.io.transport.Encryption;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.io.transport.Way;
 import dev.dcore.kernel.chaos.Link;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
-import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// A transport whose links are slow, lossy or cut when [Faults] say so, whatever carries its
@@ -21,13 +20,13 @@ import java.util.function.Consumer;
 final class FaultyTransport implements NodeTransport {
   private final NodeTransport real;
   private final Faults faults;
-  private final EventLoop loop;
+  private final Loop loop;
   private final SplittableRandom random;
   private final Map<Way, LateStream> late = new HashMap<>();
   private Consumer<TransportEvent> sink = event -> {};
   private boolean closed;
 
-  FaultyTransport(NodeTransport real, Faults faults, EventLoop loop, long seed) {
+  FaultyTransport(NodeTransport real, Faults faults, Loop loop, long seed) {
     this.real = real;
     this.faults = faults;
     this.loop = loop;
@@ -89,19 +88,18 @@ final class FaultyTransport implements NodeTransport {
 
   /// By the clock of the loop's timers.
   long nowNanos() {
-    return loop.ticker().nanoTime();
+    return loop.nanoTime();
   }
 
   void after(long nanos, Runnable task) {
     var _ =
         loop.schedule(
+            nanos,
             () -> {
               if (!closed) {
                 task.run();
               }
-            },
-            nanos,
-            TimeUnit.NANOSECONDS);
+            });
   }
 
   /// Never within the sender's own call.

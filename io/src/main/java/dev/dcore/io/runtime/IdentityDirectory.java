@@ -3,6 +3,7 @@ package dev.dcore.io.runtime;
 import dev.dcore.io.identity.SystemEntropy;
 import dev.dcore.io.persistence.FileDisk;
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.replica.BallotSlots;
 import dev.dcore.kernel.runtime.IdentityFiles;
@@ -25,7 +26,8 @@ public final class IdentityDirectory {
   /// The id of the node that keeps its data there; a directory that has none gets one, durably.
   ///
   /// @throws IOException when the directory cannot be used, or its files are damaged
-  public static NodeId settle(Path directory) throws IOException {
+  public static NodeId settle(Path named) throws IOException {
+    Path directory = Platform.current().directory(named);
     Optional<NodeId> found = find(directory);
     return found.isPresent() ? found.get() : make(directory);
   }
@@ -33,7 +35,8 @@ public final class IdentityDirectory {
   /// The id of the node that keeps its data there, if there is one; nothing is changed.
   ///
   /// @throws IOException when its files cannot be read or are damaged
-  public static Optional<NodeId> find(Path directory) throws IOException {
+  public static Optional<NodeId> find(Path named) throws IOException {
+    Path directory = Platform.current().directory(named);
     List<byte[]> found = slots(directory, IdentityFiles.NAMES);
     NodeId id = IdentityFiles.read(found);
     if (id == null

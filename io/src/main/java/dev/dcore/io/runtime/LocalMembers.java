@@ -2,6 +2,7 @@ package dev.dcore.io.runtime;
 
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.transport.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ public final class LocalMembers {
         configuration == null || configuration.isBlank()
             ? Path.of(System.getProperty("user.home"), ".config")
             : Path.of(configuration);
-    return home.resolve("dcore").resolve("members");
+    return Platform.current().directory(home.resolve("dcore").resolve("members"));
   }
 
   /// @param credentials with an authority's key: without it, no other node can join by way of them

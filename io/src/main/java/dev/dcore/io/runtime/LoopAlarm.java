@@ -1,19 +1,18 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.runtime.Alarm;
-import io.netty.channel.EventLoop;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The alarm as a timer of the loop: no thread of its own, and nothing happens until it is due.
 final class LoopAlarm implements Alarm {
-  private final EventLoop loop;
+  private final Loop loop;
   private final Runnable onWoken;
   private @Nullable Future<?> pending;
 
   /// @param onWoken runs on the loop
-  LoopAlarm(EventLoop loop, Runnable onWoken) {
+  LoopAlarm(Loop loop, Runnable onWoken) {
     this.loop = loop;
     this.onWoken = onWoken;
   }
@@ -26,7 +25,7 @@ final class LoopAlarm implements Alarm {
     }
     if (deadlineNanos != Long.MAX_VALUE) {
       long delay = Math.max(0, deadlineNanos - MonotonicClock.nowNanos());
-      pending = loop.schedule(() -> onDue(deadlineNanos), delay, TimeUnit.NANOSECONDS);
+      pending = loop.schedule(delay, () -> onDue(deadlineNanos));
     }
   }
 

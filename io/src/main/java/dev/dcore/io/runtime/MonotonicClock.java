@@ -1,13 +1,14 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.platform.Platform;
+
 /// Nanoseconds since this process first asked; never stopped or set, but standing still while the
 /// machine is suspended. Safe for use by several threads.
 final class MonotonicClock {
-  private static final long ORIGIN = System.nanoTime();
 
   private MonotonicClock() {}
 
   static long nowNanos() {
-    return System.nanoTime() - ORIGIN;
+    return Platform.current().uptimeNanos();
   }
 }

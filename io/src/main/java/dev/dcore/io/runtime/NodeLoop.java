@@ -2,8 +2,9 @@ package dev.dcore.io.runtime;
 
 import dev.dcore.io.identity.SystemEntropy;
 import dev.dcore.io.persistence.DirectoryLock;
-import dev.dcore.io.persistence.FileDisk;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.platform.NodeDisk;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Member;
@@ -51,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One node in the real world: a thread that waits for packets, completed writes, an alarm and
-/// commands, and steps the node's [NodeRuntime] with each.
+/// One node: a thread that waits for packets, completed writes, an alarm and commands, and steps
+/// the node's [NodeRuntime] with each.
 ///
 /// Its methods are safe for use by several threads. Tracer and outlet are called on the loop.
 public final class NodeLoop implements AutoCloseable {
@@ -105,12 +106,13 @@ public final class NodeLoop implements AutoCloseable {
       Tracer tracer,
       Outlet outlet) {}
 
+  private final Platform platform = Platform.current();
   private final Options options;
   private final Address address;
-  private final LoopThread thread;
+  private final Loop thread;
   private final NodeTransport transport;
   private final CountedTransport counted;
-  private final FileDisk disk;
+  private final NodeDisk disk;
   private final @Nullable Faults faults;
   private final @Nullable FaultyDisk faultyDisk;
   private final TimedDisk timed;
@@ -134,7 +136,7 @@ public final class NodeLoop implements AutoCloseable {
   private NodeLoop(
       Options options,
       DirectoryLock lock,
-      LoopThread thread,
+      Loop thread,
       NodeTransport bound,
       OrderedBytes state,
       Duration lookPeriod,
@@ -146,27 +148,26 @@ public final class NodeLoop implements AutoCloseable {
     this.thread = thread;
     this.faults = faults;
     this.address = options.advertise() != null ? options.advertise() : bound.local();
-    this.disk = new FileDisk(options.name(), options.dataDirectory(), this::onCompleted);
-    this.disk.keep(state);
-    this.alarm = new LoopAlarm(thread.loop(), () -> step(new RuntimeInput.Woken()));
+    this.disk = platform.disk(options.name(), options.dataDirectory(), state, this::onCompleted);
+    this.alarm = new LoopAlarm(thread, () -> step(new RuntimeInput.Woken()));
     SystemEntropy entropy = new SystemEntropy();
     if (faults == null) {
       this.transport = bound;
       this.faultyDisk = null;
     } else {
-      faults.drive(thread.loop());
-      this.transport = new FaultyTransport(bound, faults, thread.loop(), entropy.nextLong());
+      faults.drive(thread);
+      this.transport = new FaultyTransport(bound, faults, thread, entropy.nextLong());
       this.faultyDisk =
           new FaultyDisk(
-              disk,
+              disk.port(),
               options.dataDirectory(),
               faults,
-              thread.loop(),
+              thread,
               event -> step(new RuntimeInput.Storage(event)));
     }
     this.rejection = new Rejection(options.outlet()::deliver);
     this.counted = new CountedTransport(transport);
-    this.timed = new TimedDisk(faultyDisk == null ? disk : faultyDisk, refused);
+    this.timed = new TimedDisk(faultyDisk == null ? disk.port() : faultyDisk, refused);
     Path credentials = options.credentials();
     this.security =
         credentials == null
@@ -217,14 +218,16 @@ public final class NodeLoop implements AutoCloseable {
       throws StartFailed {
     requireUsable(options);
     DirectoryLock lock = null;
-    LoopThread thread = null;
+    Loop thread = null;
     OrderedBytes state = null;
     try {
-      thread = LoopThread.start(options.name());
+      thread = Platform.current().loop(options.name());
       // A port that the user chose can be in use: that is known before anything is made.
       boolean chosen = options.bind().getPort() != 0;
       NodeTransport transport =
-          chosen ? options.transport().binder().bind(thread, options.bind()) : null;
+          chosen
+              ? Platform.current().bind(options.transport().binder(), thread, options.bind())
+              : null;
       lock = DirectoryLock.acquire(options.dataDirectory());
       KeptMachine.require(options.dataDirectory(), options.group());
       if (transport == null) {
@@ -234,7 +237,7 @@ public final class NodeLoop implements AutoCloseable {
       }
       state = options.state().open(options.dataDirectory());
       NodeLoop node = new NodeLoop(options, lock, thread, transport, state, lookPeriod, faults);
-      thread.loop().execute(node::begin);
+      thread.later(node::begin);
       lock = null;
       thread = null;
       state = null;
@@ -272,7 +275,7 @@ public final class NodeLoop implements AutoCloseable {
 
   /// The clock of all that this node says, in nanoseconds.
   public long nowNanos() {
-    return MonotonicClock.nowNanos();
+    return platform.uptimeNanos();
   }
 
   /// Gives the node a command.
@@ -311,7 +314,7 @@ public final class NodeLoop implements AutoCloseable {
   @Override
   public void close() {
     beginClose();
-    if (!thread.loop().inEventLoop()) {
+    if (!thread.inLoop()) {
       awaitClosed();
     }
   }
@@ -334,8 +337,7 @@ public final class NodeLoop implements AutoCloseable {
   }
 
   private void onRefused(Address peer, String reason) {
-    refused.trace(
-        MonotonicClock.nowNanos(), new RuntimeTrace.FrameDropped(peer.toString(), reason));
+    refused.trace(platform.uptimeNanos(), new RuntimeTrace.FrameDropped(peer.toString(), reason));
   }
 
   /// The server's end of a TLS connection that shows the node's certificate of now.
@@ -417,7 +419,7 @@ public final class NodeLoop implements AutoCloseable {
     }
     stepping = true;
     try {
-      lastNanos = Math.max(lastNanos, MonotonicClock.nowNanos());
+      lastNanos = Math.max(lastNanos, platform.uptimeNanos());
       runtime.step(lastNanos, input);
     } catch (Throwable bug) {
       onBug(bug);
@@ -567,7 +569,7 @@ public final class NodeLoop implements AutoCloseable {
     }
   }
 
-  private static void undo(@Nullable LoopThread thread, @Nullable DirectoryLock lock) {
+  private static void undo(@Nullable Loop thread, @Nullable DirectoryLock lock) {
     try {
       if (thread != null) {
         thread.stop();

@@ -6,7 +6,7 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.transport.Encryption;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Protection;
@@ -42,7 +42,7 @@ final class NodeSecurity {
   private final Path directory;
   private final String cluster;
   private final NodeTransport transport;
-  private final LoopThread thread;
+  private final Loop thread;
   private final Duration lookPeriod;
   private final Seals seals;
   private final SecretsFile file;
@@ -74,7 +74,7 @@ final class NodeSecurity {
       Path directory,
       NodeLoop.Options options,
       NodeTransport transport,
-      LoopThread thread,
+      Loop thread,
       long random,
       Duration lookPeriod)
       throws IOException {

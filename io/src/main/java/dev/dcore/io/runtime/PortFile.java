@@ -2,7 +2,8 @@ package dev.dcore.io.runtime;
 
 import dev.dcore.io.persistence.FileDisk;
 import dev.dcore.io.persistence.PrivateFiles;
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,17 +28,18 @@ final class PortFile {
   ///
   /// @param directory which is this node's already
   static NodeTransport bind(
-      NodeTransport.Binder binder, LoopThread thread, InetSocketAddress where, Path directory)
+      NodeTransport.Binder binder, Loop thread, InetSocketAddress where, Path directory)
       throws IOException {
     int kept = read(directory);
     if (kept != 0) {
       try {
-        return binder.bind(thread, new InetSocketAddress(where.getAddress(), kept));
+        return Platform.current()
+            .bind(binder, thread, new InetSocketAddress(where.getAddress(), kept));
       } catch (IOException e) {
         LOG.warn("Other members may not find this node at its old address: {}", e.getMessage());
       }
     }
-    NodeTransport transport = binder.bind(thread, where);
+    NodeTransport transport = Platform.current().bind(binder, thread, where);
     write(directory, transport.local().port());
     return transport;
   }

@@ -25,7 +25,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 ///
 /// It uses the system's own readiness calls where Netty has them (epoll on Linux), and the JDK's
 /// elsewhere.
-public final class LoopThread {
+public final class LoopThread implements Loop {
   /// Time that the remaining tasks may take at the end.
   private static final int STOP_SECONDS_MAX = 5;
 
@@ -62,14 +62,7 @@ public final class LoopThread {
     return loop;
   }
 
-  /// Runs a task on the loop.
-  ///
-  /// @return false when the loop has ended: what comes then comes too late
-  public boolean later(Runnable task) {
-    return later(task, true);
-  }
-
-  /// @param wakes false when the task can wait until something else wakes the loop
+  @Override
   public boolean later(Runnable task, boolean wakes) {
     try {
       if (wakes) {
@@ -83,12 +76,22 @@ public final class LoopThread {
     }
   }
 
-  /// Runs a task on the loop when some time has passed.
-  public void after(Duration time, Runnable task) {
-    var _ = loop.schedule(task, time.toNanos(), TimeUnit.NANOSECONDS);
+  @Override
+  public Future<?> schedule(long delayNanos, Runnable task) {
+    return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /// Ends the thread after the tasks that are there, with all its sockets. Not waited for.
+  @Override
+  public long nanoTime() {
+    return loop.ticker().nanoTime();
+  }
+
+  @Override
+  public boolean inLoop() {
+    return loop.inEventLoop();
+  }
+
+  @Override
   public void stop() {
     var _ = loop.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
   }
@@ -104,9 +107,7 @@ public final class LoopThread {
     }
   }
 
-  /// Not to be called on the loop.
-  ///
-  /// @return whether the thread has ended
+  @Override
   public boolean awaitStopped() throws InterruptedException {
     return loop.awaitTermination(STOP_SECONDS_MAX + 1, TimeUnit.SECONDS);
   }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.FileDisk;
 import dev.dcore.io.transport.Encryption;
+import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.io.transport.Way;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
+import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,14 +37,15 @@ final class FaultStrengthTest {
   private final EmbeddedChannel loop = new EmbeddedChannel();
   private final Faults faults = new Faults("one");
   private final Network network = new Network();
-  private final NodeTransport sender = new FaultyTransport(network, faults, loop.eventLoop(), 7);
+  private final NodeTransport sender =
+      new FaultyTransport(network, faults, new Embedded(loop.eventLoop()), 7);
   private final List<TransportEvent> told = new ArrayList<>();
   private int nowMillis;
 
   @BeforeEach
   void open() {
     loop.freezeTime();
-    faults.drive(loop.eventLoop());
+    faults.drive(new Embedded(loop.eventLoop()));
     sender.open(sender.local(), told::add, (_, _) -> {});
   }
 
@@ -128,7 +132,8 @@ final class FaultStrengthTest {
     BlockingQueue<DiskEvent> ended = new LinkedBlockingQueue<>();
     List<DiskEvent> heard = new ArrayList<>();
     FileDisk real = new FileDisk("test", directory, ended::add);
-    FaultyDisk disk = new FaultyDisk(real, directory, faults, loop.eventLoop(), heard::add);
+    FaultyDisk disk =
+        new FaultyDisk(real, directory, faults, new Embedded(loop.eventLoop()), heard::add);
     try {
       begin("disk one --slow 400ms");
       disk.write(1, "file", 0, new byte[1]);
@@ -213,5 +218,36 @@ final class FaultStrengthTest {
 
     @Override
     public void close() {}
+  }
+
+  private record Embedded(EventLoop loop) implements Loop {
+    @Override
+    public boolean later(Runnable task, boolean wakes) {
+      loop.execute(task);
+      return true;
+    }
+
+    @Override
+    public Future<?> schedule(long delayNanos, Runnable task) {
+      return loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public long nanoTime() {
+      return loop.ticker().nanoTime();
+    }
+
+    @Override
+    public boolean inLoop() {
+      return true;
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean awaitStopped() {
+      return true;
+    }
   }
 }

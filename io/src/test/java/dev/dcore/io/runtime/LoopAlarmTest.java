@@ -20,7 +20,7 @@ final class LoopAlarmTest extends AlarmContract {
     private final LoopThread thread = LoopThread.start("alarm");
     private final List<Long> wakes = new CopyOnWriteArrayList<>();
     private final LoopAlarm alarm =
-        new LoopAlarm(thread.loop(), () -> wakes.add(MonotonicClock.nowNanos()));
+        new LoopAlarm(thread, () -> wakes.add(MonotonicClock.nowNanos()));
 
     @Override
     public long nowNanos() {

@@ -3,6 +3,8 @@ package dev.dcore.node.applications;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.HttpPort;
+import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.applications.Supervisor.Run;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.OwnedResource;
@@ -14,7 +16,6 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public final class RunScope {
   private final Run run;
   private final ApplicationRuns runs;
   private final @Nullable OwnedShare owned;
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> threads = new OrderedSet<>();
   private final List<HttpPort> ports = new CopyOnWriteArrayList<>();
   private volatile boolean ended;
   private volatile String address = "";
@@ -52,6 +53,7 @@ public final class RunScope {
             .thread(
                 "dcore-application",
                 () -> {
+                  Platform.current().enterProgram();
                   try {
                     work.run();
                   } catch (Throwable e) {
@@ -68,6 +70,7 @@ public final class RunScope {
 
   /// Calls the application on this thread, which the end of the run interrupts and waits for.
   <T> T call(Callable<T> application) throws Exception {
+    Platform.current().enterProgram();
     threads.add(Thread.currentThread());
     try {
       return application.call();

@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.catalogue.CatalogueDuty;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Health;
@@ -51,7 +52,7 @@ public final class ServiceRegistry {
   private final String host;
   private final KvStore store;
   private final Scheduler scheduler;
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> threads = new OrderedSet<>();
   private final Map<String, List<Instance>> services = new ConcurrentSkipListMap<>();
   private final Map<String, BooleanSupplier> functions = new ConcurrentHashMap<>();
   private final CatalogueDuty duty;

@@ -1,6 +1,7 @@
 package dev.dcore.node.context;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.Applications;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Configuration;
@@ -75,6 +76,8 @@ public abstract class Handles {
 
   /// The features of a node, in the order in which they start.
   public abstract List<Feature> features(Node node);
+
+  public abstract Platform platformOf(Node node);
 
   public abstract Configuration configuration(ConfigurationSession session);
 

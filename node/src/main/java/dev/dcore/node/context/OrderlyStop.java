@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.node.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,7 +78,7 @@ public final class OrderlyStop {
   private final Duration timeout;
   private final String stopping;
   private final String stopped;
-  private final Set<Work> running = ConcurrentHashMap.newKeySet();
+  private final Set<Work> running = new OrderedSet<>();
   private volatile boolean begun;
   private volatile boolean halted;
   private volatile long begunNanos;

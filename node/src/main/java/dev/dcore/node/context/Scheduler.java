@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.io.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,12 @@ import org.jspecify.annotations.Nullable;
 public interface Scheduler extends Executor {
   /// Virtual threads and the clocks of this machine.
   @SuppressWarnings("ClassInitializationDeadlock") // Only this line initializes that class.
-  Scheduler SYSTEM = new SystemScheduler();
+  Scheduler SYSTEM = new SystemScheduler(Platform::current);
+
+  /// As [#SYSTEM], of one process whoever calls it.
+  static Scheduler of(Platform platform) {
+    return new SystemScheduler(() -> platform);
+  }
 
   /// The monotonic clock.
   long nanoTime();

@@ -1,19 +1,27 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.platform.Platform;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The JDK's virtual threads, timer and clocks.
 final class SystemScheduler implements Scheduler {
+  private final Supplier<Platform> platform;
+
+  SystemScheduler(Supplier<Platform> platform) {
+    this.platform = platform;
+  }
+
   @Override
   public long nanoTime() {
-    return System.nanoTime();
+    return platform.get().nanoTime();
   }
 
   @Override
@@ -33,7 +41,7 @@ final class SystemScheduler implements Scheduler {
 
   @Override
   public Thread thread(String name, Runnable task) {
-    return Thread.ofVirtual().name(name).unstarted(task);
+    return platform.get().within(() -> Thread.ofVirtual().name(name).unstarted(task));
   }
 
   @Override

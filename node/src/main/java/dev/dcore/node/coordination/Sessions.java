@@ -2,6 +2,7 @@ package dev.dcore.node.coordination;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.platform.Platform;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,7 @@ public final class Sessions {
     CONFIGURATION
   }
 
+  private final Platform platform = Platform.current();
   private final String name;
   private final Supplier<KvStore> connector;
   private final BooleanSupplier shared;
@@ -53,7 +55,8 @@ public final class Sessions {
     }
     LinearizableStore session = open.get(purpose);
     if (session == null || session.isClosed()) {
-      session = new LinearizableStore(store, name);
+      KvStore connected = store;
+      session = platform.within(() -> new LinearizableStore(connected, name));
       open.put(purpose, session);
     }
     return session;

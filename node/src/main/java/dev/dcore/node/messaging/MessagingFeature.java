@@ -1,5 +1,6 @@
 package dev.dcore.node.messaging;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.service.Service;
@@ -48,6 +49,6 @@ public final class MessagingFeature implements Feature, Served {
 
   /// An eighth of the heap, and enough for some minutes in a small one.
   private static long waitingBytesMax() {
-    return Math.max(32L << 20, Runtime.getRuntime().maxMemory() / 8);
+    return Math.max(32L << 20, Platform.current().memoryMax() / 8);
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.node.messaging;
 
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -46,7 +47,7 @@ final class SendQueue {
   /// The number of members that get what is sent under a name, for the names in use.
   private final Map<String, Integer> known = new ConcurrentHashMap<>();
 
-  private final Set<Open<?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<Open<?>> open = new OrderedSet<>();
 
   private volatile boolean prompt;
   private @Nullable Batch batch;

@@ -1,11 +1,11 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// One client's ports to a cluster. They share the choice of an agent, and its connections. Nothing
 /// is opened before the first call. Thread-safe.
@@ -19,7 +19,7 @@ public final class Remote implements AutoCloseable {
   private final Failover failover;
   private final Scheduler scheduler;
   private final CallPipeline pipeline;
-  private final Set<RemoteKvStore> stores = ConcurrentHashMap.newKeySet();
+  private final Set<RemoteKvStore> stores = new OrderedSet<>();
 
   public Remote(Failover failover, Scheduler scheduler) {
     this.failover = failover;

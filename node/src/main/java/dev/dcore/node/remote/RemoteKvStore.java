@@ -2,6 +2,7 @@ package dev.dcore.node.remote;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAddition;
@@ -30,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The coordinator of a cluster, through any of its agents. Commands and queries share the client's
@@ -43,7 +43,7 @@ public final class RemoteKvStore implements KvStore {
   private final Duration timeout;
   private final Duration keepAliveTimeout;
   private final LegacyCalls legacy;
-  private final Set<Streamed> streams = ConcurrentHashMap.newKeySet();
+  private final Set<Streamed> streams = new OrderedSet<>();
   private volatile @Nullable Guarantees guarantees;
   private volatile boolean closed;
 

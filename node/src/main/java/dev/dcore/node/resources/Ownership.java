@@ -1,5 +1,6 @@
 package dev.dcore.node.resources;
 
+import java.util.LinkedHashSet;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.OwnedResource;
@@ -40,7 +41,7 @@ public final class Ownership {
   private volatile boolean stopped;
 
   // Guarded by this.
-  private final Set<Thread> requests = new HashSet<>();
+  private final Set<Thread> requests = new LinkedHashSet<>();
   private boolean open;
   private boolean ended;
   private boolean cutShort;

@@ -1,5 +1,7 @@
 package dev.dcore.node.resources;
 
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
@@ -38,7 +40,7 @@ final class ResourceRuns {
   private final Map<String, Ownership> owned = new ConcurrentHashMap<>();
 
   /// Threads that are in a handler, other than for a request.
-  private final Set<Thread> working = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> working = new OrderedSet<>();
 
   private final OrderlyStop times;
   private final UnstoredStates unstored;
@@ -241,6 +243,7 @@ final class ResourceRuns {
   private void run(String name, Work work) {
     scheduler.execute(
         () -> {
+          Platform.current().enterProgram();
           String failure = "";
           byte[] state = null;
           working.add(Thread.currentThread());

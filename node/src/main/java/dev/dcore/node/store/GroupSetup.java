@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.IdentityDirectory;
 import dev.dcore.io.runtime.StateKind;
 import dev.dcore.kernel.consensus.RaftConfig;
@@ -64,7 +65,7 @@ public record GroupSetup(
     if (replicated == null) {
       StoreLimits limits =
           kind.inMemory()
-              ? StoreLimits.ofHeap(Runtime.getRuntime().maxMemory())
+              ? StoreLimits.ofHeap(Platform.current().memoryMax())
               : StoreLimits.ofDisk(diskBytes(directory));
       replicated = GroupConfig.everyStore(new KvMachine(limits), machines);
     }
@@ -73,7 +74,7 @@ public record GroupSetup(
             .withMachine(replicated)
             .withRaft(RaftConfig.DEFAULT.withNotice(NOTICE_NANOS));
     if (kind.inMemory()) {
-      long bytes = Runtime.getRuntime().maxMemory() / CHECKPOINT_HEAP_PART;
+      long bytes = Platform.current().memoryMax() / CHECKPOINT_HEAP_PART;
       group =
           group.withCheckpointBytes(
               Math.clamp(bytes, group.checkpointBytes(), CHECKPOINT_BYTES_MAX));

@@ -2,6 +2,7 @@ package dev.dcore.node.store;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
@@ -41,7 +41,7 @@ public final class GroupStore implements KvStore {
           Guarantees.Durability.MAJORITY);
 
   private final Replica replica;
-  private final Set<GroupNotices> open = ConcurrentHashMap.newKeySet();
+  private final Set<GroupNotices> open = new OrderedSet<>();
   private volatile boolean closed;
 
   public GroupStore(Replica replica) {

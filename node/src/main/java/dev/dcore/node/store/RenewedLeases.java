@@ -1,12 +1,12 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 
 /// The leases that one node or client renews, and revokes when it closes. Thread-safe.
@@ -15,7 +15,7 @@ public final class RenewedLeases {
   private static final int PERIODS = 3;
 
   private final Scheduler scheduler;
-  private final Set<Lease> renewed = ConcurrentHashMap.newKeySet();
+  private final Set<Lease> renewed = new OrderedSet<>();
 
   public RenewedLeases(Scheduler scheduler) {
     this.scheduler = scheduler;
