@@ -20,9 +20,9 @@
   <modules>
     <module>kernel</module>
     <module>io</module>
+    <module>node</module>
     <module>sim</module>
     <module>adapters</module>
-    <module>node</module>
     <module>cli</module>
     <module>testbed</module>
     <module>bench</module>
@@ -84,7 +84,7 @@
     <!-- So many classes of integration tests run beside each other. -->
     <dcore.it.parallel>3</dcore.it.parallel>
     <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
-    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto -Xmx2g</dcore.test.jvmFlags>
+    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Xshare:auto -Xmx2g</dcore.test.jvmFlags>
   </properties>
 
   <dependencyManagement>

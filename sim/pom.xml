@@ -25,6 +25,10 @@
       <artifactId>dcore-kernel</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-node</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

@@ -6,6 +6,9 @@ import org.jspecify.annotations.NullMarked;
 module dev.dcore.sim {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
+  requires transitive dev.dcore.node;
+  requires java.instrument;
+  requires jdk.attach;
   requires static org.junit.jupiter.api;
 
   exports dev.dcore.sim.runtime;
@@ -24,6 +27,7 @@ module dev.dcore.sim {
   exports dev.dcore.sim.history;
   exports dev.dcore.sim.picture;
   exports dev.dcore.sim.junit;
+  exports dev.dcore.sim.program;
   exports dev.dcore.sim.service;
   exports dev.dcore.sim.script;
   exports dev.dcore.sim.shrink;

@@ -3,7 +3,6 @@ package dev.dcore.sim.chaos;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.runtime.Command;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
@@ -76,8 +75,15 @@ public final class FaultSchedule {
 
   /// Schedules all slots. Call once, before time passes the plan's begin.
   public void arm() {
+    arm(Integer.MAX_VALUE);
+  }
+
+  /// As [#arm()], with this many slots at most.
+  public void arm(int slots) {
     int slot = 0;
-    for (long at = plan.beginNanos(); at < plan.endNanos(); at += plan.slotNanos()) {
+    for (long at = plan.beginNanos();
+        at < plan.endNanos() && slot < slots;
+        at += plan.slotNanos()) {
       Choices choices = simulation.choices("chaos").of("fault-" + slot++);
       simulation.queue().at(at, () -> strike(choices));
     }
@@ -95,7 +101,7 @@ public final class FaultSchedule {
   }
 
   private void strike(Choices choices) {
-    if (!choices.choice("happens").chance(plan.density())) {
+    if (over || !choices.choice("happens").chance(plan.density())) {
       return;
     }
     FaultKind kind = plan.kinds().get(choices.choice("kind").below(plan.kinds().size()));
@@ -181,7 +187,7 @@ public final class FaultSchedule {
       long duration,
       Choices choices,
       Runnable how) {
-    if (!victim.running()) {
+    if (!mayEnd(victim)) {
       return;
     }
     count(victim, kind, words + ", and is away", duration);
@@ -193,15 +199,19 @@ public final class FaultSchedule {
   }
 
   private void leave(SimProcess victim, long duration) {
-    if (victim.running() && !victim.paused() && victim.phase() == Phase.UP) {
-      victim.command(new Command.Leave());
+    if (mayEnd(victim) && !victim.paused() && victim.phase() == Phase.UP) {
+      victim.leave(duration);
       count(victim, FaultKind.LEAVE, "leaves, and is away", duration);
       after(duration, () -> restart(victim));
     }
   }
 
+  private static boolean mayEnd(SimProcess victim) {
+    return victim.running() && victim.restartable();
+  }
+
   private void loseAgain(SimProcess victim) {
-    if (victim.running()) {
+    if (mayEnd(victim)) {
       victim.losePower();
       after(RETRY_NANOS, () -> restart(victim));
     }
@@ -209,7 +219,7 @@ public final class FaultSchedule {
 
   /// A node uses its disk when it starts, so it is started on the failing one, again and again.
   private void failDisk(SimProcess victim, long duration) {
-    if (!victim.running()) {
+    if (!mayEnd(victim)) {
       return;
     }
     count(victim, FaultKind.DISK_ERRORS, "is killed, and its disk fails now and then", duration);
@@ -230,7 +240,7 @@ public final class FaultSchedule {
   private void loseAllPower(long duration, Choices choices) {
     Choice back = choices.choice("back-after");
     for (SimProcess process : simulation.processes()) {
-      if (process.running()) {
+      if (mayEnd(process)) {
         long away = back.between(0, duration);
         count(process, FaultKind.POWER_LOSS_OF_ALL, "loses its power as all do, and is away", away);
         process.losePower();
@@ -363,7 +373,7 @@ public final class FaultSchedule {
   }
 
   private void restart(SimProcess victim) {
-    if (!victim.running() && !staysDown.contains(victim)) {
+    if (!victim.running() && victim.restartable() && !staysDown.contains(victim)) {
       victim.start();
     }
   }
@@ -392,7 +402,11 @@ public final class FaultSchedule {
     simulation.observer().struck(new Fault(victim, label, words, Math.min(duration, left)));
   }
 
-  private void heal() {
+  /// Ends all faults, before the plan's end or at it.
+  public void heal() {
+    if (over) {
+      return;
+    }
     over = true;
     simulation.log().endBuggify();
     simulation.network().healAll();

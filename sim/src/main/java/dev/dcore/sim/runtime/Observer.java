@@ -18,6 +18,9 @@ public interface Observer {
 
   default void traced(SimProcess process, TraceEvent event) {}
 
+  /// A simulated program's `main` has printed a line. What its nodes print is [#traced].
+  default void printed(String line) {}
+
   /// A fault begins.
   default void struck(Fault fault) {}
 
@@ -58,6 +61,12 @@ public interface Observer {
       public void traced(SimProcess process, TraceEvent event) {
         first.traced(process, event);
         second.traced(process, event);
+      }
+
+      @Override
+      public void printed(String line) {
+        first.printed(line);
+        second.printed(line);
       }
 
       @Override

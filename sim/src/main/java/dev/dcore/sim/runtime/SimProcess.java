@@ -48,6 +48,23 @@ public final class SimProcess {
   /// The ticket of questions to services; those of commands are their senders'.
   private static final long OF_QUESTIONS = Long.MIN_VALUE;
 
+  /// What runs on a machine in place of a bare runtime.
+  public interface Guest {
+    /// Whether it can be started again after its end. If not, no fault ends it.
+    boolean isRestartable();
+
+    void start();
+
+    /// Its process has ended.
+    void stop();
+
+    /// Its process resumes, or its clock has changed.
+    void wake();
+
+    /// Stops in order, and starts again when it has been away for this long.
+    void leave(long awayNanos);
+  }
+
   private final Simulation simulation;
   private final int index;
   private NodeConfig config;
@@ -56,6 +73,7 @@ public final class SimProcess {
   private long authority;
   private final SimDisk disk;
   private final SimClock clock;
+  private @Nullable Guest guest;
   private @Nullable Life life;
   private boolean keepsState;
   private int starts;
@@ -70,6 +88,10 @@ public final class SimProcess {
     this.disk = new SimDisk(simulation.queue(), choices.of("disk"));
     // Monotonic clocks of two machines have nothing in common.
     this.clock = new SimClock(simulation.queue(), Mix.finish(simulation.seed() + index) >>> 12);
+  }
+
+  void host(Guest next) {
+    guest = next;
   }
 
   public int index() {
@@ -110,6 +132,15 @@ public final class SimProcess {
   /// The configuration with which it was started, or will be.
   public NodeConfig config() {
     return config;
+  }
+
+  /// Whether a fault may end it, and start it again.
+  public boolean restartable() {
+    return guest == null || guest.isRestartable();
+  }
+
+  public SimClock clock() {
+    return clock;
   }
 
   /// The time of its machine's monotonic clock.
@@ -155,23 +186,23 @@ public final class SimProcess {
     starts++;
     clock.go();
     simulation.network().powerOn(index);
-    Life started = new Life();
+    Life started = guest == null ? new BareLife() : new GuestLife(guest);
     life = started;
     simulation.observer().started(this);
-    started.input(new RuntimeInput.Start());
+    started.begin();
   }
 
   /// The process is killed; its system lives on and closes its sockets.
   public void kill() {
-    Life ended = end();
-    simulation.network().reset(ended);
+    end().close(true);
     disk.kill();
   }
 
   /// The machine loses its power: no process is told, and what was not synced may be lost.
   public void losePower() {
-    end();
+    Life ended = end();
     simulation.network().powerOff(index);
+    ended.close(false);
     disk.losePower();
   }
 
@@ -210,9 +241,36 @@ public final class SimProcess {
   /// From now on each input costs this much time, and those that come meanwhile wait; 0 is none.
   public void slowDown(long nanosPerInput) {
     processingNanos = nanosPerInput;
-    if (life != null) {
-      life.costNanos = nanosPerInput;
+    if (life instanceof BareLife bare) {
+      bare.costNanos = nanosPerInput;
     }
+  }
+
+  /// As [#slowDown] has set it.
+  public long inputNanos() {
+    return processingNanos;
+  }
+
+  /// Stops in order. A guest starts again by itself, when it has been away for this long.
+  public void leave(long awayNanos) {
+    if (guest == null) {
+      command(new Command.Leave());
+    } else {
+      guest.leave(awayNanos);
+    }
+  }
+
+  /// Its node has traced an event.
+  public void traced(TraceEvent event) {
+    simulation.trace(this, event);
+  }
+
+  /// Its guest's node has told its program something.
+  public void delivered(Delivery delivery) {
+    if (delivery instanceof Delivery.PhaseChanged(Phase next, String _)) {
+      current().phase = next;
+    }
+    simulation.observer().delivered(this, delivery);
   }
 
   /// From now on each entry of a group's log that is applied costs this much time, and inputs that
@@ -226,7 +284,7 @@ public final class SimProcess {
   }
 
   public void command(Command command) {
-    current().input(new RuntimeInput.Asked(command));
+    bare().input(new RuntimeInput.Asked(command));
   }
 
   /// Asks a service of the node; its answer comes once, or never.
@@ -235,14 +293,14 @@ public final class SimProcess {
   public <A> void ask(Question<A> question, Consumer<A> answer) {
     @SuppressWarnings("unchecked") // A question has the type of its answer.
     Consumer<Object> erased = given -> answer.accept((A) given);
-    current().input(new RuntimeInput.Consulted(OF_QUESTIONS, question, erased));
+    bare().input(new RuntimeInput.Consulted(OF_QUESTIONS, question, erased));
   }
 
   /// Sends a command that is answered once, or never when the process ends before.
   ///
   /// @param command makes it with its ticket
   public void ask(LongFunction<? extends Command> command, Consumer<Delivery> answer) {
-    Life asked = current();
+    BareLife asked = bare();
     long ticket = Long.MAX_VALUE - asked.asked++;
     asked.answers.put(ticket, answer);
     asked.input(new RuntimeInput.Asked(command.apply(ticket)));
@@ -257,24 +315,67 @@ public final class SimProcess {
 
   /// Whether it takes an input at once: it runs, does not stand still, and has nothing else to do.
   public boolean prompt() {
-    return life != null && life.prompt();
+    return life instanceof BareLife bare && bare.prompt();
   }
 
   private Life current() {
     return Invariant.present(life, name() + " does not run");
   }
 
+  private BareLife bare() {
+    Invariant.check(guest == null, name() + " runs a program, which is asked through its Node");
+    return (BareLife) current();
+  }
+
   private Life end() {
     Life ended = current();
     life = null;
-    ended.alive = false;
-    ended.alarm.wakeAt(Long.MAX_VALUE);
+    ended.end();
     simulation.observer().stopped(this);
     return ended;
   }
 
   /// From one start to the crash that ends it.
-  private final class Life implements Endpoint, Tracer {
+  private abstract static class Life {
+    Phase phase = Phase.STARTING;
+    boolean paused;
+
+    abstract void begin();
+
+    /// It resumes, or its clock has changed.
+    abstract void ring();
+
+    /// Before observers learn of its end.
+    void end() {}
+
+    /// @param powered whether its system lives on
+    abstract void close(boolean powered);
+  }
+
+  private static final class GuestLife extends Life {
+    private final Guest guest;
+
+    GuestLife(Guest guest) {
+      this.guest = guest;
+    }
+
+    @Override
+    void begin() {
+      guest.start();
+    }
+
+    @Override
+    void ring() {
+      guest.wake();
+    }
+
+    @Override
+    void close(boolean powered) {
+      guest.stop();
+    }
+  }
+
+  private final class BareLife extends Life implements Endpoint, Tracer {
     private final NodeRuntime runtime;
     private final Deque<RuntimeInput> waiting = new ArrayDeque<>();
     private final SimAlarm alarm = new SimAlarm(simulation.queue(), clock, this::ring);
@@ -282,9 +383,7 @@ public final class SimProcess {
     private final int number = index;
     private final Map<Long, Consumer<Delivery>> answers = new LinkedHashMap<>();
     private long asked;
-    private Phase phase = Phase.STARTING;
     private boolean alive = true;
-    private boolean paused;
     private boolean stopping;
     private int waitingDatagrams;
     private long costNanos = processingNanos;
@@ -292,7 +391,7 @@ public final class SimProcess {
     /// Until then it works on what it has taken, in virtual time.
     private long busyUntilNanos;
 
-    Life() {
+    BareLife() {
       Choices choices = simulation.choices(name()).of("start-" + starts);
       Secrets known = secrets;
       Seals seals =
@@ -347,7 +446,7 @@ public final class SimProcess {
 
     @Override
     public boolean trusts(Endpoint peer) {
-      return peer instanceof Life other && other.authority() == authority;
+      return peer instanceof BareLife other && other.authority() == authority;
     }
 
     @Override
@@ -387,7 +486,26 @@ public final class SimProcess {
       return !paused && costNanos == 0 && busyNanos() == 0 && waiting.isEmpty();
     }
 
-    private void ring() {
+    @Override
+    void begin() {
+      input(new RuntimeInput.Start());
+    }
+
+    @Override
+    void end() {
+      alive = false;
+      alarm.wakeAt(Long.MAX_VALUE);
+    }
+
+    @Override
+    void close(boolean powered) {
+      if (powered) {
+        simulation.network().reset(this);
+      }
+    }
+
+    @Override
+    void ring() {
       if (costNanos > 0 || busyNanos() > 0) {
         workSoon();
       } else {
@@ -479,9 +597,9 @@ public final class SimProcess {
 
   /// A slow process has spent its time on an input.
   private static final class Work extends Event {
-    private final Life life;
+    private final BareLife life;
 
-    Work(Life life) {
+    Work(BareLife life) {
       this.life = life;
     }
 

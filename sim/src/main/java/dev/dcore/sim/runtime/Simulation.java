@@ -118,6 +118,13 @@ public final class Simulation {
     return process;
   }
 
+  /// A machine, not yet started, that runs something else than a bare node.
+  public SimProcess add(String name, SimProcess.Guest guest) {
+    SimProcess process = add("simulated", name, List.of());
+    process.host(guest);
+    return process;
+  }
+
   /// The address of a machine of this name.
   public static Address address(String node) {
     return new Address(node, PORT);
@@ -136,6 +143,11 @@ public final class Simulation {
   /// The text with the names of nodes in place of their ids.
   public String named(String text) {
     return ID.matcher(text).replaceAll(id -> names.getOrDefault(id.group(), id.group()));
+  }
+
+  /// Makes something that happens now a part of [#traceHash].
+  public void fact(long what) {
+    hash.fact(what, queue.nowNanos());
   }
 
   /// The fingerprint of all that happened so far.

@@ -25,13 +25,13 @@ import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.story.Story;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -423,10 +423,6 @@ public final class SimulatedCluster {
   RunFailed failure(String what, @Nullable Throwable cause) {
     String why = simulation.named(what);
     simulation.observer().violated(why);
-    double seconds = nowNanos() / 1e9;
-    String when = String.format(Locale.ROOT, "seed %d, %.3f s: ", simulation.seed(), seconds);
-    List<String> lately = lately();
-    String before = lately.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", lately);
-    return new RunFailed(when + why + before, why, cause);
+    return new RunFailed(Story.report(simulation.seed(), nowNanos(), why, lately()), why, cause);
   }
 }

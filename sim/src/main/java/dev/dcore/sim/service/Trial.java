@@ -82,15 +82,15 @@ public final class Trial {
     return cluster;
   }
 
-  FaultChoice faults() {
+  public FaultChoice faults() {
     return faults;
   }
 
-  RunChoices choices() {
+  public RunChoices choices() {
     return choices;
   }
 
-  Consumer<Simulation> watch() {
+  public Consumer<Simulation> watch() {
     return watch;
   }
 }

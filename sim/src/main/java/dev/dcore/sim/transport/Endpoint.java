@@ -7,6 +7,11 @@ import dev.dcore.kernel.transport.TransportEvent;
 public interface Endpoint {
   Address address();
 
+  /// Names its draws: the machine, a colon and the port.
+  default String label() {
+    return address().toString();
+  }
+
   /// A small number that is the process's own, for the link's fixed delay and for partitions.
   int index();
 

@@ -91,7 +91,7 @@ public final class SimNetwork {
   /// The port of one life of one process, which receives from now on what is sent to its address.
   public Transport open(Endpoint endpoint) {
     Host host = hosts.open(endpoint);
-    Choices own = choices.of(endpoint.address().toString()).of("life-" + host.lives());
+    Choices own = choices.of(endpoint.label()).of("life-" + host.lives());
     return new SimTransport(this, endpoint, host, own);
   }
 

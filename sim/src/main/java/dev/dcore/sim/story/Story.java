@@ -1,4 +1,4 @@
-package dev.dcore.sim.service;
+package dev.dcore.sim.story;
 
 import dev.dcore.kernel.cluster.swim.SwimTrace;
 import dev.dcore.kernel.consensus.RaftTrace;
@@ -16,11 +16,12 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /// The last events of a run, for the author of a protocol: faults, what nodes think of each other,
 /// and the protocol's own trace events. Nodes are called by their names.
-final class Story implements Observer {
+public final class Story implements Observer {
   private static final String KERNEL = "dev.dcore.kernel.";
 
   private static final int EVENTS_KEPT = 12;
@@ -34,17 +35,28 @@ final class Story implements Observer {
   private final Deque<Line> faults = new ArrayDeque<>();
   private long told;
 
-  Story(Simulation simulation) {
+  public Story(Simulation simulation) {
     this.simulation = simulation;
   }
 
   /// The last lines, oldest first.
-  List<String> lately() {
+  public List<String> lately() {
     return Stream.of(faults, events, ownEvents)
         .flatMap(Deque::stream)
         .sorted(Comparator.comparingLong(Line::number))
         .map(line -> simulation.named(line.text))
         .toList();
+  }
+
+  /// The message of a failed run.
+  public static String report(long seed, long nanos, String why, List<String> lately) {
+    String when = String.format(Locale.ROOT, "seed %d, %.3f s: ", seed, nanos / 1e9);
+    return when + why + (lately.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", lately));
+  }
+
+  @Override
+  public void printed(String line) {
+    keep(ownEvents, EVENTS_KEPT, "main", new Remark(line).name());
   }
 
   private void tell(String node, String what) {

@@ -1,0 +1,145 @@
+package dev.dcore.sim.files;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.ProviderMismatchException;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import org.jspecify.annotations.Nullable;
+
+/// A path of a [SimFileSystem], whose working directory is its root.
+///
+/// @param text a real path, used only for its syntax
+record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
+  static SimPath of(Path path) {
+    if (path instanceof SimPath own) {
+      return own;
+    }
+    throw new ProviderMismatchException(path + " is a real file, and this call is simulated");
+  }
+
+  /// Absolute and normalized, without the first slash: empty for the root.
+  String key() {
+    return Path.of("/").resolve(text).normalize().toString().substring(1);
+  }
+
+  private SimPath with(Path other) {
+    return new SimPath(getFileSystem, other);
+  }
+
+  private @Nullable SimPath withAny(@Nullable Path other) {
+    return other == null ? null : with(other);
+  }
+
+  private static Path textOf(Path path) {
+    return path instanceof SimPath own ? own.text : path;
+  }
+
+  @Override
+  public boolean isAbsolute() {
+    return text.isAbsolute();
+  }
+
+  @Override
+  public @Nullable Path getRoot() {
+    return withAny(text.getRoot());
+  }
+
+  @Override
+  public @Nullable Path getFileName() {
+    return withAny(text.getFileName());
+  }
+
+  @Override
+  public @Nullable Path getParent() {
+    return withAny(text.getParent());
+  }
+
+  @Override
+  public int getNameCount() {
+    return text.getNameCount();
+  }
+
+  @Override
+  public Path getName(int index) {
+    return with(text.getName(index));
+  }
+
+  @Override
+  public Path subpath(int begin, int end) {
+    return with(text.subpath(begin, end));
+  }
+
+  @Override
+  public boolean startsWith(Path other) {
+    return text.startsWith(textOf(other));
+  }
+
+  @Override
+  public boolean endsWith(Path other) {
+    return text.endsWith(textOf(other));
+  }
+
+  @Override
+  public Path normalize() {
+    return with(text.normalize());
+  }
+
+  @Override
+  public Path resolve(Path other) {
+    return with(text.resolve(textOf(other)));
+  }
+
+  @Override
+  public Path relativize(Path other) {
+    return with(text.relativize(textOf(other)));
+  }
+
+  @Override
+  public URI toUri() {
+    return URI.create(SimFiles.SCHEME + ":" + Path.of("/" + key()).toUri().getRawPath());
+  }
+
+  @Override
+  public Path toAbsolutePath() {
+    return with(Path.of("/").resolve(text));
+  }
+
+  @Override
+  public Path toRealPath(LinkOption... options) throws IOException {
+    getFileSystem.provider().checkAccess(this);
+    return toAbsolutePath().normalize();
+  }
+
+  @Override
+  public WatchKey register(
+      WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
+    throw SimFiles.lacks("watches");
+  }
+
+  @Override
+  public int compareTo(Path other) {
+    return text.compareTo(textOf(other));
+  }
+
+  /// The same in every JVM.
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SimPath own
+        && own.getFileSystem.equals(getFileSystem)
+        && own.text.equals(text);
+  }
+
+  @Override
+  public String toString() {
+    return text.toString();
+  }
+}

@@ -1,0 +1,150 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.runtime.SimClock;
+import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.SimThread;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// One process, from its start to its end: the program's `main`, or one life of a node.
+///
+/// A crash freezes the threads that are in the program's code. The others live on, cut off from
+/// network and disk, and halt the node: so its handles fail as those of a halted node do.
+final class Life implements Home {
+  /// What the wall clocks show when a run begins.
+  private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+  /// A slow input of a bare node is about so many turns of threads.
+  private static final int TURNS_PER_INPUT = 4;
+
+  final World world;
+
+  /// Null for `main`, which no fault strikes.
+  final @Nullable Machine machine;
+
+  final SimPlatform platform;
+  final Timers timers;
+  final Processor processor;
+  private final SimClock clock;
+  private final long originNanos;
+  private final Choice random;
+  private final StringBuilder output = new StringBuilder();
+  private final StringBuilder errors = new StringBuilder();
+  private final List<Runnable> atEnd = new ArrayList<>();
+  private boolean alive = true;
+
+  /// @param name differs from that of the run's other processes
+  Life(World world, @Nullable Machine machine, String name, SimClock clock) {
+    this.world = world;
+    this.machine = machine;
+    this.clock = clock;
+    this.originNanos = clock.nowNanos();
+    this.random = world.simulation().choices(name).choice("random");
+    this.timers = new Timers(world.simulation().queue(), clock, this::isPaused, this::failed);
+    Choices around = world.simulation().choices("world").of(name);
+    this.processor = new Processor(world, around.choice("turn"), this::isPaused, this::slowness);
+    this.platform = new SimPlatform(this);
+  }
+
+  boolean isAlive() {
+    return alive;
+  }
+
+  private boolean isPaused() {
+    return alive && machine != null && machine.process.paused();
+  }
+
+  private long slowness() {
+    return alive && machine != null ? machine.process.inputNanos() / TURNS_PER_INPUT : 0;
+  }
+
+  SimThread spawn(String name, Runnable task) {
+    return world.carrier().spawn(this, name, task);
+  }
+
+  /// The process resumes, or its clock has changed.
+  void wake() {
+    timers.ring();
+    processor.wake();
+  }
+
+  /// Runs the action when the process ends, or now if it has. The action must not block.
+  void atEnd(Runnable action) {
+    if (alive) {
+      atEnd.add(action);
+    } else {
+      action.run();
+    }
+  }
+
+  void end() {
+    alive = false;
+    for (SimThread thread : world.carrier().threads()) {
+      if (thread.home().equals(this) && thread.isUsers()) {
+        thread.freeze();
+      }
+    }
+    atEnd.forEach(Runnable::run);
+    atEnd.clear();
+    wake();
+  }
+
+  long uptimeNanos() {
+    return clock.nowNanos() - originNanos;
+  }
+
+  @Override
+  public long nanoTime() {
+    return clock.nowNanos();
+  }
+
+  @Override
+  public Instant now() {
+    long ahead = machine == null ? 0 : machine.wallAheadNanos;
+    return EPOCH.plusNanos(world.simulation().queue().nowNanos() + ahead);
+  }
+
+  @Override
+  public long nextRandom() {
+    return random.bits();
+  }
+
+  @Override
+  public void ready(SimThread thread, boolean yielded) {
+    if (!alive && thread.isUsers()) {
+      thread.freeze();
+    } else {
+      processor.ready(thread, yielded);
+    }
+  }
+
+  @Override
+  public Future<?> schedule(long delayNanos, Runnable action) {
+    return timers.schedule(delayNanos, action, Runnable::run);
+  }
+
+  @Override
+  public void failed(Throwable thrown) {
+    if (alive) {
+      world.carrier().fail(thrown);
+    }
+  }
+
+  @Override
+  public void print(String text, boolean error) {
+    StringBuilder line = error ? errors : output;
+    for (int i = 0; i < text.length() && alive; i++) {
+      if (text.charAt(i) == '\n') {
+        world.onLine(machine == null ? null : machine.process, line.toString().strip(), error);
+        line.setLength(0);
+      } else {
+        line.append(text.charAt(i));
+      }
+    }
+  }
+}

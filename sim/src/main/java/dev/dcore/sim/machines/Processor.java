@@ -1,0 +1,72 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.time.Event;
+import dev.dcore.sim.time.EventQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/// Gives the threads of one process their turns, in an order that the seed draws. A turn takes a
+/// little time, so threads that keep waking each other cannot stop the clocks.
+final class Processor extends Event {
+  private static final long TURN_NANOS = 5_000;
+
+  /// A thread that yields polls for something.
+  private static final long YIELD_NANOS = 100_000;
+
+  private final World world;
+  private final Carrier carrier;
+  private final EventQueue queue;
+  private final Choice order;
+  private final BooleanSupplier paused;
+  private final LongSupplier slowness;
+  private final List<SimThread> ready = new ArrayList<>();
+  private long lastTurnNanos;
+
+  /// @param slowness what a turn costs in addition, in nanoseconds
+  Processor(World world, Choice order, BooleanSupplier paused, LongSupplier slowness) {
+    this.world = world;
+    this.carrier = world.carrier();
+    this.queue = world.simulation().queue();
+    this.order = order;
+    this.paused = paused;
+    this.slowness = slowness;
+  }
+
+  void ready(SimThread thread, boolean yielded) {
+    if (yielded) {
+      queue.in(YIELD_NANOS, () -> ready(thread, false));
+    } else {
+      ready.add(thread);
+      wake();
+    }
+  }
+
+  /// Also to be called when the process resumes.
+  void wake() {
+    if (!scheduled() && !ready.isEmpty()) {
+      queue.in(TURN_NANOS + slowness.getAsLong(), this);
+    }
+  }
+
+  /// For how long no thread has been ready.
+  long idleNanos() {
+    return ready.isEmpty() ? queue.nowNanos() - lastTurnNanos : 0;
+  }
+
+  @Override
+  protected void run() {
+    if (paused.getAsBoolean() || ready.isEmpty()) {
+      return;
+    }
+    SimThread next = ready.remove(ready.size() == 1 ? 0 : order.below(ready.size()));
+    lastTurnNanos = queue.nowNanos();
+    world.onTurn(next);
+    carrier.step(next);
+    wake();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.io.transport.Loop;
+import dev.dcore.sim.threads.RunOver;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
+
+/// A loop on a simulated thread.
+final class SimLoop implements Loop {
+  private static final Duration STOP_MAX = Duration.ofSeconds(6);
+
+  /// Tasks in one turn, so that a loop that feeds itself lets time pass.
+  private static final int TASKS_MAX = 1_000;
+
+  private final Life life;
+  private final Thread thread;
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private boolean idle;
+  private boolean stopping;
+  private boolean stopped;
+
+  SimLoop(Life life, String name) {
+    this.life = life;
+    this.thread = life.spawn(name, this::run).thread();
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck")
+  private void run() {
+    int inTurn = 0;
+    while (!stopping || !tasks.isEmpty()) {
+      Runnable task = tasks.poll();
+      if (task == null) {
+        idle = true;
+        boolean _ = Thread.interrupted();
+        LockSupport.park(this);
+        idle = false;
+        inTurn = 0;
+      } else {
+        run(task);
+        if (++inTurn % TASKS_MAX == 0) {
+          Thread.yield();
+        }
+      }
+    }
+    stopped = true;
+  }
+
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RunOver over) {
+      throw over;
+    } catch (RuntimeException | Error e) {
+      life.failed(e);
+    }
+  }
+
+  private void wake() {
+    if (idle) {
+      idle = false;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  @Override
+  public boolean later(Runnable task, boolean wakes) {
+    if (stopped || life.world.carrier().isOver()) {
+      return false;
+    }
+    tasks.add(task);
+    wake();
+    return true;
+  }
+
+  @Override
+  public Future<?> schedule(long delayNanos, Runnable task) {
+    if (stopped) {
+      throw new RejectedExecutionException("the loop has ended");
+    }
+    return life.timers.schedule(delayNanos, task, this::later);
+  }
+
+  @Override
+  public long nanoTime() {
+    return life.nanoTime();
+  }
+
+  @Override
+  public boolean inLoop() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  @Override
+  public void stop() {
+    stopping = true;
+    wake();
+  }
+
+  @Override
+  public boolean awaitStopped() throws InterruptedException {
+    return thread.join(STOP_MAX);
+  }
+}

@@ -1,0 +1,209 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.io.platform.NodeDisk;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.transport.Loop;
+import dev.dcore.io.transport.NodeTransport;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.monitoring.Tracer;
+import dev.dcore.kernel.persistence.Disk;
+import dev.dcore.kernel.persistence.DiskEvent;
+import dev.dcore.kernel.persistence.state.OrderedBytes;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.Outlet;
+import dev.dcore.sim.persistence.SimDisk;
+import dev.dcore.sim.threads.Carrier;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What a simulated process gets from its machine.
+final class SimPlatform extends Platform {
+  static {
+    findWith(
+        () -> {
+          Life life = World.caller();
+          return life == null ? REAL : life.platform;
+        });
+  }
+
+  private final Life life;
+  private final World world;
+
+  SimPlatform(Life life) {
+    this.life = life;
+    this.world = life.world;
+  }
+
+  private Machine machine() {
+    return Invariant.present(life.machine, "a simulated node is started by a NodeBuilder");
+  }
+
+  @Override
+  public long nanoTime() {
+    return life.nanoTime();
+  }
+
+  @Override
+  public long uptimeNanos() {
+    return life.uptimeNanos();
+  }
+
+  @Override
+  public <T extends @Nullable Object> T within(Supplier<T> work) {
+    return world.carrier().equals(Carrier.current())
+        ? world.carrier().visit(life, work)
+        : work.get();
+  }
+
+  @Override
+  public long memoryMax() {
+    return world.memoryBytes();
+  }
+
+  @Override
+  public Path directory(Path named) {
+    return world.files().own(named);
+  }
+
+  @Override
+  public Loop loop(String name) {
+    return new SimLoop(life, name);
+  }
+
+  @Override
+  public NodeTransport bind(NodeTransport.Binder real, Loop loop, InetSocketAddress where)
+      throws IOException {
+    SimSockets sockets = world.bind(machine().process, loop, where);
+    life.atEnd(sockets::close);
+    return sockets;
+  }
+
+  @Override
+  public NodeDisk disk(String name, Path directory, OrderedBytes state, Consumer<DiskEvent> sink) {
+    SimDisk disk = life.isAlive() ? machine().process.disk() : world.spareDisk();
+    Disk port = disk.open(sink);
+    return new NodeDisk() {
+      @Override
+      public Disk port() {
+        return port;
+      }
+
+      @Override
+      public boolean syncFollows() {
+        return false;
+      }
+
+      @Override
+      public void close(Runnable last) {
+        state.close();
+        if (life.isAlive()) {
+          disk.kill();
+          machine().onNodeEnded();
+        }
+        last.run();
+      }
+
+      @Override
+      public boolean awaitClosed(Duration most) {
+        return true;
+      }
+    };
+  }
+
+  @Override
+  public <T, X extends Exception> T launch(String name, Path directory, Launch<T, X> node)
+      throws X, InterruptedException {
+    return world.machine(name, directory).launch(life, node);
+  }
+
+  @Override
+  public void launched(Runnable halt, Runnable close) {
+    life.atEnd(() -> life.spawn("halt", halt));
+    if (life.isAlive()) {
+      machine().onNodeStarted(close);
+    }
+  }
+
+  @Override
+  public Tracer observed(Tracer tracer) {
+    return new Tracer() {
+      @Override
+      public void trace(long nowNanos, TraceEvent event) {
+        if (life.isAlive()) {
+          machine().process.traced(event);
+          tracer.trace(nowNanos, event);
+        }
+      }
+
+      @Override
+      public boolean wants(TraceEvent.Level level) {
+        return tracer.wants(level) || world.simulation().observer().wants(level);
+      }
+    };
+  }
+
+  @Override
+  public Outlet observed(Outlet outlet) {
+    return new Outlet() {
+      @Override
+      public void deliver(Delivery delivery) {
+        if (life.isAlive()) {
+          machine().onDelivery(delivery);
+        }
+        outlet.deliver(delivery);
+      }
+
+      @Override
+      public void deliver(Delivery.Failed failed, Throwable cause) {
+        life.failed(cause);
+        outlet.deliver(failed, cause);
+      }
+
+      @Override
+      public void flush() {
+        outlet.flush();
+      }
+    };
+  }
+
+  @Override
+  public void onReboot(Callable<?> start) {
+    if (life.isAlive()) {
+      machine().onReboot(start);
+    }
+  }
+
+  @Override
+  public void crash() {
+    machine().crash();
+  }
+
+  @Override
+  public void enterProgram() {
+    if (!life.isAlive()) {
+      world.carrier().freezeCaller();
+    }
+  }
+
+  @Override
+  public void beginFaults() {
+    world.troubles().begin();
+  }
+
+  @Override
+  public void endFaults() {
+    world.troubles().end();
+  }
+
+  @Override
+  public Duration faultsLeft() {
+    return world.troubles().left();
+  }
+}

@@ -1,0 +1,131 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.io.transport.Encryption;
+import dev.dcore.io.transport.Loop;
+import dev.dcore.io.transport.NodeTransport;
+import dev.dcore.io.transport.Way;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.transport.Transport;
+import dev.dcore.kernel.transport.TransportEvent;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.transport.Endpoint;
+import dev.dcore.sim.transport.SimNetwork;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A node's port on the simulated network.
+final class SimSockets implements NodeTransport, Endpoint {
+  /// Datagrams that a socket buffers for a process that does not read; further ones are lost.
+  private static final int WAITING_DATAGRAMS_MAX = 256;
+
+  private final SimNetwork network;
+  private final SimProcess process;
+  private final Loop loop;
+  private final Address local;
+  private Address advertised;
+  private Consumer<TransportEvent> sink = _ -> {};
+  private @Nullable Transport port;
+  private int waitingDatagrams;
+  private boolean closed;
+
+  SimSockets(SimNetwork network, SimProcess process, Loop loop, Address local) {
+    this.network = network;
+    this.process = process;
+    this.loop = loop;
+    this.local = local;
+    this.advertised = local;
+  }
+
+  @Override
+  public Address local() {
+    return local;
+  }
+
+  @Override
+  public String unreachable(Address to) {
+    return "";
+  }
+
+  /// Simulated streams are not encrypted.
+  @Override
+  public void protect(Encryption encryption) {}
+
+  @Override
+  public void open(Address told, Consumer<TransportEvent> events, Refusals refusals) {
+    if (!closed) {
+      advertised = told;
+      sink = events;
+      port = network.open(this);
+    }
+  }
+
+  /// Peers learn of it only from a machine that has power.
+  @Override
+  public void close() {
+    boolean tells = port != null && network.passes(index(), index());
+    closed = true;
+    port = null;
+    if (tells) {
+      network.reset(this);
+    }
+  }
+
+  @Override
+  public void sendDatagram(Address to, byte[] frame) {
+    if (port != null) {
+      port.sendDatagram(to, frame);
+    }
+  }
+
+  @Override
+  public void send(Way way, long ticket, byte[] frame) {
+    if (port != null && way.data()) {
+      port.sendData(way.to(), ticket, frame);
+    } else if (port != null) {
+      port.sendStream(way.to(), ticket, frame);
+    }
+  }
+
+  @Override
+  public void consumed(long inboundStream, int bytes) {
+    if (port != null) {
+      port.consumed(inboundStream, bytes);
+    }
+  }
+
+  @Override
+  public Address address() {
+    return advertised;
+  }
+
+  @Override
+  public String label() {
+    return process.name() + ":" + advertised.port();
+  }
+
+  @Override
+  public int index() {
+    return process.index();
+  }
+
+  @Override
+  public boolean alive() {
+    return !closed;
+  }
+
+  @Override
+  public void receive(TransportEvent event) {
+    int datagrams = event instanceof TransportEvent.DatagramReceived ? 1 : 0;
+    if (waitingDatagrams + datagrams > WAITING_DATAGRAMS_MAX) {
+      return;
+    }
+    waitingDatagrams += datagrams;
+    loop.later(
+        () -> {
+          waitingDatagrams -= datagrams;
+          if (!closed) {
+            sink.accept(event);
+          }
+        });
+  }
+}

@@ -1,0 +1,133 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The faults of a program's run, from their begin until all nodes are back.
+public final class Troubles implements Observer {
+  /// How often a fault may begin, and how many times.
+  private record Pace(Duration slot, int slots) {}
+
+  private static final Pace SLOW = new Pace(Duration.ofMillis(1_500), 16);
+
+  /// Nothing tells how long a program works: a few writes take milliseconds, and a lease seconds.
+  private static final List<Pace> PACES =
+      List.of(
+          SLOW,
+          new Pace(Duration.ofMillis(300), 12),
+          new Pace(Duration.ofMillis(40), 8),
+          new Pace(Duration.ofMillis(5), 6));
+
+  /// Longer than the usual leases.
+  private static final long FAULT_NANOS = Duration.ofSeconds(15).toNanos();
+
+  private static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final Simulation simulation;
+  private final FaultChoice faults;
+  private final Collection<Machine> machines;
+  private final List<FaultSchedule> schedules = new ArrayList<>();
+  private @Nullable FaultSchedule current;
+  private long endNanos;
+  private long struckUntilNanos;
+  private boolean mending;
+
+  Troubles(Simulation simulation, FaultChoice faults, Collection<Machine> machines) {
+    this.simulation = simulation;
+    this.faults = faults;
+    this.machines = machines;
+  }
+
+  /// At a pace that the seed draws.
+  void begin() {
+    begin(PACES.get(draws().choice("pace").below(PACES.size())));
+  }
+
+  /// For a program that works this long.
+  public void begin(Duration time) {
+    begin(new Pace(SLOW.slot, Math.toIntExact(time.dividedBy(SLOW.slot))));
+  }
+
+  private void begin(Pace pace) {
+    end();
+    long now = simulation.queue().nowNanos();
+    long slot = pace.slot.toNanos();
+    long first = now + slot / 2;
+    long last = first + pace.slots * slot;
+    endNanos = last + 2 * FAULT_NANOS;
+    List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
+    FaultPlan usual = new FaultPlan(first, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
+    FaultSchedule schedule = new FaultSchedule(simulation, faults.plan(usual, List.of(), draws()));
+    schedules.add(schedule);
+    current = schedule;
+    schedule.arm(pace.slots);
+    Runnable end =
+        () -> {
+          if (schedule.equals(current)) {
+            end();
+          }
+        };
+    simulation.queue().at(last, () -> simulation.queue().at(Math.max(last, struckUntilNanos), end));
+  }
+
+  private Choices draws() {
+    return simulation.choices("chaos").of("swarm");
+  }
+
+  @Override
+  public void struck(Fault fault) {
+    struckUntilNanos = Math.max(struckUntilNanos, simulation.queue().nowNanos() + fault.nanos());
+  }
+
+  /// Ends all faults, and brings the nodes back that they have ended.
+  public void end() {
+    FaultSchedule schedule = current;
+    if (schedule != null) {
+      current = null;
+      schedule.heal();
+      mend();
+    }
+  }
+
+  private void mend() {
+    mending = false;
+    if (current == null) {
+      machines.forEach(machine -> mending |= !machine.mend());
+    }
+    if (mending) {
+      simulation.queue().in(LOOK_NANOS, this::mend);
+    }
+  }
+
+  boolean areOn() {
+    return current != null;
+  }
+
+  /// Positive until they have ended and all nodes are back.
+  public Duration left() {
+    long faulty = areOn() ? Math.max(1, endNanos - simulation.queue().nowNanos()) : 0;
+    return Duration.ofNanos(faulty + (mending ? LOOK_NANOS : 0));
+  }
+
+  /// Those that have struck, by kind.
+  public Map<FaultKind, Integer> counts() {
+    Map<FaultKind, Integer> all = new EnumMap<>(FaultKind.class);
+    for (FaultSchedule schedule : schedules) {
+      schedule.fired().forEach((kind, times) -> all.merge(kind, times, Integer::sum));
+    }
+    return all;
+  }
+}

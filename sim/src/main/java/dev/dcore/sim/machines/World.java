@@ -1,0 +1,207 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.io.transport.Loop;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.files.SimFileSystem;
+import dev.dcore.sim.persistence.SimDisk;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimClock;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.time.EventQueue;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a program: its `main`, and a machine for each node that it starts. Confined to the
+/// run's carrier.
+public final class World {
+  private static final int FIRST_PORT = 7946;
+
+  /// A `main` that has not moved for so long, and waits without a timeout, never will.
+  private static final Duration STUCK = Duration.ofMinutes(5);
+
+  /// Hours of an idle cluster.
+  private static final long TURNS_MAX = 20_000_000;
+
+  /// Hears of all that decides whether two runs are the same.
+  public interface Diary {
+    Diary NONE = new Diary() {};
+
+    default void turn(SimThread thread) {}
+
+    default void output(String line) {}
+  }
+
+  private final Simulation simulation;
+  private final EventQueue queue;
+  private final Carrier carrier;
+  private final Diary diary;
+  private final SimFileSystem files;
+  private final Map<Path, Machine> machines = new LinkedHashMap<>();
+  private final Map<Integer, SimSockets> ports = new TreeMap<>();
+  private final Troubles troubles;
+  private final Life main;
+  private long memoryBytes = 256L << 20;
+
+  /// To be made on the carrier.
+  public World(Simulation simulation, FaultChoice faults, Diary diary) {
+    this.simulation = simulation;
+    this.queue = simulation.queue();
+    this.carrier = Invariant.present(Carrier.current(), "a world is made on its carrier");
+    this.diary = diary;
+    this.files = new SimFileSystem(spareDisk(), World::callerLives);
+    this.troubles = new Troubles(simulation, faults, machines.values());
+    this.main = new Life(this, null, "main", new SimClock(queue, 0));
+    simulation.observe(Observer.both(simulation.observer(), troubles));
+    carrier.temporaryDirectory(files.getPath("/tmp"));
+  }
+
+  /// That of the calling thread.
+  ///
+  /// @throws IllegalStateException outside a simulated run
+  public static World current() {
+    Life life = caller();
+    if (life == null) {
+      throw new IllegalStateException("this thread is not part of a simulated run");
+    }
+    return life.world;
+  }
+
+  /// The process of the calling thread, or null outside a run.
+  static @Nullable Life caller() {
+    Carrier carrier = Carrier.current();
+    return carrier != null && carrier.hasHome() ? (Life) carrier.home() : null;
+  }
+
+  private static BooleanSupplier callerLives() {
+    Life life = caller();
+    return life == null ? () -> true : life::isAlive;
+  }
+
+  public Simulation simulation() {
+    return simulation;
+  }
+
+  public Troubles troubles() {
+    return troubles;
+  }
+
+  /// Sets the heap's limit for the nodes that start from now on.
+  public void memory(long bytes) {
+    memoryBytes = bytes;
+  }
+
+  /// Returns when `main` has, or when the run has failed.
+  ///
+  /// @param stuck gets the stacks of the program's threads, when it does not end
+  public void run(Callable<?> program, Consumer<String> stuck) {
+    SimThread first = main.spawn("main", () -> runMain(program));
+    while (!carrier.isOver() && carrier.failure() == null) {
+      boolean _ = queue.runNext(queue.nowNanos() + STUCK.toNanos());
+      if (main.processor.idleNanos() >= STUCK.toNanos() && main.timers.isEmpty()) {
+        giveUp(first, " waits for ever: the program is deadlocked", stuck);
+      } else if (carrier.steps() >= TURNS_MAX) {
+        long minutes = Duration.ofNanos(queue.nowNanos()).toMinutes();
+        giveUp(first, " has not ended after " + minutes + " virtual minutes", stuck);
+      }
+    }
+  }
+
+  private void runMain(Callable<?> program) {
+    try {
+      var _ = program.call();
+      carrier.end();
+    } catch (Exception e) {
+      carrier.fail(e);
+    }
+  }
+
+  private void giveUp(SimThread first, String words, Consumer<String> stuck) {
+    List<SimThread> waiting =
+        carrier.threads().stream().filter(each -> !each.isFrozen() && each.isUsers()).toList();
+    stuck.accept(Stacks.of(waiting));
+    carrier.fail(Stacks.line(first.stack()) + words);
+  }
+
+  Carrier carrier() {
+    return carrier;
+  }
+
+  SimFileSystem files() {
+    return files;
+  }
+
+  long memoryBytes() {
+    return memoryBytes;
+  }
+
+  /// A disk of no machine.
+  SimDisk spareDisk() {
+    return new SimDisk(queue, simulation.choices("spare").of("disk"));
+  }
+
+  Machine machine(String name, Path directory) {
+    Machine machine = machines.get(directory);
+    if (machine == null) {
+      machine = new Machine(this, name);
+      machines.put(directory, machine);
+      files.mount(directory, machine.process.disk());
+    }
+    return machine;
+  }
+
+  /// All machines share one range of ports, as the nodes of one program do.
+  SimSockets bind(SimProcess process, Loop loop, InetSocketAddress where) throws IOException {
+    int port = where.getPort();
+    if (port == 0) {
+      port = FIRST_PORT;
+      while (ports.containsKey(port)) {
+        port++;
+      }
+    }
+    SimSockets last = ports.get(port);
+    if (last != null && last.alive()) {
+      throw new IOException("port " + port + " is in use: choose another port");
+    }
+    Address address = new Address(where.getAddress().getHostAddress(), port);
+    SimSockets sockets = new SimSockets(simulation.network(), process, loop, address);
+    ports.put(port, sockets);
+    return sockets;
+  }
+
+  void onTurn(SimThread thread) {
+    simulation.fact(thread.number());
+    diary.turn(thread);
+  }
+
+  /// Logs name the JVM's threads and paths, so standard error does not count for the trace's hash.
+  ///
+  /// @param process null for `main`
+  void onLine(@Nullable SimProcess process, String line, boolean error) {
+    if (!error) {
+      simulation.fact(line.hashCode());
+      diary.output(line);
+    }
+    if (process == null) {
+      simulation.observer().printed(line);
+    } else {
+      simulation.observer().traced(process, new Remark(line));
+    }
+  }
+}

@@ -1,0 +1,9 @@
+/// Real nodes on simulated machines. A [World] is one run; each [Machine] has one [Life] for each
+/// start of its node, and the program's `main` has a life of its own.
+///
+/// Invariant: this package never assembles a node: it supplies the ports, and `NodeBuilder` does
+/// the rest.
+@NullMarked
+package dev.dcore.sim.machines;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package dev.dcore.sim.persistence;
+
+import java.io.IOException;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The files of a [SimDisk], for a caller that waits. Its operations take no time and fail only
+/// when the disk is full; a power loss treats them like all others.
+public final class DirectFiles {
+  private final SimDisk disk;
+
+  public DirectFiles(SimDisk disk) {
+    this.disk = disk;
+  }
+
+  /// The names that begin with this prefix.
+  public SortedSet<String> names(String prefix) {
+    return new TreeSet<>(
+        disk.names().visible().subMap(prefix, prefix + Character.MAX_VALUE).keySet());
+  }
+
+  public @Nullable Open find(String name) {
+    SimFile file = disk.names().find(name);
+    return file == null ? null : new Open(file);
+  }
+
+  public Open findOrCreate(String name) {
+    return new Open(disk.names().findOrMake(name));
+  }
+
+  /// Adds a file as if it had been synced long ago.
+  public void load(String name, byte[] content) {
+    disk.names().load(name, content);
+  }
+
+  public void rename(String from, String to) {
+    boolean _ = disk.names().rename(from, to);
+  }
+
+  public void delete(String name) {
+    disk.names().delete(name);
+  }
+
+  /// @param directory empty for the data directory itself
+  public void syncDirectory(String directory) {
+    disk.names().sync(SimDirectory.directory(directory + "/"), disk.names().serial());
+  }
+
+  public long spaceBytes() {
+    return disk.spaceBytes();
+  }
+
+  /// A file, which stays the same when its name changes.
+  public final class Open {
+    private final SimFile file;
+
+    private Open(SimFile file) {
+      this.file = file;
+    }
+
+    public long length() {
+      return file.length();
+    }
+
+    public byte[] read(long offset, int count) {
+      return file.read(offset, count);
+    }
+
+    public void write(long offset, byte[] bytes) throws IOException {
+      if (offset + bytes.length - file.length() > disk.spaceBytes()) {
+        throw new IOException("No space left on device");
+      }
+      file.write(disk.nextOrdinal(), offset, bytes);
+    }
+
+    public void truncate(long length) {
+      file.resize(disk.nextOrdinal(), Math.min(length, file.length()));
+    }
+
+    public void sync() {
+      file.sync(disk.nextOrdinal());
+    }
+  }
+}

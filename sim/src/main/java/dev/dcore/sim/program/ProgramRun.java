@@ -1,0 +1,104 @@
+package dev.dcore.sim.program;
+
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.story.Story;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Stacks;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a program, and its verdict.
+final class ProgramRun {
+  private final Trial trial;
+  private final Simulated.Program main;
+  private final Function<Simulation, World.Diary> diaries;
+  private final Carrier carrier = new Carrier(this::simulate);
+  private String stacks = "";
+  private volatile Simulated.@Nullable Outcome outcome;
+
+  ProgramRun(Trial trial, Simulated.Program main) {
+    this(trial, main, _ -> World.Diary.NONE);
+  }
+
+  ProgramRun(Trial trial, Simulated.Program main, Function<Simulation, World.Diary> diaries) {
+    this.trial = trial;
+    this.main = main;
+    this.diaries = diaries;
+  }
+
+  ProgramRun run() {
+    carrier.runToEnd();
+    return this;
+  }
+
+  private void simulate() {
+    Simulation simulation = new Simulation(trial.seed(), trial.choices(), false);
+    Story story = new Story(simulation);
+    simulation.observe(story);
+    trial.watch().accept(simulation);
+    World world = new World(simulation, trial.faults(), diaries.apply(simulation));
+    try {
+      world.run(this::runMain, waiting -> stacks = waiting);
+    } catch (AssertionError ofChecker) {
+      carrier.fail(ofChecker);
+    }
+    carrier.end();
+    String why = simulation.named(why());
+    if (!why.isEmpty()) {
+      simulation.observer().violated(why);
+    }
+    Throwable thrown = thrown();
+    outcome =
+        new Simulated.Outcome(
+            why,
+            thrown == null ? stacks : Stacks.of(thrown),
+            simulation.traceHash(),
+            simulation.queue().nowNanos(),
+            simulation.queue().executed(),
+            world.troubles().counts(),
+            story.lately());
+  }
+
+  private boolean runMain() throws Exception {
+    main.run();
+    return true;
+  }
+
+  private String why() {
+    Carrier.Failure failure = carrier.failure();
+    if (failure == null || !failure.why().isEmpty()) {
+      return failure == null ? "" : failure.why();
+    }
+    return switch (failure.thrown()) {
+      case null -> "";
+      case AssertionError broken when broken.getMessage() != null ->
+          broken.getMessage() + " (" + Stacks.line(broken.getStackTrace()) + ")";
+      case Throwable other -> Stacks.line(other.getStackTrace()) + " throws " + other;
+    };
+  }
+
+  private @Nullable Throwable thrown() {
+    Carrier.Failure failure = carrier.failure();
+    return failure == null ? null : failure.thrown();
+  }
+
+  /// Of an abandoned run, whose carrier may still be busy, it has only the reason.
+  Simulated.Outcome outcome() {
+    Simulated.Outcome known = outcome;
+    return known != null
+        ? known
+        : new Simulated.Outcome(why(), "", "", 0, 0, Collections.emptyMap(), List.of());
+  }
+
+  void requirePassed() {
+    Simulated.Outcome end = outcome();
+    if (!end.why().isEmpty()) {
+      String report = Story.report(trial.seed(), end.nanos(), end.why(), end.lately());
+      throw new AssertionError(stacks.isEmpty() ? report : report + "\n" + stacks, thrown());
+    }
+  }
+}

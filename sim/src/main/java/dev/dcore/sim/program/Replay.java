@@ -1,0 +1,111 @@
+package dev.dcore.sim.program;
+
+import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.monitoring.TraceText;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/// Finds where two runs of one seed part. The first notes its turns, output and trace, and the
+/// second compares its own with them.
+final class Replay implements World.Diary, Observer {
+  /// @param what cheap to make, so without a stack
+  private record Entry(long nanos, String what) {
+    @Override
+    public String toString() {
+      return String.format(Locale.ROOT, "%s at %.6f s", what, nanos / 1e9);
+    }
+  }
+
+  private final Simulation simulation;
+  private final List<Entry> first;
+  private final boolean compares;
+  private final StringBuilder difference;
+  private int next;
+
+  private Replay(
+      Simulation simulation, List<Entry> first, boolean compares, StringBuilder difference) {
+    this.simulation = simulation;
+    this.first = first;
+    this.compares = compares;
+    this.difference = difference;
+    simulation.observe(Observer.both(simulation.observer(), this));
+  }
+
+  static String difference(Supplier<Trial> trials, Supplier<Simulated.Program> mains) {
+    List<Entry> first = new ArrayList<>();
+    StringBuilder difference = new StringBuilder();
+    List<Simulated.Outcome> ends = new ArrayList<>();
+    for (boolean compares : List.of(false, true)) {
+      ends.add(
+          new ProgramRun(
+                  trials.get(), mains.get(), of -> new Replay(of, first, compares, difference))
+              .run()
+              .outcome());
+    }
+    if (difference.isEmpty() && !verdict(ends.getFirst()).equals(verdict(ends.getLast()))) {
+      return "the first run "
+          + verdict(ends.getFirst())
+          + ", the second "
+          + verdict(ends.getLast())
+          + ".";
+    }
+    return difference.toString();
+  }
+
+  private static String verdict(Simulated.Outcome end) {
+    String how = end.why().isEmpty() ? "passes" : "fails with \"" + end.why() + "\"";
+    return how + " after " + end.events() + " events";
+  }
+
+  @Override
+  public void turn(SimThread thread) {
+    note(
+        "thread " + thread.number() + " continues",
+        () -> " (\"" + thread.name() + "\", in " + Stacks.line(thread.stack()) + ")");
+  }
+
+  @Override
+  public void output(String line) {
+    note("\"" + line + "\" is printed", Replay::caller);
+  }
+
+  @Override
+  public void traced(SimProcess process, TraceEvent event) {
+    if (!(event instanceof Remark)) {
+      note(process + " says \"" + TraceText.of(event) + "\"", () -> "");
+    }
+  }
+
+  @Override
+  public boolean wants(TraceEvent.Level level) {
+    return false;
+  }
+
+  private static String caller() {
+    return " (in " + Stacks.line(Thread.currentThread().getStackTrace()) + ")";
+  }
+
+  private void note(String what, Supplier<String> where) {
+    Entry entry = new Entry(simulation.queue().nowNanos(), what);
+    if (!compares) {
+      first.add(entry);
+    } else if (difference.isEmpty()) {
+      Entry before = next < first.size() ? first.get(next++) : null;
+      if (!entry.equals(before)) {
+        difference.append(
+            "in the first run %s, in the second %s%s."
+                .formatted(before == null ? "nothing more happens" : before, entry, where.get()));
+      }
+    }
+  }
+}

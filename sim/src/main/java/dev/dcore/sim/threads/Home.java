@@ -1,0 +1,27 @@
+package dev.dcore.sim.threads;
+
+import java.time.Instant;
+import java.util.concurrent.Future;
+
+/// A process, as its threads see it. Called on the [Carrier].
+public interface Home {
+  long nanoTime();
+
+  Instant now();
+
+  long nextRandom();
+
+  /// The thread can continue: pass it to [Carrier#step] when it is its turn.
+  ///
+  /// @param yielded it waits for something by polling, so let time pass first
+  void ready(SimThread thread, boolean yielded);
+
+  /// Runs the action between two steps, when the delay has passed on this process's clock.
+  Future<?> schedule(long delayNanos, Runnable action);
+
+  /// One of its threads has made an `AssertionError`, or has ended with this.
+  void failed(Throwable thrown);
+
+  /// Text for standard output or standard error.
+  void print(String text, boolean error);
+}

@@ -1,0 +1,164 @@
+package dev.dcore.sim.threads;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.lang.invoke.MethodHandles;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Prepares this JVM for simulations, once: the classes that it has, and those that it will load.
+@SuppressWarnings({"ReferenceEquality", "StaticAssignmentOfThrowable"})
+final class Installation implements ClassFileTransformer {
+  /// They read the clock when they are initialized, and outlive a run.
+  private static final List<String> INITIALIZED =
+      List.of("java.util.concurrent.DelayScheduler", "java.util.concurrent.ThreadLocalRandom");
+
+  private static volatile boolean done;
+  private static @Nullable IllegalStateException failure;
+
+  private final JdkPatches patches = new JdkPatches();
+
+  private Installation() {}
+
+  /// @throws IllegalStateException in one sentence, when this JVM cannot be prepared
+  static synchronized void require() throws InterruptedException {
+    if (!done) {
+      failure = attempt();
+      done = true;
+    }
+    if (failure != null) {
+      throw new IllegalStateException(failure.getMessage(), failure.getCause());
+    }
+  }
+
+  static boolean isDone() {
+    return done && failure == null;
+  }
+
+  private static @Nullable IllegalStateException attempt() throws InterruptedException {
+    Instrumentation jvm;
+    try {
+      jvm = Agent.attach();
+    } catch (IOException | ReflectiveOperationException | LinkageError e) {
+      return new IllegalStateException(
+          "the simulator cannot attach its agent to this JVM ("
+              + e.getMessage()
+              + "): run it on a JDK, with -XX:+EnableDynamicAgentLoading"
+              + " -Djdk.attach.allowAttachSelf=true",
+          e);
+    }
+    try {
+      new Installation().install(jvm);
+      return null;
+    } catch (ReflectiveOperationException | UnmodifiableClassException | LinkageError e) {
+      return new IllegalStateException(
+          "the simulator relies on internals of JDK 25, and those of Java "
+              + Runtime.version()
+              + " differ ("
+              + (e.getCause() == null ? e : e.getCause())
+              + "): run it on JDK 25",
+          e);
+    }
+  }
+
+  private void install(Instrumentation jvm)
+      throws ReflectiveOperationException, UnmodifiableClassException {
+    jvm.redefineModule(
+        Object.class.getModule(),
+        Collections.emptySet(),
+        toOwnModule("jdk.internal.vm", "jdk.internal.misc"),
+        toOwnModule("java.lang", "java.util.concurrent", "java.util.concurrent.locks"),
+        Collections.emptySet(),
+        Collections.emptyMap());
+    // A hook must not load a class: the class loader calls patched code.
+    for (Class<?> type :
+        List.of(
+            Internals.class,
+            Carrier.class,
+            SimThread.class,
+            ThreadHooks.class,
+            SourceHooks.class,
+            OutsideHooks.class)) {
+      MethodHandles.lookup().ensureInitialized(type);
+    }
+    for (String name : INITIALIZED) {
+      Class.forName(name);
+    }
+    Bridge.define();
+    for (String name : patches.classes()) {
+      Class.forName(name.replace('/', '.'), false, null);
+    }
+    boolean _ = needsRedirects(java.util.Timer.class); // Loads what the transformer needs.
+    jvm.addTransformer(this, true);
+    jvm.retransformClasses(affected(jvm));
+    if (!patches.missing().isEmpty()) {
+      throw new NoSuchMethodException(String.join(", ", patches.missing()));
+    }
+  }
+
+  private static Map<String, Set<Module>> toOwnModule(String... packages) {
+    Map<String, Set<Module>> given = new TreeMap<>();
+    for (String name : packages) {
+      given.put(name, Collections.singleton(Installation.class.getModule()));
+    }
+    return given;
+  }
+
+  private Class<?>[] affected(Instrumentation jvm) {
+    List<Class<?>> affected = new ArrayList<>();
+    for (Class<?> type : jvm.getAllLoadedClasses()) {
+      if (jvm.isModifiableClass(type)
+          && (patches.classes().contains(nameOf(type)) || needsRedirects(type))) {
+        affected.add(type);
+      }
+    }
+    return affected.toArray(Class<?>[]::new);
+  }
+
+  /// Reading a class is much quicker than retransforming it in vain.
+  private static boolean needsRedirects(Class<?> type) {
+    List<String> calls = Redirects.of(nameOf(type), type.getClassLoader());
+    if (calls.isEmpty()) {
+      return false;
+    }
+    try (InputStream file = type.getResourceAsStream("/" + nameOf(type) + ".class")) {
+      if (file == null) {
+        return true;
+      }
+      byte[] bytes = file.readAllBytes();
+      return Redirects.apply(bytes, calls) != bytes;
+    } catch (IOException | IllegalArgumentException _) {
+      return true;
+    }
+  }
+
+  private static String nameOf(Class<?> type) {
+    return type.getName().replace('.', '/');
+  }
+
+  @Override
+  public byte @Nullable [] transform(
+      @Nullable ClassLoader loader,
+      @Nullable String name,
+      @Nullable Class<?> redefined,
+      @Nullable ProtectionDomain domain,
+      byte[] original) {
+    if (name == null) {
+      return null;
+    }
+    byte[] bytes = Redirects.apply(original, Redirects.of(name, loader));
+    if (loader == null && patches.classes().contains(name)) {
+      bytes = patches.apply(name, bytes);
+    }
+    return bytes == original ? null : bytes;
+  }
+}

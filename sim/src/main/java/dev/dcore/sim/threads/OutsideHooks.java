@@ -1,0 +1,125 @@
+package dev.dcore.sim.threads;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks at the border of a run: output, temporary files, and what cannot be deterministic. See
+/// [Patch].
+// Only generated code calls hooks, with the arguments before those that they need.
+@SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})
+final class OutsideHooks {
+  private static final Object DONE = new Object();
+
+  private OutsideHooks() {}
+
+  /// A node catches what a handler throws, so an assertion counts as soon as it has failed.
+  @Patch("java/lang/Throwable.fillInStackTrace()")
+  static void thrown(Carrier carrier, Throwable thrown) {
+    if (thrown instanceof AssertionError && carrier.hasHome()) {
+      carrier.home().failed(thrown);
+    }
+  }
+
+  @Patch({
+    "sun/nio/ch/Net.socket(Ljava/net/ProtocolFamily;Z)",
+    "sun/nio/ch/Net.serverSocket(Ljava/net/ProtocolFamily;)"
+  })
+  static void socket(Carrier carrier) {
+    throw carrier.refuse("opens a real socket, which cannot be simulated: replace it in this run");
+  }
+
+  @Patch("java/net/InetAddress.getAddressesFromNameService(Ljava/lang/String;)")
+  static InetAddress[] resolve(Carrier carrier, String host) {
+    if (!host.equalsIgnoreCase("localhost")) {
+      throw carrier.refuse("looks up the host " + host + ", which cannot be simulated");
+    }
+    return new InetAddress[] {InetAddress.getLoopbackAddress()};
+  }
+
+  @Patch("java/lang/ProcessBuilder.start([Ljava/lang/ProcessBuilder$Redirect;)")
+  static void process(Carrier carrier) {
+    throw carrier.refuse("starts a real process, which cannot be simulated");
+  }
+
+  @Patch({"java/lang/Runtime.exit(I)", "java/lang/Runtime.halt(I)"})
+  static void exit(Carrier carrier, Object runtime, int status) {
+    if (status != 0) {
+      throw carrier.refuse("exits with status " + status);
+    }
+    carrier.end();
+    throw new RunOver();
+  }
+
+  @Patch("java/lang/Runtime.addShutdownHook(Ljava/lang/Thread;)")
+  static @Nullable Object addShutdownHook(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? DONE : null;
+  }
+
+  @Patch(
+      "java/nio/file/Files.createTempDirectory(Ljava/lang/String;[Ljava/nio/file/attribute/FileAttribute;)")
+  static @Nullable Path temporaryDirectory(Carrier carrier, @Nullable String prefix)
+      throws IOException {
+    return SharedState.isSimulated(carrier)
+        ? Files.createTempDirectory(carrier.temporaryDirectory(), prefix)
+        : null;
+  }
+
+  @Patch(
+      "java/nio/file/Files.createTempFile(Ljava/lang/String;Ljava/lang/String;[Ljava/nio/file/attribute/FileAttribute;)")
+  static @Nullable Path temporaryFile(
+      Carrier carrier, @Nullable String prefix, @Nullable String suffix) throws IOException {
+    return SharedState.isSimulated(carrier)
+        ? Files.createTempFile(carrier.temporaryDirectory(), prefix, suffix)
+        : null;
+  }
+
+  // -----------------------------------------------------------------------------------------
+  // output
+
+  @Patch("java/io/PrintStream.write(Ljava/lang/String;)")
+  static @Nullable Object print(Carrier carrier, PrintStream stream, String text) {
+    if ((!stream.equals(System.out) && !stream.equals(System.err)) || !carrier.hasHome()) {
+      return null;
+    }
+    if (!carrier.isOver()) {
+      carrier.home().print(text, !stream.equals(System.out));
+    }
+    return DONE;
+  }
+
+  @Patch("java/io/PrintStream.writeln(Ljava/lang/String;)")
+  static @Nullable Object printLine(Carrier carrier, PrintStream stream, String text) {
+    return print(carrier, stream, text + "\n");
+  }
+
+  @Patch("java/io/PrintStream.newLine()")
+  static @Nullable Object newLine(Carrier carrier, PrintStream stream) {
+    return print(carrier, stream, "\n");
+  }
+
+  @Patch("java/io/PrintStream.write([C)")
+  static @Nullable Object printChars(Carrier carrier, PrintStream stream, char[] text) {
+    return print(carrier, stream, new String(text));
+  }
+
+  @Patch("java/io/PrintStream.writeln([C)")
+  static @Nullable Object printCharsLine(Carrier carrier, PrintStream stream, char[] text) {
+    return printLine(carrier, stream, new String(text));
+  }
+
+  @Patch("java/io/PrintStream.write([BII)")
+  static @Nullable Object write(
+      Carrier carrier, PrintStream stream, byte[] bytes, int offset, int length) {
+    return print(carrier, stream, new String(bytes, offset, length, StandardCharsets.UTF_8));
+  }
+
+  @Patch("java/io/PrintStream.write(I)")
+  static @Nullable Object writeByte(Carrier carrier, PrintStream stream, int value) {
+    return write(carrier, stream, new byte[] {(byte) value}, 0, 1);
+  }
+}

@@ -1,0 +1,18 @@
+package dev.dcore.sim.threads;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// The annotated hook runs at the start of methods of the JDK.
+///
+/// A hook's first parameter is the carrier: as a [Carrier] it is called only inside a simulation,
+/// and as a `Thread` always. Then come the receiver and as many arguments as it needs. If it
+/// returns anything but null, the patched method returns that at once.
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+@interface Patch {
+  /// Each as `java/lang/Thread.join(J)`: a class, a method and its parameters' descriptor.
+  String[] value();
+}

@@ -1,0 +1,40 @@
+package dev.dcore.sim.threads;
+
+import java.util.Objects;
+
+/// Keeps a run apart from the state that it shares with later runs.
+///
+/// A class is initialized in whichever run uses it first. If its initializer drew from that run's
+/// random numbers or started one of its threads, the run would differ from its own replay. So the
+/// initializers of shared classes stay real. A class is shared unless it comes from a loader that
+/// the simulator's own does not see, such as the fresh one of `dcore sim run`.
+final class SharedState {
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  private SharedState() {}
+
+  /// Whether what the calling thread does now belongs to the run.
+  static boolean isSimulated(Carrier carrier) {
+    if (!carrier.hasHome()) {
+      return false;
+    }
+    return Thread.currentThread() == carrier || !Internals.isPinned() || !initializesSharedClass();
+  }
+
+  private static boolean initializesSharedClass() {
+    return STACK.walk(
+        frames ->
+            frames
+                .filter(frame -> frame.getMethodName().equals("<clinit>"))
+                .anyMatch(frame -> isShared(frame.getDeclaringClass())));
+  }
+
+  private static boolean isShared(Class<?> type) {
+    ClassLoader loader = SharedState.class.getClassLoader();
+    while (loader != null && !loader.equals(type.getClassLoader())) {
+      loader = loader.getParent();
+    }
+    return Objects.equals(loader, type.getClassLoader()) || type.getName().startsWith("dev.dcore.");
+  }
+}

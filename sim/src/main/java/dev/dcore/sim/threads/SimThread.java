@@ -1,0 +1,99 @@
+package dev.dcore.sim.threads;
+
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// One thread of a simulation: a virtual thread, whose scheduler this is.
+public final class SimThread implements Executor {
+  final Carrier carrier;
+  final Thread virtual;
+
+  /// The thread that the program knows: a platform thread that this one stands in for, or itself.
+  final Thread known;
+
+  private final boolean ofProduct;
+  final Home home;
+
+  /// In the order of their starts, from 1; 0 before its start.
+  int number;
+
+  /// Not null while it can continue.
+  @Nullable Runnable continuation;
+
+  /// Where it waits for a monitor that another thread of the run holds.
+  @Nullable StackTraceElement blockedAt;
+
+  boolean frozen;
+
+  SimThread(
+      Carrier carrier,
+      @Nullable Thread platform,
+      @Nullable String name,
+      int characteristics,
+      Runnable task) {
+    this.carrier = carrier;
+    this.home = carrier.home();
+    this.ofProduct = carrier.isVisiting() || !Stacks.isCalledByUser();
+    this.virtual = Internals.newThread(this, name, characteristics, () -> run(task));
+    this.known = platform == null ? virtual : platform;
+  }
+
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable thrown) {
+      Thread.UncaughtExceptionHandler handler = known.getUncaughtExceptionHandler();
+      if (carrier.isOver() || handler == null || handler instanceof ThreadGroup) {
+        home.failed(thrown);
+      } else {
+        handler.uncaughtException(known, thrown);
+      }
+    }
+  }
+
+  /// Called by the JDK when the thread can continue.
+  @Override
+  public void execute(Runnable next) {
+    carrier.resumed(this, next);
+  }
+
+  public Thread thread() {
+    return virtual;
+  }
+
+  public Home home() {
+    return home;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  public String name() {
+    return known.getName().isEmpty() ? "thread " + number : known.getName();
+  }
+
+  public StackTraceElement[] stack() {
+    return virtual.getStackTrace();
+  }
+
+  /// Whether it is inside the program's code, or is the program's own and has not begun.
+  public boolean isUsers() {
+    StackTraceElement[] stack = stack();
+    for (StackTraceElement frame : stack) {
+      if (Stacks.isUsers(frame)) {
+        return true;
+      }
+    }
+    return stack.length == 0 && !ofProduct;
+  }
+
+  /// It never takes another step of this run.
+  public void freeze() {
+    frozen = true;
+  }
+
+  public boolean isFrozen() {
+    return frozen;
+  }
+}

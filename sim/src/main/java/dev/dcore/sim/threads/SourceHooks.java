@@ -1,0 +1,94 @@
+package dev.dcore.sim.threads;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks that give a run its clocks and random numbers. See [Patch].
+@SuppressWarnings("UnusedVariable") // A hook takes the arguments before those that it needs.
+final class SourceHooks {
+  /// Time stands still during a step, so a thread that reads the clock this often polls it.
+  private static final int CLOCK_READS_MAX = 20_000_000;
+
+  private SourceHooks() {}
+
+  /// Replaces the call.
+  static long nanoTime(Thread carrier) {
+    return carrier instanceof Carrier own && own.hasHome()
+        ? clockOf(own).nanoTime()
+        : System.nanoTime();
+  }
+
+  /// Replaces the call.
+  static long currentTimeMillis(Thread carrier) {
+    return carrier instanceof Carrier own && own.hasHome()
+        ? clockOf(own).now().toEpochMilli()
+        : System.currentTimeMillis();
+  }
+
+  @Patch("java/time/Clock.currentInstant()")
+  static @Nullable Instant now(Carrier carrier) {
+    return carrier.hasHome() ? clockOf(carrier).now() : null;
+  }
+
+  private static Home clockOf(Carrier carrier) {
+    if (++carrier.clockReads > CLOCK_READS_MAX) {
+      throw carrier.refuse(
+          "polls the clock without blocking, and virtual time passes only while threads block:"
+              + " sleep in that loop");
+    }
+    return carrier.home();
+  }
+
+  @Patch({"java/util/concurrent/ThreadLocalRandom.nextSeed()", "java/util/Random.seedUniquifier()"})
+  static @Nullable Long nextLong(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? carrier.home().nextRandom() : null;
+  }
+
+  @Patch({"java/lang/Math.random()", "java/lang/StrictMath.random()"})
+  static @Nullable Double nextDouble(Carrier carrier) {
+    SplittableRandom random = generator(carrier);
+    return random == null ? null : random.nextDouble();
+  }
+
+  /// `UUID.randomUUID` comes here too.
+  @Patch("java/security/SecureRandom.nextBytes([B)")
+  static @Nullable Object nextBytes(Carrier carrier, Object secure, byte[] bytes) {
+    SplittableRandom random = generator(carrier);
+    if (random != null) {
+      random.nextBytes(bytes);
+    }
+    return random;
+  }
+
+  @Patch("java/util/Collections.shuffle(Ljava/util/List;)")
+  static @Nullable Object shuffle(Carrier carrier, List<?> list) {
+    SplittableRandom random = generator(carrier);
+    if (random != null) {
+      Collections.shuffle(list, random);
+    }
+    return random;
+  }
+
+  private static @Nullable SplittableRandom generator(Carrier carrier) {
+    Long seed = nextLong(carrier);
+    return seed == null ? null : new SplittableRandom(seed);
+  }
+
+  /// Gets the seed that a generator took from its class's counter.
+  static long seed(Thread carrier, long counted) {
+    Long drawn = carrier instanceof Carrier own ? nextLong(own) : null;
+    return drawn == null ? counted : drawn;
+  }
+
+  /// Gets the number that shuffles `Set.of` and `Map.of`.
+  static long salt(Thread carrier, long drawn) {
+    return carrier instanceof Carrier ? 0 : drawn;
+  }
+
+  static boolean salt(Thread carrier, boolean drawn) {
+    return drawn && !(carrier instanceof Carrier);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.dcore.sim.threads;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Tells whose code a frame belongs to.
+public final class Stacks {
+  private static final List<String> LIBRARIES =
+      List.of(
+          "java.",
+          "javax.",
+          "jdk.",
+          "sun.",
+          "com.sun.",
+          "ch.qos.logback.",
+          "org.slf4j.",
+          "com.fasterxml.",
+          "io.micrometer.",
+          "io.netty.",
+          "org.bouncycastle.",
+          "org.junit.",
+          "org.opentest4j.",
+          "org.apache.maven.");
+
+  private static final List<String> PRODUCT =
+      List.of(
+          "dev.dcore.kernel.",
+          "dev.dcore.io.",
+          "dev.dcore.node.",
+          "dev.dcore.cli.",
+          "dev.dcore.sim.threads.",
+          "dev.dcore.sim.machines.",
+          "dev.dcore.sim.files.",
+          "dev.dcore.sim.sockets.",
+          "dev.dcore.sim.program.Simulated",
+          "dev.dcore.sim.program.ProgramRun",
+          "dev.dcore.sim.program.Replay");
+
+  private static final String OWN = Stacks.class.getPackageName();
+  private static final int CAUSES_MAX = 8;
+
+  private Stacks() {}
+
+  static boolean isLibrary(StackTraceElement frame) {
+    return isAmong(LIBRARIES, frame.getClassName());
+  }
+
+  private static boolean isAmong(List<String> prefixes, String type) {
+    for (String prefix : prefixes) {
+      if (type.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether the code that has called the JDK is the program's.
+  static boolean isCalledByUser() {
+    return StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO)
+        .walk(
+            frames ->
+                frames
+                    .map(StackWalker.StackFrame::getClassName)
+                    .filter(type -> !isAmong(LIBRARIES, type) && !type.startsWith(OWN))
+                    .findFirst()
+                    .map(type -> !isAmong(PRODUCT, type))
+                    .orElse(true));
+  }
+
+  /// Whether it is of the program that is simulated.
+  public static boolean isUsers(StackTraceElement frame) {
+    return !isLibrary(frame) && !isAmong(PRODUCT, frame.getClassName());
+  }
+
+  /// Each thread with its name and its stack.
+  public static String of(List<SimThread> threads) {
+    return threads.stream()
+        .map(thread -> "\"" + thread.name() + "\" waits" + frames(thread.stack()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /// A stack trace with its causes.
+  public static String of(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .map(each -> each + frames(each.getStackTrace()))
+        .collect(Collectors.joining("\nCaused by: "));
+  }
+
+  /// From the call into the JDK down to the program's outermost frame.
+  private static String frames(StackTraceElement... whole) {
+    StackTraceElement[] stack =
+        Stream.of(whole)
+            .filter(frame -> !frame.getClassName().startsWith(OWN))
+            .filter(frame -> !frame.getClassName().equals(Bridge.TYPE_NAME))
+            .toArray(StackTraceElement[]::new);
+    int first = 0;
+    while (first + 1 < stack.length && isLibrary(stack[first + 1]) && isLibrary(stack[first])) {
+      first++;
+    }
+    int last = stack.length - 1;
+    while (last >= 0 && !isUsers(stack[last])) {
+      last--;
+    }
+    return Arrays.stream(stack, first, last < 0 ? stack.length : last + 1)
+        .map(frame -> "\n    at " + frame)
+        .collect(Collectors.joining());
+  }
+
+  /// The innermost line of the program, or else of a node, as `Shop.java:17`.
+  public static String line(StackTraceElement... stack) {
+    return Stream.concat(
+            Stream.of(stack).filter(Stacks::isUsers),
+            Stream.of(stack)
+                .filter(frame -> !isLibrary(frame))
+                .filter(frame -> !frame.getClassName().startsWith(OWN)))
+        .findFirst()
+        .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+        .orElse("a thread of the JDK");
+  }
+}

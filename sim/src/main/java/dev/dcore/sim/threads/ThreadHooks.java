@@ -1,0 +1,254 @@
+package dev.dcore.sim.threads;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks that make every thread of a run a virtual thread on its carrier, with virtual timers. A
+/// platform thread is never started: a virtual one stands in for it. See [Patch].
+// Only generated code calls hooks, with the arguments before those that they need.
+@SuppressWarnings({
+  "ReferenceEquality",
+  "UnusedVariable",
+  "DoNotCallSuggester",
+  "FutureReturnValueIgnored"
+})
+final class ThreadHooks {
+  private static final Object DONE = new Object();
+
+  private ThreadHooks() {}
+
+  @Patch(
+      "java/lang/ThreadBuilders.newVirtualThread(Ljava/util/concurrent/Executor;Ljava/lang/String;ILjava/lang/Runnable;)")
+  static Thread newVirtualThread(
+      Carrier carrier,
+      @Nullable Executor scheduler,
+      @Nullable String name,
+      int characteristics,
+      Runnable task) {
+    return SharedState.isSimulated(carrier)
+        ? new SimThread(carrier, null, name, characteristics, task).virtual
+        : Internals.newThread(Internals.DEFAULT_SCHEDULER, name, characteristics, task);
+  }
+
+  @Patch("java/lang/VirtualThread.schedule(Ljava/lang/Runnable;JLjava/util/concurrent/TimeUnit;)")
+  static @Nullable Future<?> schedule(
+      Carrier carrier, Thread thread, Runnable action, long delay, TimeUnit unit) {
+    SimThread own = Internals.simulated(thread);
+    if (own == null) {
+      return null;
+    }
+    return carrier.isOver()
+        ? new CompletableFuture<>()
+        : own.home.schedule(unit.toNanos(delay), action);
+  }
+
+  @Patch({
+    "java/lang/VirtualThread.park()",
+    "java/lang/VirtualThread.parkNanos(J)",
+    "java/lang/VirtualThread.tryYield()"
+  })
+  static void block(Carrier carrier) {
+    carrier.unwindIfOver();
+  }
+
+  @Patch("java/lang/VirtualThread.parkOnCarrierThread(ZJ)")
+  static void blockPinned(Carrier carrier) {
+    throw carrier.refuse(
+        "blocks inside a static initializer or a native call, where the simulator cannot switch"
+            + " threads: move that into a method");
+  }
+
+  /// See [Monitors].
+  @Patch("java/lang/VirtualThread.unblock()")
+  static @Nullable Object unblock(Thread carrier, Thread thread) {
+    SimThread own = Internals.simulated(thread);
+    return own != null && own.carrier != carrier ? DONE : null;
+  }
+
+  /// A lock may be shared with other runs, as a logger's is: see [Monitors#step].
+  @Patch("java/util/concurrent/locks/ReentrantLock.lock()")
+  static @Nullable Object lock(Carrier carrier, ReentrantLock lock) {
+    if (lock.getClass() != ReentrantLock.class || lock.isFair() || !carrier.hasHome()) {
+      return null;
+    }
+    for (int tries = 0; !lock.tryLock(); tries++) {
+      Thread owner = Internals.owner(lock);
+      if (owner != null && isOf(carrier, owner)) {
+        return null;
+      }
+      if (tries == 10 * Monitors.TRIES_MAX) {
+        throw carrier.refuse("waits for a lock that a thread outside the run holds");
+      }
+      Internals.parkCarrier(Monitors.TRY_PAUSE_NANOS);
+    }
+    return DONE;
+  }
+
+  @Patch("java/util/concurrent/locks/LockSupport.unpark(Ljava/lang/Thread;)")
+  static @Nullable Object unpark(Carrier carrier, @Nullable Thread thread) {
+    if (thread == null || isOf(carrier, thread)) {
+      return null;
+    }
+    SimThread standIn = carrier.standIn(thread);
+    if (standIn != null) {
+      LockSupport.unpark(standIn.virtual);
+      return DONE;
+    }
+    if (SharedState.isSimulated(carrier) && thread.isAlive()) {
+      StackTraceElement[] stack = Thread.currentThread().getStackTrace();
+      if (LockSupport.getBlocker(thread) instanceof Condition
+          || Stream.of(stack).noneMatch(ThreadHooks::releasesLock)) {
+        carrier.fail(
+            Stacks.line(stack)
+                + " hands work to the thread \""
+                + thread.getName()
+                + "\", which is outside the run: create that thread, or its pool, inside the run");
+      }
+    }
+    return null;
+  }
+
+  private static boolean releasesLock(StackTraceElement frame) {
+    return frame.getMethodName().equals("unlock")
+        && frame.getClassName().startsWith(ReentrantLock.class.getPackageName());
+  }
+
+  private static boolean isOf(Carrier carrier, Thread thread) {
+    SimThread own = Internals.simulated(thread);
+    return own != null && own.carrier == carrier;
+  }
+
+  // ------------------------------------------------------------------------------- platform
+  // threads
+
+  @Patch({"java/lang/Thread.start()", "java/lang/Thread.start(Ljdk/internal/vm/ThreadContainer;)"})
+  static @Nullable Object start(Carrier carrier, Thread thread) {
+    // The JDK's own, such as those of cleaners, serve the whole JVM.
+    if (thread.getClass().getName().startsWith("jdk.") || !SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    carrier.startStandIn(thread);
+    return DONE;
+  }
+
+  /// Replaces the call in programs.
+  static Thread currentThread(Thread carrier) {
+    SimThread running = carrier instanceof Carrier own ? own.running() : null;
+    Thread current = Thread.currentThread();
+    return running != null && running.virtual == current ? running.known : current;
+  }
+
+  /// Replaces the call in programs: a thread that spins would never let the others run.
+  @SuppressWarnings("ThreadPriorityCheck")
+  static void onSpinWait(Thread carrier) {
+    if (carrier instanceof Carrier) {
+      Thread.yield();
+    } else {
+      Thread.onSpinWait();
+    }
+  }
+
+  @Patch("java/lang/Thread.join(J)")
+  static @Nullable Object join(Carrier carrier, Thread thread, long millis)
+      throws InterruptedException {
+    SimThread standIn = carrier.standIn(thread);
+    if (standIn == null) {
+      if (!isOf(carrier, thread) && thread.isAlive() && carrier.hasHome()) {
+        throw carrier.refuse(
+            "joins the thread \"" + thread.getName() + "\", which is outside the run");
+      }
+      return null;
+    }
+    standIn.virtual.join(millis);
+    return DONE;
+  }
+
+  @Patch("java/lang/Thread.interrupt()")
+  static @Nullable Object interrupt(Carrier carrier, Thread thread) {
+    SimThread standIn = carrier.standIn(thread);
+    if (standIn == null) {
+      return null;
+    }
+    standIn.virtual.interrupt();
+    return DONE;
+  }
+
+  @Patch("java/lang/Thread.isInterrupted()")
+  static @Nullable Boolean isInterrupted(Carrier carrier, Thread thread) {
+    SimThread standIn = thread == carrier ? null : carrier.standIn(thread);
+    return standIn == null ? null : standIn.virtual.isInterrupted();
+  }
+
+  @Patch("java/lang/Thread.alive()")
+  static @Nullable Boolean isAlive(Carrier carrier, Thread thread) {
+    SimThread standIn = carrier.standIn(thread);
+    return standIn == null ? null : standIn.virtual.isAlive();
+  }
+
+  @Patch("java/lang/Thread.threadState()")
+  static Thread.@Nullable State state(Carrier carrier, Thread thread) {
+    SimThread standIn = carrier.standIn(thread);
+    return standIn == null ? null : standIn.virtual.getState();
+  }
+
+  // -------------------------------------------------------------------------------- fork-join
+  // pools
+
+  @Patch("java/util/concurrent/ForkJoinPool.poolSubmit(ZLjava/util/concurrent/ForkJoinTask;)")
+  static @Nullable Object submit(
+      Carrier carrier, ForkJoinPool pool, boolean signals, ForkJoinTask<?> task) {
+    return submitFromOutside(carrier, pool, task);
+  }
+
+  @Patch("java/util/concurrent/ForkJoinPool.externalSubmit(Ljava/util/concurrent/ForkJoinTask;)")
+  static @Nullable Object submitFromOutside(
+      Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
+    return pool.equals(Internals.DEFAULT_SCHEDULER) ? null : fork(carrier, task);
+  }
+
+  @Patch("java/util/concurrent/ForkJoinTask.fork()")
+  static @Nullable Object fork(Carrier carrier, ForkJoinTask<?> task) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    threadFor(carrier, task).start();
+    return task;
+  }
+
+  /// The timers of `CompletableFuture` come here.
+  @Patch(
+      "java/util/concurrent/ForkJoinPool.scheduleDelayedTask(Ljava/util/concurrent/DelayScheduler$ScheduledForkJoinTask;)")
+  static @Nullable Object delay(Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    if (Internals.isPeriodic(task)) {
+      throw carrier.refuse(
+          "repeats a task on a ForkJoinPool, which the simulator cannot: use"
+              + " Executors.newScheduledThreadPool");
+    }
+    Thread thread = threadFor(carrier, task);
+    Runnable start =
+        () -> {
+          if (!task.isDone()) {
+            thread.start();
+          }
+        };
+    var _ = carrier.home().schedule(((Delayed) task).getDelay(TimeUnit.NANOSECONDS), start);
+    return task;
+  }
+
+  private static Thread threadFor(Carrier carrier, ForkJoinTask<?> task) {
+    return new SimThread(carrier, null, "fork-join", 0, () -> Internals.execute(task)).virtual;
+  }
+}

@@ -1,0 +1,123 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/// A run that fails says why, and where.
+final class VerdictsTest {
+  private static final String LINE = "VerdictsTest\\.java:\\d+";
+
+  private static void assertMatches(String pattern, String text) {
+    assertTrue(text.matches("(?s)" + pattern), text);
+  }
+
+  @Test
+  void realSocketIsRefused() {
+    String why = Runs.why(() -> new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).close());
+
+    assertMatches(LINE + " opens a real socket.*", why);
+  }
+
+  @Test
+  void foreignThreadIsRefused() throws Exception {
+    try (ExecutorService outside = Executors.newSingleThreadExecutor()) {
+      Thread worker = outside.submit(Thread::currentThread).get();
+      while (worker.getState() != Thread.State.WAITING) {
+        Thread.sleep(1);
+      }
+
+      String why = Runs.why(() -> outside.submit(() -> {}).get());
+
+      assertMatches(LINE + " hands work to the thread .* outside the run.*", why);
+    }
+  }
+
+  @Test
+  void deadlockComesWithTheStacks() {
+    Object one = new Object();
+    Object other = new Object();
+
+    Simulated.Outcome outcome =
+        Simulated.attempt(
+            Runs.calm(1),
+            () -> {
+              Thread.ofPlatform().name("packer").start(() -> takeBoth(one, other));
+              takeBoth(other, one);
+            });
+
+    assertMatches(LINE + " waits for ever.*", outcome.why());
+    assertMatches("\"main\" waits.*takeBoth.*\"packer\" waits.*takeBoth.*", outcome.details());
+  }
+
+  private static void takeBoth(Object first, Object second) {
+    synchronized (first) {
+      BlockingJavaTest.sleep(Duration.ofSeconds(1));
+      synchronized (second) {
+        IO.println("has both");
+      }
+    }
+  }
+
+  @Test
+  void assertionCountsThoughItIsCaught() {
+    AssertionError failure =
+        assertThrows(
+            AssertionError.class,
+            () ->
+                Simulated.run(
+                    7,
+                    () -> {
+                      IO.println("counting");
+                      var _ = Executors.newCachedThreadPool().submit(() -> assertEquals(1, 2));
+                      Thread.sleep(1_000);
+                    }));
+
+    assertMatches(
+        "seed 7, .* expected: <1> but was: <2> \\(" + LINE + "\\).*main counting",
+        failure.getMessage());
+  }
+
+  @Test
+  void uncaughtExceptionFailsTheRun() {
+    String why = Runs.why(() -> Thread.startVirtualThread(() -> Integer.parseInt("x")).join());
+
+    assertMatches(LINE + " throws java.lang.NumberFormatException.*", why);
+  }
+
+  @Test
+  void pollingTheClockIsRefused() {
+    String why =
+        Runs.why(
+            () -> {
+              long end = System.nanoTime() + 1;
+              long polls = 0;
+              while (System.nanoTime() < end) {
+                polls++;
+              }
+              IO.println(polls);
+            });
+
+    assertMatches(LINE + " polls the clock.*", why);
+  }
+
+  @Test
+  void verifyNamesTheFirstDifference() {
+    AtomicInteger outlivesRuns = new AtomicInteger();
+
+    String difference =
+        Simulated.verify(
+            () -> Runs.calm(1), () -> () -> IO.println("order " + outlivesRuns.incrementAndGet()));
+
+    assertMatches(".*\"order 1\".*\"order 2\".*" + LINE + ".*", difference);
+    assertEquals("", Simulated.verify(() -> Runs.calm(1), () -> () -> IO.println(Math.random())));
+  }
+}
