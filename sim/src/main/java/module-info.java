@@ -28,6 +28,7 @@ module dev.dcore.sim {
   exports dev.dcore.sim.picture;
   exports dev.dcore.sim.junit;
   exports dev.dcore.sim.program;
+  exports dev.dcore.sim.product;
   exports dev.dcore.sim.service;
   exports dev.dcore.sim.script;
   exports dev.dcore.sim.shrink;

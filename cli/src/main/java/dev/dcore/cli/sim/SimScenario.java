@@ -4,6 +4,7 @@ import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.measure.BootstrapScenario;
+import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
@@ -107,6 +108,52 @@ enum SimScenario {
           plan.nodes(),
           usual.settleNanos(),
           faults == null ? usual.faultNanos() : faults.toNanos(),
+          plan.atLeast().toNanos(),
+          plan.swarm());
+    }
+  },
+  CLUSTER(ProductScenario.NAME, "whole nodes with all features, through faults and operations") {
+    @Override
+    int nodesUsual() {
+      return ProductScenario.NODES_MIN;
+    }
+
+    @Override
+    int nodesMin() {
+      return ProductScenario.NODES_MIN;
+    }
+
+    // The operator adds one.
+    @Override
+    int nodesMax() {
+      return Configuration.VOTERS_MAX - 1;
+    }
+
+    @Override
+    ScenarioResult run(long seed, SimPlan plan, RunChoices log, Consumer<Simulation> watch) {
+      return new ProductScenario(settings(seed, plan), log).run(watch);
+    }
+
+    @Override
+    String source(long seed, SimPlan plan) {
+      ProductScenario.Settings all = settings(seed, plan);
+      return sourceOf(
+          ProductScenario.class,
+          List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos()),
+          all.swarm());
+    }
+
+    @Override
+    Duration faultsUsual() {
+      return Duration.ofNanos(ProductScenario.Settings.of(1, nodesMin()).faultNanos());
+    }
+
+    private ProductScenario.Settings settings(long seed, SimPlan plan) {
+      Duration faults = plan.faults();
+      return new ProductScenario.Settings(
+          seed,
+          plan.nodes(),
+          (faults == null ? faultsUsual() : faults).toNanos(),
           plan.atLeast().toNanos(),
           plan.swarm());
     }

@@ -1,0 +1,47 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Subscription;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The workers or subscribers of one node, of which each replaces the one before. No handler is
+/// called after `close()` of its subscription.
+final class Consumers {
+  private static final int LIFETIME_MILLIS_MAX = 15_000;
+
+  private final Life life;
+  private final Function<Runnable, Subscription> open;
+  private @Nullable Subscription current;
+  private int closed;
+
+  private Consumers(Life life, Function<Runnable, Subscription> open) {
+    this.life = life;
+    this.open = open;
+  }
+
+  /// @param what as for [Load#repeat]
+  /// @param open starts a consumer, whose handler first runs the given check
+  static ApplicationRun keep(Load load, String what, Function<Runnable, Subscription> open) {
+    Consumers consumers = new Consumers(load.life, open);
+    boolean _ = consumers.replace();
+    load.repeat(what, LIFETIME_MILLIS_MAX, consumers::replace);
+    return consumers::close;
+  }
+
+  private boolean replace() {
+    close();
+    int before = closed;
+    current = open.apply(() -> check(closed == before, "%s calls a closed handler", life));
+    return true;
+  }
+
+  private void close() {
+    if (current != null) {
+      current.close();
+      closed++;
+    }
+  }
+}

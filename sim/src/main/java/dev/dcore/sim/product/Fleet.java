@@ -1,0 +1,223 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.context.Handles;
+import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes of a run, and the steps of which an operator's procedures consist.
+final class Fleet {
+  /// Shorter than the default, so that a short run has handlers that outlast it.
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
+
+  /// A member without a replica, which keeps running through a restore.
+  static final String PROGRAM = "p1";
+
+  private final Course course;
+  private final BiConsumer<Life, NodeBuilder> applications;
+  private final Path root = Files.createTempDirectory("cluster");
+  private final List<String> replicas = new ArrayList<>();
+  private final Map<String, NodeId> ids = new TreeMap<>();
+  private final Map<String, Life> lives = new TreeMap<>();
+  private final Map<String, String> addresses = new TreeMap<>();
+  private List<NodeId> firstVoters = List.of();
+  private int expected;
+  private int names;
+  private int starts;
+
+  /// @param expected as [NodeBuilder#expect]; 0 to name the voters
+  Fleet(Course course, int expected, BiConsumer<Life, NodeBuilder> applications)
+      throws IOException {
+    this.course = course;
+    this.expected = expected;
+    this.applications = applications;
+  }
+
+  /// Starts a new cluster.
+  void found(int nodes, boolean program) throws IOException, InterruptedException {
+    for (int i = 0; i < nodes; i++) {
+      var _ = add();
+    }
+    firstVoters = ids();
+    for (String name : replicas) {
+      start(name);
+    }
+    if (program) {
+      start(PROGRAM);
+    }
+  }
+
+  /// The names of the nodes that have a replica.
+  List<String> replicas() {
+    return List.copyOf(replicas);
+  }
+
+  List<NodeId> ids() {
+    return replicas.stream().map(name -> Objects.requireNonNull(ids.get(name))).toList();
+  }
+
+  /// The latest life of each node, whether or not it runs.
+  List<Life> lives() {
+    return List.copyOf(lives.values());
+  }
+
+  Life life(String name) {
+    return Objects.requireNonNull(lives.get(name), name);
+  }
+
+  Path file(String name) {
+    return root.resolve(name);
+  }
+
+  /// Prepares a further node.
+  String add() throws IOException {
+    String name = "n" + ++names;
+    replicas.add(name);
+    ids.put(name, Node.identity(file(name)));
+    return name;
+  }
+
+  /// The node is no longer among [#replicas].
+  void retire(String name) {
+    replicas.remove(name);
+  }
+
+  /// Forgets a retired node that does not run.
+  void remove(String name) {
+    lives.remove(name);
+    addresses.remove(name);
+    course.loseFiles(name);
+  }
+
+  /// Starts a node, and tries again while a fault prevents that.
+  void start(String name) throws InterruptedException {
+    Patience.retry(name + " does not start", () -> launch(name).name());
+  }
+
+  private Node launch(String name) throws NodeFailed, InterruptedException {
+    Life life = new Life(name, ++starts);
+    NodeBuilder builder = Node.builder().name(name).dataDirectory(file(name));
+    builder.stopTimeout(STOP_TIMEOUT).seeds(addresses.values().toArray(String[]::new));
+    String[] voters = firstVoters.stream().map(NodeId::toString).toArray(String[]::new);
+    if (name.equals(PROGRAM)) {
+      builder.clientOf(voters);
+    } else if (expected > 0) {
+      builder.expect(expected);
+    } else {
+      builder.voters(voters);
+    }
+    applications.accept(life, builder);
+    Node node = builder.start();
+    life.started(node);
+    lives.put(name, life);
+    addresses.put(name, node.address().toString());
+    platformOf(node).onReboot(() -> launch(name));
+    return node;
+  }
+
+  private static Platform platformOf(Node node) {
+    return Handles.make().platformOf(node);
+  }
+
+  /// Stops a node in order. It stays down.
+  void close(String name) {
+    long begun = Simulated.nanos();
+    Life life = life(name);
+    life.node().close();
+    if (life != life(name) || Simulated.nanos() - begun >= STOP_TIMEOUT.toNanos()) {
+      course.disturb(); // Its work was cut short.
+    }
+    platformOf(life(name).node()).crash();
+  }
+
+  /// Ends a node at once. It stays down.
+  void kill(String name) {
+    course.disturb();
+    platformOf(life(name).node()).crash();
+  }
+
+  /// Gives a node that does not run an empty disk, and with that a new id.
+  void wipe(String name) throws InterruptedException {
+    delete(name, "");
+    ids.put(name, Patience.retry(name + " gets no id", () -> Node.identity(file(name))));
+  }
+
+  /// Deletes the files with this prefix, among them those of reliable channels.
+  void delete(String name, String prefix) throws InterruptedException {
+    Patience.retry(
+        "the files of " + name + " cannot be deleted",
+        () -> {
+          try (Stream<Path> files = Files.list(file(name))) {
+            for (Path each : files.toList()) {
+              if (String.valueOf(each.getFileName()).startsWith(prefix)) {
+                PrivateFiles.deleteTree(each);
+              }
+            }
+          }
+          return name;
+        });
+    course.loseFiles(name);
+  }
+
+  /// Restores all replicas, none of which runs, and makes them the voters.
+  void restore(Path backup) throws InterruptedException {
+    List<Path> directories = replicas.stream().map(this::file).toList();
+    Patience.retry(
+        "the restore fails",
+        () -> {
+          Group.restore(backup, directories, ids());
+          return backup;
+        });
+    firstVoters = ids();
+    expected = 0;
+  }
+
+  /// @return how the nodes disagree on their members or their store, or empty
+  String disagreement() throws DcoreException, InterruptedException {
+    List<String> all = List.copyOf(lives.keySet());
+    @Nullable NodeId leader = null;
+    for (Life life : lives()) {
+      if (!life.runs()) {
+        return life + " does not run: " + life.node().phaseDetail();
+      }
+      List<String> alive =
+          life.node().members().stream().filter(Member::alive).map(Member::name).sorted().toList();
+      if (!alive.equals(all)) {
+        return life + " sees " + alive + " alive, but " + all + " run";
+      }
+      if (replicas.contains(life.name)) {
+        GroupAnswer.Status status = Dcore.await(life.node().group().orElseThrow().status());
+        NodeId followed = status.raft().leader();
+        if (!status.stopped().isEmpty()) {
+          return "the replica of " + life + " has stopped: " + status.stopped();
+        }
+        if (followed == null || (leader != null && !leader.equals(followed))) {
+          return "the replicas do not follow one leader";
+        }
+        leader = followed;
+      }
+    }
+    return "";
+  }
+}

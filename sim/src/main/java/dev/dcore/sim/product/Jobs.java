@@ -1,0 +1,98 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+
+/// A queue with a producer and a worker on each node. A job has one worker at a time, with rising
+/// tokens, and none before its delay has passed. What a worker commits with `ackIn` takes effect
+/// exactly once. No job begins on a closed worker, and every acknowledged job is done in the end.
+final class Jobs implements Workload {
+  private static final String DONE = "done/";
+  private static final Duration VISIBILITY = Duration.ofSeconds(3);
+  private static final JobOptions OPTIONS = JobOptions.DEFAULT.withAttempts(1_000);
+
+  /// A delay is measured by a leader's clock, which may be this much fast.
+  private static final double DRIFT = 0.05;
+
+  private record Put(Write write, Turns attempts, Duration delay) {}
+
+  private final Course course;
+  private final List<Put> puts = new ArrayList<>();
+
+  Jobs(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    JobQueue<Integer> queue = load.node().queue("jobs", Integer.class);
+    load.repeat("put a job", 2_000, () -> put(load, queue));
+    return Consumers.keep(
+        load,
+        "replace its worker",
+        open -> queue.work((number, job) -> work(load, open, number, job), VISIBILITY));
+  }
+
+  private boolean put(Load load, JobQueue<Integer> queue)
+      throws DcoreException, InterruptedException {
+    int number = puts.size();
+    Write write = new Write("job " + number + " of " + load.life);
+    Duration delay = load.sometimes(0.2) ? load.millis(500, 4_000) : Duration.ZERO;
+    Turns attempts = new Turns(course, write.toString(), Turns.Guard.INTERRUPTED, VISIBILITY);
+    puts.add(new Put(write, attempts, delay));
+    long _ = write.make(() -> Dcore.await(queue.put(number, OPTIONS.withDelay(delay))));
+    return true;
+  }
+
+  private void work(Load load, Runnable checkOpen, int number, Job<Integer> job)
+      throws DcoreException, IOException, InterruptedException {
+    checkOpen.run();
+    Put put = puts.get(number);
+    put.write.see();
+    long waited = Simulated.nanos() - put.write.calledNanos;
+    check(waited >= put.delay.toNanos() * (1 - DRIFT), "%s begins before its delay", put.write);
+    Turns.Turn attempt = put.attempts.begin(load.life, job.fencingToken());
+    attempt.step();
+    attempt.work(load.dawdles() ? load.millis(3_000, 8_000) : load.millis(0, 400), load::isBusy);
+    if (job.attempt() == 1 && load.sometimes(0.05)) {
+      throw new IOException("the job fails on purpose");
+    }
+    String key = DONE + number;
+    boolean again =
+        load.node()
+            .keyValues()
+            .transact(
+                keys -> {
+                  boolean done = keys.get(key).isPresent();
+                  keys.put(key, done ? "twice" : "once");
+                  job.ackIn(keys);
+                  return done;
+                });
+    check(!again, "%s takes effect twice", put.write);
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws DcoreException, InterruptedException {
+    SortedMap<String, String> done = lives.getFirst().node().keyValues().list(DONE);
+    for (int i = 0; i < puts.size(); i++) {
+      Write write = puts.get(i).write;
+      check(!"twice".equals(done.get(DONE + i)), "%s takes effect twice", write);
+      if (write.isDurable(course) && !done.containsKey(DONE + i)) {
+        return write + " is not done";
+      }
+    }
+    return "";
+  }
+}

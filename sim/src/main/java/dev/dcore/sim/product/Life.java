@@ -1,0 +1,45 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.node.Node;
+import dev.dcore.sim.program.Simulated;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// One life of a node, from a start to the next crash or stop.
+final class Life {
+  final String name;
+
+  /// Counts the lives of all nodes.
+  final int number;
+
+  final long begunNanos = Simulated.nanos();
+
+  /// The applications and activities that have not yet succeeded in the last round.
+  final SortedSet<String> owed = new TreeSet<>();
+
+  private @Nullable Node node;
+
+  Life(String name, int number) {
+    this.name = name;
+    this.number = number;
+  }
+
+  void started(Node started) {
+    node = started;
+  }
+
+  boolean runs() {
+    return node != null && !node.whenDown().isDone();
+  }
+
+  Node node() {
+    return Objects.requireNonNull(node, "the node has not started");
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

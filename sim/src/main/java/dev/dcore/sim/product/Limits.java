@@ -1,0 +1,93 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.Setting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A setting that all nodes use and change. No node ever uses a value that its validator refuses or
+/// whose change failed. A node uses its own change at once, the number of a change is never given
+/// twice, and in the end all nodes use the stored value, also after a restore.
+final class Limits implements Workload {
+  private static final String KEY = "limit";
+
+  private final Course course;
+
+  /// Change `i` sets the value `i + 1`, or its negative, which is not valid.
+  private final List<Write> changes = new ArrayList<>();
+
+  private final Map<Long, Write> numbered = new TreeMap<>();
+  private final Map<Integer, Long> numberOfValue = new TreeMap<>();
+
+  /// By the number of the life.
+  private final Map<Integer, Setting<Integer>> settings = new TreeMap<>();
+
+  Limits(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    Setting<Integer> setting =
+        load.node()
+            .configuration()
+            .setting(KEY, Integer.class, 0, value -> value >= 0 ? "" : "it must not be negative");
+    settings.put(load.life.number, setting);
+    var listener = setting.onChange(value -> see(load.life, value));
+    load.repeat("change a setting", 10_000, () -> change(load, setting));
+    return listener::close;
+  }
+
+  private void see(Life life, int value) {
+    check(value >= 0, "%s uses the value %d, which its validator refuses", life, value);
+    if (value > 0) {
+      changes.get(value - 1).see();
+    }
+  }
+
+  private boolean change(Load load, Setting<Integer> setting)
+      throws DcoreException, InterruptedException {
+    int value = (changes.size() + 1) * (load.sometimes(0.2) ? -1 : 1);
+    Write write = new Write("the change to " + value + " by " + load.life);
+    changes.add(write);
+    int era = course.era();
+    byte[] text = String.valueOf(value).getBytes(UTF_8);
+    long number = write.make(() -> load.node().configuration().set(KEY, text)).number();
+    Write first = numbered.computeIfAbsent(number, _ -> write);
+    check(first == write, "%s and %s both have the number %d", first, write, number);
+    numberOfValue.put(value, number);
+    int used = setting.get();
+    boolean older = used == 0 || numberOfValue.getOrDefault(used, number) < number;
+    check(!older || value < 0 || era != course.era(), "after %s it still uses %d", write, used);
+    return true;
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws DcoreException, InterruptedException {
+    long durable =
+        numbered.entrySet().stream()
+            .filter(each -> each.getValue().isDurable(course))
+            .mapToLong(Map.Entry::getKey)
+            .max()
+            .orElse(0);
+    Configuration.Version stored = lives.getFirst().node().configuration().get(KEY).orElse(null);
+    long number = stored == null ? 0 : stored.change().number();
+    check(number >= durable, "change %d of the setting is lost", durable);
+    int value = stored == null ? 0 : Integer.parseInt(new String(stored.value(), UTF_8));
+    for (Life life : lives) {
+      Setting<Integer> setting = settings.get(life.number);
+      // An invalid value can be stored while no node that validates it has a session.
+      if (setting == null || (value < 0 ? setting.problem().isEmpty() : setting.get() != value)) {
+        return life + " does not follow the setting's stored value " + value;
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,104 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.Node;
+import java.time.Duration;
+import java.util.List;
+
+/// One workload on one life of a node: its threads, and its random draws.
+final class Load {
+  /// How often a resting activity looks whether the last round has begun.
+  private static final Duration REST = Duration.ofMillis(500);
+
+  /// One round of an activity.
+  @FunctionalInterface
+  interface Round {
+    /// @return whether it did its work
+    boolean run() throws DcoreException, InterruptedException;
+  }
+
+  final Life life;
+  final ApplicationContext context;
+  final Choice draw;
+  private final Course course;
+
+  Load(Course course, Life life, ApplicationContext context, Choice draw) {
+    this.course = course;
+    this.life = life;
+    this.context = context;
+    this.draw = draw;
+  }
+
+  Node node() {
+    return context.node();
+  }
+
+  <T> T oneOf(List<T> all) {
+    return all.get(draw.below(all.size()));
+  }
+
+  Duration millis(int least, int most) {
+    return Duration.ofMillis(draw.between(least, most));
+  }
+
+  /// Whether the load has yet to rest. Afterwards nothing is slow or fails on purpose.
+  boolean isBusy() {
+    return course.stage() == Course.Stage.BUSY;
+  }
+
+  /// Whether to do something unusual this time.
+  boolean sometimes(double probability) {
+    return isBusy() && draw.chance(probability);
+  }
+
+  /// Whether to take very long this time.
+  boolean dawdles() {
+    return sometimes(course.slowShare());
+  }
+
+  /// Repeats an activity on a thread of the application. It may fail while faults last, and must
+  /// succeed once more in the last round.
+  ///
+  /// @param what completes "n1 cannot …"
+  void repeat(String what, int pauseMillisMax, Round round) {
+    life.owed.add(what);
+    context.thread(
+        () -> {
+          while (true) {
+            Course.Stage stage = course.stage();
+            if (stage == Course.Stage.RESTING) {
+              Thread.sleep(REST);
+            } else if (attempt(what, round) && stage == Course.Stage.LAST_ROUND) {
+              life.owed.remove(what);
+              return;
+            } else {
+              pause(pauseMillisMax);
+            }
+          }
+        });
+  }
+
+  /// A long pause does not delay the last round.
+  private void pause(int millisMax) throws InterruptedException {
+    Duration left = millis(millisMax / 10, millisMax);
+    for (; left.compareTo(REST) > 0 && isBusy(); left = left.minus(REST)) {
+      Thread.sleep(REST);
+    }
+    Thread.sleep(left.compareTo(REST) > 0 ? REST : left);
+  }
+
+  private boolean attempt(String what, Round round) throws InterruptedException {
+    try {
+      boolean done = round.run();
+      course.count(what, done ? 1 : 0);
+      return done;
+    } catch (DcoreException | IllegalStateException e) {
+      course.failed(life, what, e); // The second is the failure of a node that stops.
+      return false;
+    } catch (RuntimeException e) {
+      throw new AssertionError(life + " tries to " + what + ", and gets " + e, e);
+    }
+  }
+}

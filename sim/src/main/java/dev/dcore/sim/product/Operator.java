@@ -1,0 +1,264 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Group;
+import dev.dcore.node.Node;
+import dev.dcore.node.TextKeyValues;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the manual's procedures, one at a time, while faults strike. Each slot has draws of its
+/// own, so shrinking can take one procedure out and leave the others.
+final class Operator {
+  /// Of the [Fault]s that tell what it does.
+  static final String KIND = "operator";
+
+  /// The heap that a node believes it has. The store gets an eighth, so it is quick to fill.
+  static final long HEAP_BYTES = 4 << 20;
+
+  private static final Duration SLOT = Duration.ofSeconds(2);
+
+  /// Longer than the lease of a session, and than that of a topic's reader.
+  private static final List<Duration> OUTAGES =
+      List.of(Duration.ofSeconds(13), Duration.ofSeconds(36));
+
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final int FILLER_BYTES_MAX = 64 << 10;
+
+  enum Procedure {
+    CLOSE,
+    DRAIN,
+    RESTART_IN_TURN,
+    REPLACE_DISK,
+    DELETE_MESSAGES,
+    GROW_OR_SHRINK,
+    RESTORE,
+    FILL_STORE,
+    /// Other faults are too short for leases to expire.
+    LONG_OUTAGE
+  }
+
+  private final Simulation simulation;
+  private final Course course;
+  private final Fleet fleet;
+  private final List<Procedure> procedures;
+  private final Map<String, Integer> done = new LinkedHashMap<>();
+  private final int nodes;
+  private @Nullable Path backup;
+
+  Operator(Simulation simulation, Course course, Fleet fleet, List<Procedure> procedures) {
+    this.simulation = simulation;
+    this.course = course;
+    this.fleet = fleet;
+    this.procedures = procedures;
+    this.nodes = fleet.replicas().size();
+  }
+
+  /// How often it followed each procedure.
+  Map<String, Integer> done() {
+    return done;
+  }
+
+  /// Returns when this time is over and its last procedure is complete.
+  void work(Duration time) throws IOException, InterruptedException {
+    long end = Simulated.nanos() + time.toNanos();
+    for (int slot = 0; Simulated.nanos() < end; slot++) {
+      Choices choices = simulation.choices("operator").of("slot-" + slot);
+      if (!procedures.isEmpty() && choices.choice("happens").chance(0.6)) {
+        Procedure procedure = procedures.get(choices.choice("kind").below(procedures.size()));
+        done.merge(procedure.name().toLowerCase(Locale.ROOT), 1, Integer::sum);
+        follow(procedure, choices.choice("how"));
+      }
+      Thread.sleep(SLOT);
+    }
+  }
+
+  private void follow(Procedure procedure, Choice draw) throws IOException, InterruptedException {
+    String any = fleet.lives().get(draw.below(fleet.lives().size())).name;
+    String replica = fleet.replicas().get(draw.below(fleet.replicas().size()));
+    Duration away = Duration.ofMillis(draw.between(0, 4_000));
+    switch (procedure) {
+      case CLOSE -> restart(any, away);
+      case DRAIN -> drain(any, away);
+      case RESTART_IN_TURN -> {
+        for (String each : fleet.replicas()) {
+          restart(each, Duration.ZERO);
+          Patience.await(each + " does not come back", fleet::disagreement);
+        }
+      }
+      case REPLACE_DISK -> {
+        tell(replica, "gets an empty disk");
+        fleet.kill(replica);
+        fleet.wipe(replica);
+        fleet.start(replica);
+        giveVotes();
+      }
+      case DELETE_MESSAGES -> {
+        tell(any, "is closed, and loses the files of its reliable channels");
+        fleet.close(any);
+        fleet.delete(any, "messages-");
+        fleet.start(any);
+      }
+      case GROW_OR_SHRINK -> resize(replica);
+      case RESTORE -> restore(draw, away);
+      case FILL_STORE -> fill(replica, away);
+      case LONG_OUTAGE -> cutOff(any, OUTAGES.get(draw.below(OUTAGES.size())));
+    }
+  }
+
+  private void tell(String node, String words) {
+    simulation.observer().struck(new Fault(node, KIND, node + " " + words, 0));
+  }
+
+  private Node node(String name) {
+    return fleet.life(name).node();
+  }
+
+  private void restart(String name, Duration away) throws InterruptedException {
+    tell(name, "is closed, and started again");
+    fleet.close(name);
+    Thread.sleep(away);
+    fleet.start(name);
+  }
+
+  private void drain(String name, Duration time) throws InterruptedException {
+    tell(name, "drains");
+    Patience.retry(name + " does not drain", () -> Dcore.await(node(name).drain(true)));
+    Thread.sleep(time);
+    Patience.retry(name + " keeps draining", () -> Dcore.await(node(name).drain(false)));
+  }
+
+  private void resize(String replica) throws IOException, InterruptedException {
+    if (fleet.replicas().size() == nodes) {
+      String added = fleet.add();
+      fleet.start(added);
+      tell(added, "joins, and gets a vote");
+      giveVotes();
+    } else {
+      tell(replica, "loses its vote, and is closed for good");
+      fleet.retire(replica);
+      giveVotes();
+      fleet.close(replica);
+      fleet.remove(replica);
+    }
+  }
+
+  /// Makes the nodes with a replica the voters.
+  private void giveVotes() throws InterruptedException {
+    Patience.await(
+        "the voters cannot be changed",
+        () -> {
+          Group group = node(fleet.replicas().getFirst()).group().orElseThrow();
+          Dcore.await(group.reconfigure(fleet.ids()));
+          return "";
+        });
+  }
+
+  private void restore(Choice draw, Duration after) throws InterruptedException {
+    String first = fleet.replicas().getFirst();
+    Path file = backup;
+    if (file == null) {
+      tell(first, "writes a backup");
+      course.beginBackup();
+      file = Patience.retry("there is no backup", () -> backUp(first));
+      backup = file;
+    }
+    Thread.sleep(after);
+    boolean newDisks = draw.chance(0.3);
+    boolean hurried = draw.chance(0.5);
+    tell(first, "and the other replicas are restored" + (newDisks ? " onto empty disks" : ""));
+    // A program is told the new voters by a restart.
+    List<String> stopped =
+        newDisks ? fleet.lives().stream().map(life -> life.name).toList() : fleet.replicas();
+    stopped.forEach(fleet::kill);
+    if (!hurried) {
+      Thread.sleep(OUTAGES.getFirst());
+    }
+    for (String name : newDisks ? fleet.replicas() : List.<String>of()) {
+      fleet.wipe(name);
+    }
+    fleet.restore(file);
+    course.restore(hurried);
+    for (String name : stopped) {
+      fleet.start(name);
+    }
+    course.disturb();
+  }
+
+  private Path backUp(String name) throws IOException, InterruptedException {
+    Path file = fleet.file("store.dcb");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      long _ = node(name).group().orElseThrow().backup(out);
+    }
+    return file;
+  }
+
+  /// Writes ever smaller values until none fits, and deletes them after a while.
+  private void fill(String name, Duration time) throws InterruptedException {
+    tell(name, "fills the store");
+    int keys = 0;
+    for (int bytes = FILLER_BYTES_MAX; bytes > 0; ) {
+      Workload.check(keys < 1_000, "the store takes more than its limit");
+      String key = "filler/" + keys++;
+      String value = "x".repeat(bytes);
+      boolean fits = Patience.retry("the store takes no write", () -> put(name, key, value));
+      bytes = fits ? bytes : bytes / 4;
+    }
+    Thread.sleep(time);
+    tell(name, "makes room in the store");
+    for (int i = 0; i < keys; i++) {
+      String key = "filler/" + i;
+      Patience.retry("a full store deletes nothing", () -> node(name).keyValues().delete(key));
+    }
+  }
+
+  private boolean put(String name, String key, String value)
+      throws DcoreException, InterruptedException {
+    TextKeyValues store = node(name).keyValues();
+    try {
+      store.put(key, value);
+      return true;
+    } catch (DcoreException e) {
+      if (e.code() == ErrorCode.STORE_FULL) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private void cutOff(String name, Duration time) throws InterruptedException {
+    String words = name + " is cut off from the others";
+    simulation.observer().struck(new Fault(name, "partition", words, time.toNanos()));
+    List<SimProcess> all = simulation.processes();
+    int victim =
+        all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow().index();
+    // Repeated, since the end of another fault heals links too.
+    for (Duration left = time; left.isPositive(); left = left.minus(TICK)) {
+      for (int other = 0; other < all.size(); other++) {
+        simulation.network().cut(victim, other);
+        simulation.network().cut(other, victim);
+      }
+      Thread.sleep(TICK);
+    }
+    for (int other = 0; other < all.size(); other++) {
+      simulation.network().heal(victim, other);
+      simulation.network().heal(other, victim);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.io.platform.Platform;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Waits for what has to happen once the faults have ended.
+final class Patience {
+  /// Twice the longest wait that the manual names: the 30 seconds of a dead reader's lease, or of a
+  /// node that has failed to start a resource, and then a backoff of the same length.
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  @FunctionalInterface
+  interface Attempt<T> {
+    T run() throws DcoreException, IOException, InterruptedException;
+  }
+
+  private Patience() {}
+
+  /// Repeats an attempt until it does not fail.
+  ///
+  /// @param words of the violation when it always does
+  static <T> T retry(String words, Attempt<T> attempt) throws InterruptedException {
+    long end = Simulated.nanos() + LIMIT.plus(Platform.current().faultsLeft()).toNanos();
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (DcoreException | IOException | IllegalStateException e) {
+        Workload.check(Simulated.nanos() < end, "%s: %s", words, String.valueOf(e.getMessage()));
+      }
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  /// Waits until nothing is pending.
+  ///
+  /// @param pending says what is, or returns an empty text
+  static void await(String words, Attempt<String> pending) throws InterruptedException {
+    var _ =
+        retry(
+            words,
+            () -> {
+              String what = pending.run();
+              if (!what.isEmpty()) {
+                throw new IllegalStateException(what);
+              }
+              return what;
+            });
+  }
+}

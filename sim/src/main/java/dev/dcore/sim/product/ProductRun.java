@@ -1,0 +1,151 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.product.Operator.Procedure;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.Simulation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+
+/// The `main` of one run of [ProductScenario].
+final class ProductRun {
+  private static final List<Double> SLOW_SHARES = List.of(0.0, 0.03, 0.15);
+
+  private enum Feature {
+    LOCKS(Locks::new),
+    REGISTERS(Registers::new),
+    TRANSFERS(Transfers::new),
+    JOBS(Jobs::new),
+    TOPICS(Topics::new),
+    CHANNELS(Channels::new),
+    ROOMS(Rooms::new),
+    SINGLETON(Singleton::new),
+    LIMITS(Limits::new),
+    SERVICES(Services::new);
+
+    @SuppressWarnings("ImmutableEnumChecker") // A constructor has no state.
+    final Function<Course, Workload> workload;
+
+    Feature(Function<Course, Workload> workload) {
+      this.workload = workload;
+    }
+  }
+
+  private final ProductScenario.Settings settings;
+  private final Simulation simulation = World.current().simulation();
+  private final Choice draw = simulation.choices("product").choice("setup");
+  private final Course course =
+      new Course(simulation.queue(), SLOW_SHARES.get(draw.below(SLOW_SHARES.size())));
+  private final Map<String, Workload> workloads = new LinkedHashMap<>();
+  private Map<String, Integer> procedures = new LinkedHashMap<>();
+
+  ProductRun(ProductScenario.Settings settings) {
+    this.settings = settings;
+    simulation.observe(Observer.both(simulation.observer(), course));
+    for (Feature feature : some(List.of(Feature.values()))) {
+      workloads.put(feature.name().toLowerCase(Locale.ROOT), feature.workload.apply(course));
+    }
+  }
+
+  /// All of them, or in a swarm about a third, and at least one.
+  private <T> List<T> some(List<T> all) {
+    T sure = all.get(draw.below(all.size()));
+    List<T> chosen = new ArrayList<>();
+    for (T each : all) {
+      if (draw.chance(0.25) || each.equals(sure) || !settings.swarm()) {
+        chosen.add(each);
+      }
+    }
+    return chosen;
+  }
+
+  Map<String, Integer> work() {
+    return course.counts();
+  }
+
+  Map<String, Integer> procedures() {
+    return procedures;
+  }
+
+  void run() throws IOException, InterruptedException {
+    World.current().memory(Operator.HEAP_BYTES);
+    Fleet fleet = new Fleet(course, draw.chance(0.3) ? settings.nodes() : 0, this::install);
+    fleet.found(settings.nodes(), draw.chance(0.5));
+    Patience.await("the cluster does not begin", fleet::disagreement);
+
+    Operator operator = new Operator(simulation, course, fleet, some(List.of(Procedure.values())));
+    procedures = operator.done();
+    if (settings.faultNanos() > 0) {
+      // An orderly change promises more when nothing else happens.
+      if (!settings.swarm() || draw.chance(0.7)) {
+        World.current().troubles().begin(Duration.ofNanos(settings.faultNanos()));
+      }
+      operator.work(Duration.ofNanos(settings.faultNanos()));
+      World.current().troubles().end();
+    }
+    Thread.sleep(
+        Duration.ofNanos(Math.max(0, settings.runNanos() - simulation.queue().nowNanos())));
+
+    course.enter(Course.Stage.RESTING);
+    Patience.await("after the faults", () -> pending(fleet));
+    course.enter(Course.Stage.LAST_ROUND);
+    Patience.await("after the faults", () -> owed(fleet));
+    Patience.await("in the end", () -> pending(fleet));
+  }
+
+  private void install(Life life, NodeBuilder node) {
+    workloads.forEach(
+        (name, workload) -> {
+          ApplicationSpec spec = workload.spec(name);
+          Choice choice = simulation.choices("product").of("life-" + life.number).choice(name);
+          String start = "start the application " + name;
+          if (!spec.isPlaced()) {
+            life.owed.add(start);
+          }
+          node.application(
+              new Application() {
+                @Override
+                public ApplicationSpec spec() {
+                  return spec;
+                }
+
+                @Override
+                public ApplicationRun start(ApplicationContext context) {
+                  ApplicationRun run = workload.start(new Load(course, life, context, choice));
+                  life.owed.remove(start);
+                  return run;
+                }
+              });
+        });
+  }
+
+  private String pending(Fleet fleet) throws DcoreException, InterruptedException {
+    String pending = fleet.disagreement();
+    for (Workload workload : workloads.values()) {
+      pending = pending.isEmpty() ? workload.pending(fleet.lives()) : pending;
+    }
+    return pending;
+  }
+
+  private String owed(Fleet fleet) {
+    for (Life life : fleet.lives()) {
+      if (!life.owed.isEmpty()) {
+        return life + " cannot " + life.owed.first() + course.failure(life, life.owed.first());
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,86 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.service.Trial;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Whole nodes run applications that use locks, keys, queues, topics, channels, resources, settings
+/// and the catalogue, while faults strike and an operator works. Then the faults end, and all work
+/// has to complete.
+public final class ProductScenario {
+  public static final String NAME = "cluster";
+
+  /// Fewer have no majority without one of them.
+  public static final int NODES_MIN = 3;
+
+  /// @param nodes with a replica, 3 or more; some runs have a further member without one
+  /// @param faultNanos how long faults go on and the operator works; 0 for a quiet run
+  /// @param runNanos how long the applications work at least
+  /// @param swarm whether the seed draws its own subset of workloads, procedures and faults
+  public record Settings(long seed, int nodes, long faultNanos, long runNanos, boolean swarm) {
+    /// Everything at once.
+    public static Settings of(long seed, int nodes) {
+      return new Settings(seed, nodes, Duration.ofSeconds(25).toNanos(), 0, false);
+    }
+
+    /// Workloads, procedures and faults of the seed's own choice.
+    public static Settings swarm(long seed, int nodes) {
+      return new Settings(seed, nodes, of(seed, nodes).faultNanos, 0, true);
+    }
+  }
+
+  private final Settings settings;
+  private final RunChoices log;
+  private @Nullable ProductRun run;
+
+  public ProductScenario(Settings settings, RunChoices log) {
+    this.settings = settings;
+    this.log = log;
+  }
+
+  /// @return the result; call once
+  public ScenarioResult run() {
+    return run(_ -> {});
+  }
+
+  /// As [#run()].
+  ///
+  /// @param watch gets the simulation before anything happens in it
+  public ScenarioResult run(Consumer<Simulation> watch) {
+    Simulated.Outcome outcome =
+        Simulated.attempt(
+            new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, log, watch),
+            () -> {
+              run = new ProductRun(settings);
+              run.run();
+            });
+    Map<String, Integer> faults = new LinkedHashMap<>();
+    outcome.faults().forEach((kind, n) -> faults.put(kind.name().toLowerCase(Locale.ROOT), n));
+    Map<String, Object> figures = new LinkedHashMap<>();
+    if (run != null) {
+      faults.putAll(run.procedures());
+      figures.put("work", run.work());
+    }
+    figures.put("faults", faults);
+    figures.put("buggify", new LinkedHashMap<>(log.buggified()));
+    return new ScenarioResult(
+        NAME,
+        settings.seed,
+        settings.nodes,
+        outcome.traceHash(),
+        outcome.nanos() / 1e9,
+        outcome.events(),
+        figures,
+        outcome.why().isEmpty() ? List.of() : List.of(outcome.why()));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.TextKeyValues;
+import dev.dcore.sim.history.KeyValueModel;
+import dev.dcore.sim.history.KeyValueModel.Input;
+import dev.dcore.sim.history.KeyValueModel.Output;
+import dev.dcore.sim.history.Linearizability;
+import dev.dcore.sim.history.Operation;
+import dev.dcore.sim.history.Verdict;
+import dev.dcore.sim.program.Simulated;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Reads and writes of single keys are linearizable, and a write that fails for certain has no
+/// effect. A restore takes values back, so each era has keys of its own.
+final class Registers implements Workload {
+  private static final int KEYS = 2;
+
+  private final Course course;
+  private final Map<Integer, Operation<Input, Output>> history = new TreeMap<>();
+  private int calls;
+
+  Registers(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    Map<String, String> lastRead = new TreeMap<>();
+    load.repeat("read and write keys", 600, () -> call(load, lastRead));
+    return () -> {};
+  }
+
+  private boolean call(Load load, Map<String, String> lastRead)
+      throws DcoreException, InterruptedException {
+    int number = ++calls;
+    int era = course.era();
+    String key = "register/" + era + "/" + load.draw.below(KEYS);
+    Input input =
+        switch (load.draw.below(4)) {
+          case 0 -> new Input.Put(key, "v" + number);
+          case 1 -> new Input.CompareAndSet(key, lastRead.get(key), "v" + number);
+          default -> new Input.Get(key);
+        };
+    long called = Simulated.nanos();
+    if (!(input instanceof Input.Get)) {
+      history.put(number, Operation.unknown(load.life.number, input, called));
+    }
+    try {
+      Output output = execute(load.node().keyValues(), input);
+      if (output instanceof Output.Found(String value) && value != null) {
+        lastRead.put(key, value);
+      }
+      if (era == course.era()) {
+        history.put(
+            number, new Operation<>(load.life.number, input, output, called, Simulated.nanos()));
+      }
+      return true;
+    } catch (DcoreException e) {
+      if (!e.indeterminate()) {
+        history.remove(number);
+      }
+      throw e;
+    }
+  }
+
+  private static Output execute(TextKeyValues store, Input input)
+      throws DcoreException, InterruptedException {
+    return switch (input) {
+      case Input.Get(String key) -> new Output.Found(store.get(key).orElse(null));
+      case Input.Put(String key, String value) -> {
+        store.put(key, value);
+        yield new Output.Done();
+      }
+      case Input.Delete(String key) -> {
+        boolean _ = store.delete(key);
+        yield new Output.Done();
+      }
+      case Input.CompareAndSet(String key, String expected, String value) ->
+          new Output.Compared(
+              (expected == null
+                      ? store.putIfAbsent(key, value)
+                      : store.compareAndSet(key, expected, value))
+                  .set());
+    };
+  }
+
+  @Override
+  public String pending(List<Life> lives) {
+    Verdict verdict = Linearizability.check(new KeyValueModel(), List.copyOf(history.values()));
+    if (verdict instanceof Verdict.Violation wrong) {
+      throw new AssertionError(
+          "no order of the calls on "
+              + wrong.part()
+              + " explains "
+              + wrong.operations().get(wrong.stuck()));
+    }
+    Workload.check(verdict instanceof Verdict.Linearizable, "the history is too hard to check");
+    return "";
+  }
+}

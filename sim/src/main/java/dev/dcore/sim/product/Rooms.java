@@ -1,0 +1,200 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.Resources;
+import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Resources that remember their visits, while they are moved. Each has one owner at a time, with
+/// rising tokens. A request is handled at most once, never when it fails for certain, and never
+/// beside `stop`. After an orderly move or close, the next owner knows every acknowledged visit.
+final class Rooms implements Workload {
+  private static final String TYPE = "room";
+  private static final List<String> NAMES = List.of("red", "blue");
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+
+  /// Well within the stop timeout.
+  private static final Duration SLOW_STOP = Fleet.STOP_TIMEOUT.multipliedBy(2).dividedBy(3);
+
+  private record Visit(int index) {}
+
+  /// The time of one owner with one room.
+  private static final class Tenure {
+    final Turns.Turn turn;
+
+    /// The visits that the room remembers.
+    final BitSet state;
+
+    /// When it handled each of its own visits, by their indexes.
+    final Map<Integer, Long> handled = new TreeMap<>();
+
+    int requests;
+
+    Tenure(Turns.Turn turn, BitSet state) {
+      this.turn = turn;
+      this.state = state;
+    }
+  }
+
+  private final Course course;
+  private final List<Write> visits = new ArrayList<>();
+  private final Map<String, Turns> owners = new TreeMap<>();
+  private final Map<String, Tenure> latest = new TreeMap<>();
+
+  /// Visits that the next owner did not know, though nothing went wrong; with that owner.
+  private final Map<Integer, Turns.Turn> forgotten = new TreeMap<>();
+
+  Rooms(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    Resources resources = load.node().resources();
+    resources.type(TYPE, new Handler(load));
+    load.repeat("visit a resource", 1_500, () -> visit(load, resources));
+    load.repeat("move a resource", 15_000, () -> move(load, resources));
+    return () -> {};
+  }
+
+  private boolean visit(Load load, Resources resources)
+      throws DcoreException, InterruptedException {
+    String room = load.oneOf(NAMES);
+    if (resources.find(room).isEmpty()) {
+      var _ = resources.create(room, ResourceSpec.of(TYPE));
+    }
+    int index = visits.size();
+    Write write = new Write("visit " + index + " of " + load.life + " to " + room);
+    visits.add(write);
+    Visit visit = new Visit(index);
+    int answer =
+        write.make(() -> Dcore.await(resources.request(room, visit, Integer.class, TIMEOUT)));
+    check(answer == index && write.isSeen(), "%s gets the answer to visit %d", write, answer);
+    checkRemembered(index);
+    return true;
+  }
+
+  private static boolean move(Load load, Resources resources)
+      throws DcoreException, InterruptedException {
+    try {
+      var _ = resources.move(load.oneOf(NAMES), load.life.name);
+      return true;
+    } catch (NoSuchElementException _) {
+      return false;
+    }
+  }
+
+  private void checkRemembered(int index) {
+    Write visit = visits.get(index);
+    Turns.Turn next = forgotten.get(index);
+    check(
+        next == null || !visit.isAcknowledged(),
+        "%s was acknowledged, and the next owner, %s, starts without it",
+        visit,
+        String.valueOf(next));
+  }
+
+  private final class Handler implements ResourceHandler {
+    private final Load load;
+    private final Map<String, Tenure> tenures = new TreeMap<>();
+
+    Handler(Load load) {
+      this.load = load;
+    }
+
+    @Override
+    public void start(OwnedResource room, byte[] state) {
+      Turns turns =
+          owners.computeIfAbsent(
+              room.name(),
+              name -> new Turns(course, name, Turns.Guard.ASKS, LinearizableStore.LEASE));
+      Tenure tenure =
+          new Tenure(turns.begin(load.life, room.fencingToken()), BitSet.valueOf(state));
+      tenures.put(room.name(), tenure);
+      if (room.held()) {
+        tenure.turn.step();
+        succeed(latest.put(room.name(), tenure), tenure);
+      }
+    }
+
+    private void succeed(@Nullable Tenure before, Tenure next) {
+      if (before == null) {
+        return;
+      }
+      before.handled.forEach(
+          (index, nanos) -> {
+            // A fault can cost a node its session until a lease later.
+            long since = nanos - LinearizableStore.LEASE.toNanos();
+            if (!next.state.get(index) && !course.isDisturbedSince(since)) {
+              forgotten.put(index, next.turn);
+              checkRemembered(index);
+            }
+          });
+    }
+
+    @Override
+    public Object handle(OwnedResource room, ResourceRequest request) throws Exception {
+      Tenure tenure = tenures.get(room.name());
+      int index = request.as(Visit.class).index;
+      Write visit = visits.get(index);
+      if (tenure == null) {
+        throw new AssertionError(
+            load.life + " handles " + visit + " after it has stopped the room");
+      }
+      check(!visit.isSeen(), "%s is handled twice", visit);
+      visit.see();
+      tenure.requests++;
+      try {
+        Duration time = load.dawdles() ? load.millis(2_000, 9_000) : load.millis(0, 100);
+        tenure.turn.work(time, room::held);
+        tenure.state.set(index);
+        tenure.handled.put(index, Simulated.nanos());
+      } finally {
+        tenure.requests--;
+      }
+      if (load.sometimes(0.05)) {
+        throw new IOException("the handler fails on purpose, after its effect");
+      }
+      return index;
+    }
+
+    @Override
+    public byte @Nullable [] stop(OwnedResource room) throws InterruptedException {
+      Tenure tenure = tenures.remove(room.name());
+      if (tenure == null) {
+        throw new AssertionError(load.life + " stops " + room.name() + ", which it does not run");
+      }
+      // The requests here end at their interrupt, unless their process stands still.
+      check(
+          tenure.requests == 0 || !room.held(),
+          "%s stops %s while it handles a request",
+          load.life,
+          room.name());
+      byte[] state = tenure.state.toByteArray();
+      tenure.turn.work(load.sometimes(0.3) ? SLOW_STOP : Duration.ZERO, room::held);
+      return state;
+    }
+  }
+
+  @Override
+  public String pending(List<Life> lives) {
+    return "";
+  }
+}

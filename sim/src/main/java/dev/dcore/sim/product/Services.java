@@ -1,0 +1,108 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.catalogue.Instance;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Catalogue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Nodes register instances of a service, let them fail, and remove them. In the end every node
+/// lists those that were registered and not removed. An instance is healthy exactly when the life
+/// that registered it runs and its check passes.
+final class Services implements Workload {
+  private static final String SERVICE = "web";
+  private static final int FIRST_PORT = 8_000;
+
+  /// Each has a port of its own, so that a late write cannot undo a later one.
+  private static final class Entry {
+    final Life owner;
+    final int port;
+    final Write registration;
+    @Nullable Write removal;
+    boolean passes = true;
+
+    Entry(Life owner, int port) {
+      this.owner = owner;
+      this.port = port;
+      this.registration = new Write("the instance at port " + port + " of " + owner);
+    }
+  }
+
+  private final Course course;
+  private final List<Entry> entries = new ArrayList<>();
+
+  Services(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    load.repeat("change the catalogue", 6_000, () -> change(load));
+    return () -> {};
+  }
+
+  private boolean change(Load load) throws DcoreException, InterruptedException {
+    Catalogue catalogue = load.node().services();
+    List<Entry> own =
+        entries.stream()
+            .filter(each -> each.owner == load.life && each.removal == null)
+            .filter(each -> each.registration.isAcknowledged())
+            .toList();
+    if (own.isEmpty() || !load.sometimes(0.6)) {
+      Entry entry = new Entry(load.life, FIRST_PORT + entries.size());
+      entries.add(entry);
+      var _ =
+          entry.registration.make(
+              () -> catalogue.register(SERVICE, entry.port, () -> entry.passes));
+      return true;
+    }
+    Entry entry = load.oneOf(own);
+    if (load.draw.chance(0.5)) {
+      entry.passes = !entry.passes;
+    } else {
+      entry.removal = new Write("the removal of " + entry.registration);
+      var _ = entry.removal.make(() -> catalogue.remove(SERVICE, catalogue.at(entry.port)));
+    }
+    return true;
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws DcoreException, InterruptedException {
+    for (Life life : lives) {
+      Map<Integer, Instance> listed = new TreeMap<>();
+      for (Instance instance : life.node().services().instances(SERVICE)) {
+        listed.put(instance.address().port(), instance);
+      }
+      for (Entry entry : entries) {
+        String wrong = compare(entry, listed.get(entry.port), lives);
+        if (!wrong.isEmpty()) {
+          return life + " sees " + entry.registration + " as " + wrong;
+        }
+      }
+    }
+    return "";
+  }
+
+  /// @return how it is listed, when that is wrong; or empty
+  private String compare(Entry entry, @Nullable Instance listed, List<Life> lives) {
+    Write removal = entry.removal;
+    boolean stays =
+        entry.registration.isDurable(course) && (removal == null || removal.isRefused());
+    if (listed == null) {
+      return stays ? "missing" : "";
+    }
+    entry.registration.see();
+    if (removal != null && removal.isDurable(course)) {
+      return "registered, though it was removed";
+    }
+    boolean healthy = entry.passes && lives.contains(entry.owner);
+    if (listed.healthy()) {
+      return healthy ? "" : "healthy";
+    }
+    return healthy && stays ? "not healthy: " + listed.health().detail() : "";
+  }
+}

@@ -1,0 +1,98 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.KeptTopic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A durable topic to which all nodes publish, and which all read under one name. One of them reads
+/// at a time. The subscriber gets every acknowledged message, in order and at least once. A number
+/// belongs to one message for ever, also through a restore.
+final class Topics implements Workload {
+  /// After which another reader replaces one that has died.
+  private static final Duration LEASE = Duration.ofSeconds(30);
+
+  private final Course course;
+  private final Turns readers;
+  private final List<Write> published = new ArrayList<>();
+
+  /// Indexes into [#published], by the messages' numbers.
+  private final SortedMap<Long, Integer> numbered = new TreeMap<>();
+
+  private final BitSet handled = new BitSet();
+
+  Topics(Course course) {
+    this.course = course;
+    this.readers = new Turns(course, "the subscriber", Turns.Guard.AWAITED, LEASE);
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    KeptTopic<Integer> topic = load.node().durableTopic("news", Integer.class);
+    load.repeat("publish", 1_500, () -> publish(load, topic));
+    return Consumers.keep(
+        load,
+        "replace its subscriber",
+        open -> topic.subscribe("reports", (index, message) -> read(load, open, index, message)));
+  }
+
+  private boolean publish(Load load, KeptTopic<Integer> topic)
+      throws DcoreException, InterruptedException {
+    int index = published.size();
+    Write write = new Write("publication " + index + " of " + load.life);
+    published.add(write);
+    number(index, write.make(() -> Dcore.await(topic.publish(index))));
+    return true;
+  }
+
+  private void number(int index, long number) {
+    int first = numbered.computeIfAbsent(number, _ -> index);
+    check(
+        first == index,
+        "%s and %s both have the number %d",
+        published.get(first),
+        published.get(index),
+        number);
+  }
+
+  private void read(Load load, Runnable checkOpen, int index, KeptMessage message)
+      throws InterruptedException {
+    checkOpen.run();
+    Write write = published.get(index);
+    write.see();
+    number(index, message.number());
+    check(message.lost() == 0, "%d messages before %s are lost", message.lost(), write);
+    for (Map.Entry<Long, Integer> earlier : numbered.headMap(message.number()).entrySet()) {
+      Write other = published.get(earlier.getValue());
+      check(
+          handled.get(earlier.getValue()) || !other.isDurable(course),
+          "the subscriber skips %s, and gets %s",
+          other,
+          write);
+    }
+    Turns.Turn turn = readers.begin(load.life);
+    turn.step();
+    turn.work(load.dawdles() ? load.millis(1_000, 60_000) : load.millis(0, 200), load::isBusy);
+    handled.set(index);
+  }
+
+  @Override
+  public String pending(List<Life> lives) {
+    for (int i = 0; i < published.size(); i++) {
+      if (published.get(i).isDurable(course) && !handled.get(i)) {
+        return "the subscriber does not get " + published.get(i);
+      }
+    }
+    return "";
+  }
+}

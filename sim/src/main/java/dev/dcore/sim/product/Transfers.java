@@ -1,0 +1,151 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.KeyChange;
+import dev.dcore.node.TextTransaction;
+import dev.dcore.node.Watch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Transactions move money between accounts, and count themselves. The balances always add up to
+/// zero, and no acknowledged transfer is lost. A watcher on each node gets every change once and in
+/// order, or a new snapshot, and ends up with what the store has.
+final class Transfers implements Workload {
+  private static final String PREFIX = "bank/";
+  private static final String COUNT = PREFIX + "count";
+  private static final String RECEIPT = PREFIX + "receipt/";
+  private static final List<String> ACCOUNTS = List.of(PREFIX + "a", PREFIX + "b", PREFIX + "c");
+  private static final Duration WAIT = Duration.ofSeconds(30);
+
+  private final Course course;
+  private final List<Write> transfers = new ArrayList<>();
+
+  /// What each watcher knows, by the number of its life.
+  private final Map<Integer, SortedMap<String, String>> views = new TreeMap<>();
+
+  Transfers(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    load.repeat("commit a transaction", 1_500, () -> transfer(load));
+    load.context.thread(
+        () -> {
+          while (true) {
+            try (Watch<KeyChange> watch = load.node().keyValues().watch(PREFIX)) {
+              follow(load.life, watch);
+            } catch (DcoreException | IllegalStateException _) {
+              // The store has no leader, or the node stops.
+            }
+            Thread.sleep(Duration.ofSeconds(1));
+          }
+        });
+    return () -> {};
+  }
+
+  private boolean transfer(Load load) throws DcoreException, InterruptedException {
+    String receipt = RECEIPT + transfers.size();
+    Write write = new Write("transfer " + transfers.size() + " of " + load.life);
+    transfers.add(write);
+    String from = load.oneOf(ACCOUNTS);
+    String to = load.oneOf(ACCOUNTS);
+    long amount = load.draw.between(1, 100);
+    long sum =
+        write.make(
+            () ->
+                load.node()
+                    .keyValues()
+                    .transact(
+                        keys -> {
+                          add(keys, from, -amount);
+                          add(keys, to, amount);
+                          add(keys, COUNT, 1);
+                          add(keys, receipt, 1);
+                          return sum(keys);
+                        }));
+    check(sum == 0, "%s has read balances that add up to %d", write, sum);
+    return true;
+  }
+
+  private static void add(TextTransaction keys, String key, long amount)
+      throws DcoreException, InterruptedException {
+    keys.put(key, String.valueOf(Long.parseLong(keys.get(key).orElse("0")) + amount));
+  }
+
+  private static long sum(TextTransaction keys) throws DcoreException, InterruptedException {
+    long sum = 0;
+    for (String account : ACCOUNTS) {
+      sum += Long.parseLong(keys.get(account).orElse("0"));
+    }
+    return sum;
+  }
+
+  private static long number(Map<String, String> keys, String key) {
+    return Long.parseLong(keys.getOrDefault(key, "0"));
+  }
+
+  private void follow(Life life, Watch<KeyChange> watch) throws InterruptedException {
+    SortedMap<String, String> view = new TreeMap<>();
+    views.put(life.number, view);
+    long last = 0;
+    while (!watch.isClosed()) {
+      switch (watch.poll(WAIT)) {
+        case null -> {}
+        case KeyChange.Snapshot(SortedMap<String, String> keys) -> {
+          checkWhole("the snapshot of " + life, keys);
+          view.clear();
+          view.putAll(keys);
+        }
+        case KeyChange.Put(String key, String value, long revision) -> {
+          check(revision >= last, "%s sees revision %d after %d", life, revision, last);
+          long count = number(view, COUNT);
+          check(
+              !key.equals(COUNT) || Long.parseLong(value) == count + 1,
+              "the watcher of %s sees the count go from %d to %s",
+              life,
+              count,
+              value);
+          last = revision;
+          view.put(key, value);
+        }
+        case KeyChange.Deleted(String key, long _) ->
+            throw new AssertionError(life + " sees the deletion of " + key + ", which none made");
+      }
+    }
+  }
+
+  /// A state has all of a transaction or nothing, and has it once.
+  private void checkWhole(String what, SortedMap<String, String> keys) {
+    long sum = ACCOUNTS.stream().mapToLong(account -> number(keys, account)).sum();
+    check(sum == 0, "the balances in %s add up to %d", what, sum);
+    SortedMap<String, String> receipts = keys.tailMap(RECEIPT);
+    long count = number(keys, COUNT);
+    check(count == receipts.size(), "%s counts %d of %d transfers", what, count, receipts.size());
+    for (String receipt : receipts.keySet()) {
+      transfers.get(Integer.parseInt(receipt.substring(RECEIPT.length()))).see();
+    }
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws DcoreException, InterruptedException {
+    List<Boolean> durable = transfers.stream().map(each -> each.isDurable(course)).toList();
+    SortedMap<String, String> stored = lives.getFirst().node().keyValues().list(PREFIX);
+    checkWhole("the store", stored);
+    for (int i = 0; i < durable.size(); i++) {
+      check(!durable.get(i) || stored.containsKey(RECEIPT + i), "%s is lost", transfers.get(i));
+    }
+    return lives.stream()
+        .filter(life -> !stored.equals(views.get(life.number)))
+        .map(life -> "the watcher of " + life + " does not have what the store has")
+        .findFirst()
+        .orElse("");
+  }
+}

@@ -1,0 +1,100 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.sim.program.Simulated;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks something that has one holder at a time: no holder takes a step after a later one has,
+/// and fencing tokens rise. A holder that has crashed takes no steps, and so needs no special case.
+final class Turns {
+  private static final Duration STEP = Duration.ofMillis(250);
+
+  /// How a holder learns that its turn is over, from which follows when it may learn it too late.
+  enum Guard {
+    /// It asks `held()` before each step. That is wrong only after its clock stood still, or after
+    /// a restore that did not wait for its lease.
+    ASKS,
+    /// It is interrupted. That also comes too late after its process stood still.
+    INTERRUPTED,
+    /// As [#INTERRUPTED], and a restored store waits for it.
+    AWAITED
+  }
+
+  /// The time of one holder.
+  final class Turn {
+    private final Life holder;
+    private final long rank;
+    private final boolean fenced;
+
+    private Turn(Life holder, long rank, boolean fenced) {
+      this.holder = holder;
+      this.rank = rank;
+      this.fenced = fenced;
+    }
+
+    /// Does what only the holder may do.
+    void step() {
+      Turn other = latest;
+      boolean excused = isExcused(holder);
+      if (other == null || rank > other.rank) {
+        // Without a token, only the order of arrival says which turn is the later one.
+        latest = fenced || !excused ? this : other;
+      } else if (rank == other.rank) {
+        check(holder == other.holder, "%s and %s have the same token for %s", this, other, what);
+      } else {
+        check(excused, "%s acts as the holder of %s after %s has", this, what, other);
+      }
+    }
+
+    /// Takes steps for this time, while it is held.
+    void work(Duration time, BooleanSupplier held) throws InterruptedException {
+      for (Duration left = time; held.getAsBoolean(); left = left.minus(STEP)) {
+        step();
+        if (!left.isPositive()) {
+          return;
+        }
+        Thread.sleep(left.compareTo(STEP) < 0 ? left : STEP);
+      }
+    }
+
+    @Override
+    public String toString() {
+      return fenced ? holder + " with token " + rank : holder.toString();
+    }
+  }
+
+  private final Course course;
+  private final String what;
+  private final Guard guard;
+  private final Duration lease;
+  private @Nullable Turn latest;
+  private long begun;
+
+  /// @param lease after which a holder that was wrong has learnt it
+  Turns(Course course, String what, Guard guard, Duration lease) {
+    this.course = course;
+    this.what = what;
+    this.guard = guard;
+    this.lease = lease;
+  }
+
+  Turn begin(Life holder, long fencingToken) {
+    return new Turn(holder, fencingToken, true);
+  }
+
+  /// Of something without fencing tokens.
+  Turn begin(Life holder) {
+    return new Turn(holder, ++begun, false);
+  }
+
+  /// Whether this node may believe that it is the holder when it is not.
+  boolean isExcused(Life holder) {
+    long since = Simulated.nanos() - lease.toNanos();
+    return course.wasSuspendedSince(holder.name, since)
+        || (guard != Guard.ASKS && course.wasPausedSince(holder.name, since))
+        || (guard != Guard.AWAITED && course.wasOvertakenSince(holder, since));
+  }
+}

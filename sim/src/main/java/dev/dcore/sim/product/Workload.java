@@ -1,0 +1,33 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import java.util.List;
+import java.util.Locale;
+
+/// Uses one feature on all nodes, and checks the manual's promises for it. One object serves all
+/// nodes of a run. A broken promise is an `AssertionError`.
+interface Workload {
+  /// Where its application runs.
+  default ApplicationSpec spec(String name) {
+    return ApplicationSpec.of(name);
+  }
+
+  /// Starts its part on one node, as [dev.dcore.node.Application#start].
+  ApplicationRun start(Load load);
+
+  /// Asked repeatedly once the faults have ended and the load rests.
+  ///
+  /// @param lives the nodes that run
+  /// @return what has yet to happen, or empty
+  String pending(List<Life> lives) throws DcoreException, InterruptedException;
+
+  /// @throws AssertionError with these words, unless the promise holds
+  @SuppressWarnings("AnnotateFormatMethod") // Its annotation would be a dependency of users.
+  static void check(boolean holds, String format, Object... arguments) {
+    if (!holds) {
+      throw new AssertionError(String.format(Locale.ROOT, format, arguments));
+    }
+  }
+}
