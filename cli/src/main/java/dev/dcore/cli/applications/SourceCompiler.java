@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -22,11 +24,40 @@ public final class SourceCompiler {
   /// The first ones are the cause of most others.
   private static final int ERRORS_MAX = 5;
 
+  private static final Pattern PACKAGE = Pattern.compile("(?m)^\\s*package\\s+([\\w.]+)\\s*;");
+
   private SourceCompiler() {}
 
   /// @param classes directory for the classes
   /// @throws CommandFailed with file, line and reason of the first errors
   public static void compile(List<Path> sources, Path classes) throws CommandFailed {
+    compile(sources, classes, List.of());
+  }
+
+  /// As `java Shop.java` does: with the sources in its tree that it needs.
+  ///
+  /// @throws CommandFailed with file, line and reason of the first errors
+  public static void compileProgram(Path source, Path classes) throws CommandFailed, IOException {
+    try {
+      // Alone first, since an unrelated Node.java beside it would hide an imported class.
+      compile(List.of(source), classes);
+    } catch (CommandFailed _) {
+      compile(List.of(source), classes, List.of("-sourcepath", root(source).toString()));
+    }
+  }
+
+  /// The directory in which the source's package begins.
+  private static Path root(Path source) throws IOException {
+    Matcher declared = PACKAGE.matcher(TypedText.decode(Files.readAllBytes(source)));
+    Path directory = source.toAbsolutePath().normalize().resolveSibling("");
+    String path = declared.find() ? declared.group(1).replace('.', '/') : "";
+    return !path.isEmpty() && directory.endsWith(path)
+        ? directory.resolve(path.replaceAll("[^/]+", "..")).normalize()
+        : directory;
+  }
+
+  private static void compile(List<Path> sources, Path classes, List<String> more)
+      throws CommandFailed {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
       throw new CommandFailed(
@@ -36,7 +67,10 @@ public final class SourceCompiler {
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(said, Locale.ROOT, StandardCharsets.UTF_8)) {
       List<String> options =
-          List.of("-d", classes.toString(), "-cp", classPath(), "-proc:none", "-parameters", "-g");
+          new ArrayList<>(
+              List.of(
+                  "-d", classes.toString(), "-cp", classPath(), "-proc:none", "-parameters", "-g"));
+      options.addAll(more);
       List<JavaFileObject> texts = new ArrayList<>();
       for (Path each : sources) {
         texts.add(read(each));
@@ -57,7 +91,18 @@ public final class SourceCompiler {
     if (spoilt > 0) {
       throw new CommandFailed(source.getFileName() + ":" + spoilt + ": " + TypedText.SPOILT);
     }
-    return SimpleJavaFileObject.forSource(source.toUri(), text);
+    return new SimpleJavaFileObject(source.toUri(), JavaFileObject.Kind.SOURCE) {
+      @Override
+      public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+        return text;
+      }
+
+      // As for `java Shop.java`, a public class may have another name than its file.
+      @Override
+      public boolean isNameCompatible(String simpleName, Kind wanted) {
+        return !simpleName.endsWith("-info") || super.isNameCompatible(simpleName, wanted);
+      }
+    };
   }
 
   private static String classPath() {

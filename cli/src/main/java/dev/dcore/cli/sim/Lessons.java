@@ -81,14 +81,12 @@ final class Lessons {
   ///
   /// @param runsMax 1 to so many seeds
   /// @return a run that failed, or null when none did
-  static @Nullable ProtocolRun failure(Lesson lesson, String source, int runsMax)
-      throws CommandFailed {
-    ProtocolPlan plan =
-        new ProtocolPlan(lesson.file(), ProtocolPlan.NODES_USUAL, FaultChoice.DRAWN, null);
+  static @Nullable FileRun failure(Lesson lesson, String source, int runsMax) throws CommandFailed {
+    FilePlan plan = new FilePlan(lesson.file(), FilePlan.NODES_USUAL, FaultChoice.DRAWN, null);
     try (RunLimit limited = new RunLimit(load(lesson.file(), source), RUN_MAX)) {
       for (int first = 1; first <= runsMax; first += PART) {
         List<Long> seeds = ParallelSeeds.range(first, Math.min(PART, runsMax - first + 1));
-        for (ProtocolRun run : ParallelSeeds.run(seeds, seed -> limited.run(plan.trial(seed)))) {
+        for (FileRun run : ParallelSeeds.run(seeds, seed -> limited.run(plan.trial(seed)))) {
           if (!run.passed()) {
             return run;
           }
@@ -98,13 +96,13 @@ final class Lessons {
     return null;
   }
 
-  private static ProtocolFile load(String name, String source) throws CommandFailed {
+  private static SourceFile load(String name, String source) throws CommandFailed {
     try {
       Path scratch = Files.createTempDirectory("dcore-lesson");
       Path file = scratch.resolve(name);
       try {
         Files.writeString(file, source);
-        return ProtocolFile.load(file);
+        return SourceFile.load(file);
       } finally {
         Files.deleteIfExists(file);
         Files.delete(scratch);

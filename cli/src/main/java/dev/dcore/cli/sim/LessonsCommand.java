@@ -197,8 +197,8 @@ final class LessonsCommand implements Callable<Integer> {
     List<JsonObject> checked = new ArrayList<>();
     boolean good = true;
     for (Lesson lesson : lessons) {
-      ProtocolRun found = Lessons.failure(lesson, lesson.source(), RUNS);
-      ProtocolRun left = Lessons.failure(lesson, lesson.mended(), RUNS_MENDED);
+      FileRun found = Lessons.failure(lesson, lesson.source(), RUNS);
+      FileRun left = Lessons.failure(lesson, lesson.mended(), RUNS_MENDED);
       good &= found != null && left == null;
       String mistake =
           found == null

@@ -18,16 +18,21 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Makes code that can be stopped: each method and each turn of a loop first asks whether its
-/// thread was interrupted. A thread in an endless loop would end only with the process otherwise.
+/// Makes code that can be stopped: each method and each turn of a loop first runs the check of its
+/// [Loader]. A thread in an endless loop would end only with the process otherwise.
 public final class LoopGuard implements CodeTransform {
   private static final ClassDesc SELF = ClassDesc.of(LoopGuard.class.getName());
-  private static final MethodTypeDesc CHECK = MethodTypeDesc.of(ConstantDescs.CD_void);
+  private static final MethodTypeDesc CHECK =
+      MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Class);
+
+  private final ClassDesc guarded;
 
   /// Labels that the code has passed: a jump to one is a turn of a loop.
   private final Set<Label> passed = new HashSet<>();
 
-  private LoopGuard() {}
+  private LoopGuard(ClassDesc guarded) {
+    this.guarded = guarded;
+  }
 
   /// The run was stopped from outside. No mistake of the code that it is thrown in, which does not
   /// catch it if it catches only exceptions.
@@ -35,10 +40,33 @@ public final class LoopGuard implements CodeTransform {
     private static final long serialVersionUID = 1;
   }
 
-  /// Called by guarded code.
-  public static void check() {
-    if (Thread.currentThread().isInterrupted()) {
-      throw new Stopped();
+  /// Loads guarded classes, with assertions on.
+  static final class Loader extends ClassLoader {
+    private final Map<String, byte[]> classes;
+    private final Runnable check;
+
+    /// @param check throws [Stopped] to stop the code that calls it
+    Loader(Map<String, byte[]> classes, Runnable check) {
+      super(LoopGuard.class.getClassLoader());
+      this.classes = classes;
+      this.check = check;
+      setDefaultAssertionStatus(true);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      byte[] bytes = classes.get(name);
+      if (bytes == null) {
+        throw new ClassNotFoundException(name);
+      }
+      return defineClass(name, bytes, 0, bytes.length);
+    }
+  }
+
+  /// Called by the guarded code of this class.
+  public static void check(Class<?> type) {
+    if (type.getClassLoader() instanceof Loader loader) {
+      loader.check.run();
     }
   }
 
@@ -59,7 +87,8 @@ public final class LoopGuard implements CodeTransform {
                 own.orElse(others).orElse(ClassHierarchyResolver.defaultResolver())));
     return file.transformClass(
         file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(CodeTransform.ofStateful(LoopGuard::new)));
+        ClassTransform.transformingMethodBodies(
+            CodeTransform.ofStateful(() -> new LoopGuard(ClassDesc.of(name)))));
   }
 
   private static String name(ClassDesc type) {
@@ -69,7 +98,7 @@ public final class LoopGuard implements CodeTransform {
 
   @Override
   public void atStart(CodeBuilder code) {
-    code.invokestatic(SELF, "check", CHECK);
+    code.ldc(guarded).invokestatic(SELF, "check", CHECK);
   }
 
   @Override
@@ -77,7 +106,7 @@ public final class LoopGuard implements CodeTransform {
     if (element instanceof LabelTarget target) {
       passed.add(target.label());
     } else if (element instanceof BranchInstruction jump && passed.contains(jump.target())) {
-      code.invokestatic(SELF, "check", CHECK);
+      code.ldc(guarded).invokestatic(SELF, "check", CHECK);
     }
     code.with(element);
   }

@@ -80,15 +80,14 @@ final class PlanOptions {
         surprises.only());
   }
 
-  /// One run of a protocol's file, for which most of these options say nothing.
+  /// One run of a file, for which most of these options say nothing.
   RunCommand ofFile(Path file, long seed, @Nullable Path report, Output output)
       throws CommandFailed {
     require(
         faultSeconds == null && seconds == 0 && swarm == null && settled.isEmpty(),
-        "a protocol's file is shown with --nodes, --seed, --quiet, --only and --report; `dcore sim"
+        "a file is shown with --nodes, --seed, --quiet, --only and --report; `dcore sim"
             + " run` has more options");
-    int count = nodes == null ? ProtocolPlan.NODES_USUAL : nodes;
-    return RunCommand.one(file, count, quiet, surprises, seed, report, output);
+    return RunCommand.one(file, nodes, quiet, surprises, seed, report, output);
   }
 
   static void require(boolean holds, String sentence) throws CommandFailed {

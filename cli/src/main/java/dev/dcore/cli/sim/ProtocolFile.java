@@ -1,92 +1,44 @@
 package dev.dcore.cli.sim;
 
-import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.sim.service.RunFailed;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A Java source with a protocol and a method `static void simulate(Trial trial)`, compiled into
-/// memory.
-final class ProtocolFile {
-  private static final String METHOD = "simulate";
-  private static final String SIGNATURE = "static void simulate(Trial trial)";
+/// A Java source with a protocol and a method `static void simulate(Trial trial)`.
+record ProtocolFile(CompiledSource source, Method simulate) implements SourceFile {
+  static final String SIGNATURE = "static void simulate(Trial trial)";
 
-  private final String name;
-  private final Map<String, byte[]> classes;
-  private final Method simulate;
-
-  private ProtocolFile(String name, Map<String, byte[]> classes, Method simulate) {
-    this.name = name;
-    this.classes = classes;
-    this.simulate = simulate;
-  }
-
-  /// The classes of one source.
-  private static final class Classes extends ClassLoader {
-    private final Map<String, byte[]> all;
-
-    Classes(Map<String, byte[]> all) {
-      super(ProtocolFile.class.getClassLoader());
-      this.all = all;
-      setDefaultAssertionStatus(true);
-    }
-
-    @Override
-    protected Class<?> findClass(String name) throws ClassNotFoundException {
-      if (!all.containsKey(name)) {
-        throw new ClassNotFoundException(name);
-      }
-      byte[] guarded = LoopGuard.guarded(all, name);
-      return defineClass(name, guarded, 0, guarded.length);
-    }
-  }
-
-  /// @throws CommandFailed when it does not compile, or has nothing to run
-  static ProtocolFile load(Path source) throws CommandFailed {
-    String name = String.valueOf(source.getFileName());
-    Map<String, byte[]> compiled = compile(source);
-    Classes classes = new Classes(compiled);
-    List<Method> found = new ArrayList<>();
-    try {
-      for (String each : compiled.keySet()) {
-        Stream.of(classes.loadClass(each).getDeclaredMethods())
-            .filter(method -> method.getName().equals(METHOD))
+  /// @return null when no class has the method
+  /// @throws CommandFailed when several have
+  static @Nullable ProtocolFile find(CompiledSource source)
+      throws CommandFailed, ClassNotFoundException {
+    List<Method> found =
+        source.types(source.loader(ProtocolFile::stopIfInterrupted)).stream()
+            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+            .filter(method -> method.getName().equals("simulate"))
             .filter(
                 method -> Arrays.equals(method.getParameterTypes(), new Class<?>[] {Trial.class}))
             .filter(method -> Modifier.isStatic(method.getModifiers()))
-            .forEach(found::add);
-      }
-    } catch (ClassNotFoundException | LinkageError e) {
-      throw new CommandFailed(name + " cannot be loaded: " + e, e);
-    }
+            .toList();
     if (found.isEmpty()) {
-      throw new CommandFailed(
-          name
-              + " does not say what to run and what must hold: add a method `"
-              + SIGNATURE
-              + "`; `dcore sim new` makes a file that has one");
+      return null;
     }
     if (found.size() > 1) {
       List<String> types =
           found.stream().map(method -> method.getDeclaringClass().getSimpleName()).toList();
       throw new CommandFailed(
-          name
+          source.name()
               + " has more than one method `"
               + SIGNATURE
               + "`, in "
@@ -94,67 +46,72 @@ final class ProtocolFile {
               + ": keep one");
     }
     found.getFirst().setAccessible(true);
-    return new ProtocolFile(name, compiled, found.getFirst());
+    return new ProtocolFile(source, found.getFirst());
   }
 
-  private static Map<String, byte[]> compile(Path source) throws CommandFailed {
-    try {
-      Path classes = Files.createTempDirectory("dcore-sim");
-      try {
-        SourceCompiler.compile(List.of(source), classes);
-        return read(classes);
-      } finally {
-        delete(classes);
-      }
-    } catch (IOException e) {
-      throw new CommandFailed(source + " cannot be read: " + e, e);
+  private static void stopIfInterrupted() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new LoopGuard.Stopped();
     }
   }
 
-  private static Map<String, byte[]> read(Path classes) throws IOException {
-    Map<String, byte[]> all = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(classes)) {
-      for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
-        String path = classes.relativize(file).toString().replaceFirst("\\.class$", "");
-        all.put(path.replace('/', '.').replace('\\', '.'), Files.readAllBytes(file));
-      }
-    }
-    return all;
+  @Override
+  public boolean isSuspect() {
+    return !Suspects.found(source.classes()).isEmpty();
   }
 
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+  @Override
+  public String difference(Supplier<Trial> trials) {
+    return Suspects.in(source.classes());
   }
 
-  /// The file's name, without its directory.
-  String name() {
-    return name;
-  }
-
-  /// The class that says what to run; null when another source cannot name it.
-  @Nullable Class<?> type() {
+  @Override
+  public String statements(String trial) throws CommandFailed {
     Class<?> type = simulate.getDeclaringClass();
-    return type.isSynthetic() || Modifier.isPrivate(type.getModifiers() | simulate.getModifiers())
-        ? null
-        : type;
+    if (source.isCompact(type)
+        || Modifier.isPrivate(type.getModifiers() | simulate.getModifiers())) {
+      throw new CommandFailed(
+          "a test cannot call the method simulate of "
+              + source.name()
+              + ": put it into a class that is not private");
+    }
+    return type.getCanonicalName() + ".simulate(\n        " + trial + ");";
   }
 
-  /// Whether the file uses anything by which two runs of one seed may differ.
-  boolean isSuspect() {
-    return !Suspects.found(classes.values()).isEmpty();
+  @Override
+  public String packageName() {
+    return simulate.getDeclaringClass().getPackageName();
   }
 
-  /// Why two runs of one seed may differ, in a sentence or two.
-  String suspects() {
-    return Suspects.in(classes.values());
+  @Override
+  public Running prepare(Trial trial) {
+    Thread caller = Thread.currentThread();
+    return new Running() {
+      @Override
+      public FileRun run() {
+        return ProtocolFile.this.run(trial);
+      }
+
+      @Override
+      public long virtualNanos() {
+        SimulatedCluster cluster = trial.cluster();
+        return cluster == null ? 0 : cluster.nowNanos();
+      }
+
+      @Override
+      public boolean isExcused() {
+        SimulatedCluster cluster = trial.cluster();
+        return cluster != null && cluster.judging();
+      }
+
+      @Override
+      public Thread worker() {
+        return caller;
+      }
+    };
   }
 
-  /// Runs one seed.
-  ProtocolRun run(Trial trial) {
+  private FileRun run(Trial trial) {
     String why = "";
     try {
       simulate.invoke(null, trial);
@@ -166,12 +123,13 @@ final class ProtocolFile {
     SimulatedCluster cluster = trial.cluster();
     if (cluster == null) {
       String nothing = "simulate starts no cluster: it needs trial.start(…)";
-      return new ProtocolRun(
-          trial.seed(), why.isEmpty() ? nothing : why, false, "", 0, Map.of(), List.of());
+      return new FileRun(
+          trial.seed(), why.isEmpty() ? nothing : why, "", false, "", 0, Map.of(), List.of());
     }
-    return new ProtocolRun(
+    return new FileRun(
         trial.seed(),
         why,
+        "",
         false,
         cluster.simulation().traceHash(),
         cluster.nowNanos(),
@@ -187,16 +145,7 @@ final class ProtocolFile {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
-    String where = line(cause.getStackTrace());
+    String where = source.line(cause.getStackTrace());
     return (where.isEmpty() ? "" : where + ": ") + cause;
-  }
-
-  /// The innermost line of the file that a thread was at, as `Lease.java:17`; empty when none was.
-  String line(StackTraceElement... stack) {
-    return Stream.of(stack)
-        .filter(frame -> name.equals(frame.getFileName()))
-        .findFirst()
-        .map(frame -> name + ":" + frame.getLineNumber())
-        .orElse("");
   }
 }

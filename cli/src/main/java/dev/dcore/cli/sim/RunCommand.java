@@ -31,8 +31,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "run",
     description = {
-      "Runs a protocol from a Java source under faults, many times.",
-      "It needs no project and no build. `dcore sim new` makes a file to start from.",
+      "Runs a Java source under faults, many times: a protocol, or an ordinary program with a main"
+          + " method and a LocalCluster.",
+      "It needs no project and no build. `dcore sim new` makes a protocol to start from.",
       "Exits 0 when all runs passed, and 1 when one failed."
     })
 final class RunCommand implements Callable<Integer> {
@@ -44,11 +45,14 @@ final class RunCommand implements Callable<Integer> {
 
   @Mixin private Output output = new Output();
 
-  @Parameters(paramLabel = "FILE", description = "The protocol, such as Lease.java.")
+  @Parameters(paramLabel = "FILE", description = "The protocol or program, such as Lease.java.")
   private Path file = Path.of("");
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 5).")
-  private int nodes = ProtocolPlan.NODES_USUAL;
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes of a protocol (default: 5).")
+  private @Nullable Integer nodes;
 
   @Option(
       names = "--runs",
@@ -103,13 +107,20 @@ final class RunCommand implements Callable<Integer> {
   @Option(names = "--watch", description = "Runs again each time the file changes.")
   private boolean watch;
 
+  @Option(
+      names = "--verify",
+      description =
+          "Runs each seed twice, and fails when the two runs differ. For a program it names the"
+              + " first difference.")
+  private boolean verify;
+
   @Mixin private Surprises surprises = new Surprises();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
   /// One run, as `dcore sim show` has it.
   static RunCommand one(
       Path file,
-      int nodes,
+      @Nullable Integer nodes,
       boolean quiet,
       Surprises surprises,
       long seed,
@@ -128,21 +139,21 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    require(nodes >= 1 && nodes <= NODES_MAX, "--nodes takes 1 to " + NODES_MAX);
+    require(nodes == null || (nodes >= 1 && nodes <= NODES_MAX), "--nodes takes 1 to " + NODES_MAX);
     require(runs == null || (runs > 0 && runs <= RUNS_MAX), "--runs takes 1 to " + RUNS_MAX);
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ShowCommand.requireDirectory(report);
     shrinking.check(surprises.only());
     require(!watch || !shrinking.writes(), "use --watch or --junit, not both");
     Path source = source();
-    ProtocolPlan plan = new ProtocolPlan(source.toString(), nodes, choice(), surprises.only());
+    FaultChoice choice = choice();
     if (!watch) {
-      return run(source, plan);
+      return run(source, choice);
     }
     while (true) {
       byte[] before = bytes(source);
       try {
-        int _ = run(source, plan);
+        int _ = run(source, choice);
       } catch (CommandFailed e) {
         System.err.println("dcore: " + ShownText.lines(String.valueOf(e.getMessage())));
       }
@@ -155,19 +166,25 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private int run(Path source, ProtocolPlan plan) throws CommandFailed {
+  private int run(Path source, FaultChoice choice) throws CommandFailed {
     boolean one = seed != null && runs == null;
     int count = one ? 1 : runs == null ? RUNS : runs;
     int shown = messages != null ? messages : one ? MESSAGES : 0;
     List<Long> seeds = ParallelSeeds.range(seed == null ? 1 : seed, count);
     Progress progress = new Progress();
-    ProtocolFile protocol = ProtocolFile.load(source);
-    ProtocolCampaign campaign =
-        ProtocolCampaign.run(
-            protocol, plan, seeds, limit, shown, ended -> progress.ended(ended, count, "runs"));
+    SourceFile loaded = SourceFile.load(source);
+    FilePlan plan = new FilePlan(source.toString(), nodes(loaded), choice, surprises.only());
+    FileCampaign campaign =
+        FileCampaign.run(
+            loaded,
+            plan,
+            seeds,
+            limit,
+            shown,
+            verify,
+            ended -> progress.ended(ended, count, "runs"));
     progress.over();
-    ShrunkProtocol shrunk =
-        shrinking.wanted() ? ShrunkProtocol.of(protocol, plan, campaign, limit) : null;
+    ShrunkFile shrunk = shrinking.wanted() ? ShrunkFile.of(loaded, plan, campaign, limit) : null;
     String none =
         campaign.passed()
             ? "no run failed"
@@ -182,6 +199,18 @@ final class RunCommand implements Callable<Integer> {
       System.err.println("dcore: " + report + " is not written: " + none + hint);
     }
     return campaign.passed() ? 0 : 1;
+  }
+
+  private int nodes(SourceFile loaded) throws CommandFailed {
+    if (loaded instanceof ProgramFile) {
+      require(
+          nodes == null,
+          "--nodes does not apply to a program: "
+              + loaded.source().name()
+              + " starts its own nodes");
+      return FilePlan.NODES_OWN;
+    }
+    return nodes == null ? FilePlan.NODES_USUAL : nodes;
   }
 
   /// What is in it now; empty while an editor replaces it.
@@ -233,10 +262,10 @@ final class RunCommand implements Callable<Integer> {
   private static FaultKind kind(String word) throws CommandFailed {
     List<String> known = new ArrayList<>();
     for (FaultKind each : FaultKind.values()) {
-      if (ProtocolPlan.word(each).equals(word)) {
+      if (FilePlan.word(each).equals(word)) {
         return each;
       }
-      known.add(ProtocolPlan.word(each));
+      known.add(FilePlan.word(each));
     }
     throw CommandFailed.unknown("fault", word, known);
   }

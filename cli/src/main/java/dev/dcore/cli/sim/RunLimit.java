@@ -1,12 +1,13 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.SpanConverter;
-import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Stops runs that do not end: those in which no virtual time passes, and those that take too long.
 /// Thread-safe.
@@ -23,14 +24,16 @@ final class RunLimit implements AutoCloseable {
 
   private static final Duration LOOK = Duration.ofMillis(250);
 
-  private final ProtocolFile file;
+  private static final Pattern LINE = Pattern.compile("\\S+\\.java:\\d+");
+
+  private final SourceFile file;
   private final Duration longest;
   private final List<Watched> running = new ArrayList<>();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("run-limit").unstarted(this::look);
 
   /// @param longest real time that a run may take
-  RunLimit(ProtocolFile file, Duration longest) {
+  RunLimit(SourceFile file, Duration longest) {
     this.file = file;
     this.longest = longest;
     thread.start();
@@ -38,34 +41,41 @@ final class RunLimit implements AutoCloseable {
 
   private static final class Watched {
     final Thread thread = Thread.currentThread();
-    final Trial trial;
+    final SourceFile.Running run;
     final long beganNanos = System.nanoTime();
     long movedNanos = beganNanos;
     long virtualNanos;
     long processorNanosWhenMoved = processorNanos(thread);
     String stopped = "";
+    String line = "";
 
-    Watched(Trial trial) {
-      this.trial = trial;
+    Watched(SourceFile.Running run) {
+      this.run = run;
     }
   }
 
   /// Runs one seed, which fails when it has to be stopped.
-  ProtocolRun run(Trial trial) {
-    Watched watched = new Watched(trial);
+  FileRun run(Trial trial) {
+    Watched watched = new Watched(file.prepare(trial));
     synchronized (running) {
       running.add(watched);
     }
-    ProtocolRun ended;
+    FileRun ended;
     try {
-      ended = file.run(trial);
+      ended = watched.run.run();
     } finally {
       synchronized (running) {
         running.remove(watched);
       }
       boolean _ = Thread.interrupted(); // the next run of this thread is another
     }
-    return watched.stopped.isEmpty() ? ended : ended.stopped(watched.stopped);
+    if (watched.stopped.isEmpty()) {
+      return ended;
+    }
+    // The threads of a program are out of sight here, but its failure names the line.
+    Matcher named = LINE.matcher(ended.why());
+    String line = watched.line.isEmpty() && named.lookingAt() ? named.group() : watched.line;
+    return ended.stopped((line.isEmpty() ? "" : line + ": ") + watched.stopped);
   }
 
   private void look() {
@@ -81,33 +91,32 @@ final class RunLimit implements AutoCloseable {
     }
   }
 
-  private void look(Watched run) {
+  private void look(Watched watched) {
     long now = System.nanoTime();
-    SimulatedCluster cluster = run.trial.cluster();
-    long virtual = cluster == null ? 0 : cluster.nowNanos();
-    if (virtual != run.virtualNanos || (cluster != null && cluster.judging())) {
-      run.virtualNanos = virtual;
-      run.movedNanos = now;
-      run.processorNanosWhenMoved = processorNanos(run.thread);
+    long virtual = watched.run.virtualNanos();
+    Thread worker = watched.run.worker();
+    if (watched.run.isExcused() || virtual != watched.virtualNanos) {
+      watched.virtualNanos = virtual;
+      watched.movedNanos = now;
+      watched.processorNanosWhenMoved = processorNanos(worker);
     }
     boolean stands =
         stands(
-            Duration.ofNanos(now - run.movedNanos),
-            Duration.ofNanos(processorNanos(run.thread) - run.processorNanosWhenMoved),
-            run.thread.getState());
-    if (stands || now - run.beganNanos > longest.toNanos()) {
-      if (run.stopped.isEmpty()) {
-        String line = file.line(run.thread.getStackTrace());
-        run.stopped =
-            (line.isEmpty() ? "" : line + ": ")
-                + (stands
-                    ? "this does not end: no virtual time has passed for "
-                        + SpanConverter.text(STANDSTILL.toMillis())
-                    : "the run takes longer than "
-                        + SpanConverter.text(longest.toMillis())
-                        + ": let less virtual time pass, or use --timeout");
+            Duration.ofNanos(now - watched.movedNanos),
+            Duration.ofNanos(processorNanos(worker) - watched.processorNanosWhenMoved),
+            worker.getState());
+    if (stands || now - watched.beganNanos > longest.toNanos()) {
+      if (watched.stopped.isEmpty()) {
+        watched.line = file.source().line(watched.thread.getStackTrace());
+        watched.stopped =
+            stands
+                ? "this does not end: no virtual time has passed for "
+                    + SpanConverter.text(STANDSTILL.toMillis())
+                : "the run takes longer than "
+                    + SpanConverter.text(longest.toMillis())
+                    + ": let less virtual time pass, or use --timeout";
       }
-      run.thread.interrupt();
+      watched.thread.interrupt();
     }
   }
 

@@ -36,7 +36,7 @@ final class ShowCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SCENARIO|FILE.java",
-      description = "The scenario, as in `dcore sim SCENARIO`, or a protocol of `dcore sim run`.")
+      description = "The scenario, as in `dcore sim SCENARIO`, or a file of `dcore sim run`.")
   private String scenario = "";
 
   @Option(names = "--seed", paramLabel = "S", description = "The run's seed (default: 1).")

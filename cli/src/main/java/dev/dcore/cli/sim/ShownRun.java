@@ -9,17 +9,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A run of a protocol of which more is told than that it failed.
+/// A run of a file of which more is told than that it failed.
 ///
 /// @param recording null when it could not be run again
-record ShownRun(ProtocolRun run, @Nullable Recording recording) {
+record ShownRun(FileRun run, @Nullable Recording recording) {
   /// Runs a seed again, and records it.
-  static ShownRun again(ProtocolRun first, ProtocolPlan plan, RunLimit limit) {
+  static ShownRun again(FileRun first, FilePlan plan, RunLimit limit) {
     if (first.endless()) {
       return new ShownRun(first, null);
     }
     AtomicReference<@Nullable Recording> watched = new AtomicReference<>();
-    ProtocolRun again =
+    FileRun again =
         limit.run(plan.trial(first.seed(), simulation -> watched.set(Recording.of(simulation))));
     Recording recording = watched.get();
     if (recording != null && !again.passed()) {

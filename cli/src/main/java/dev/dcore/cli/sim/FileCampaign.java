@@ -1,6 +1,5 @@
 package dev.dcore.cli.sim;
 
-import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.runtime.ParallelSeeds;
@@ -14,22 +13,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A protocol over one or many seeds.
+/// A protocol or a program over one or many seeds.
 ///
 /// @param runs in the order of their seeds; fewer than asked for when one did not end
 /// @param shown one failed run for each reason, or the only run, with more of its events
 /// @param messages how many of its last ones are told with a shown run
 /// @param differs why the same seed does not repeat its run, or empty
-record ProtocolCampaign(
-    ProtocolPlan plan,
+record FileCampaign(
+    FilePlan plan,
     String name,
-    List<ProtocolRun> runs,
+    List<FileRun> runs,
     List<ShownRun> shown,
     int messages,
     String differs,
@@ -43,26 +44,32 @@ record ProtocolCampaign(
   private static final int REPETITIONS = 5;
 
   /// @param limit real time that a run may take
+  /// @param verify whether each seed runs twice
   /// @param progress is told how many runs have ended, on any thread
-  static ProtocolCampaign run(
-      ProtocolFile file,
-      ProtocolPlan plan,
+  static FileCampaign run(
+      SourceFile file,
+      FilePlan plan,
       List<Long> seeds,
       Duration limit,
       int messages,
+      boolean verify,
       IntConsumer progress) {
     AtomicInteger ended = new AtomicInteger();
     AtomicBoolean endless = new AtomicBoolean();
+    SortedSet<Long> differing = new ConcurrentSkipListSet<>();
     long began = System.nanoTime();
     try (RunLimit limited = new RunLimit(file, limit)) {
-      List<ProtocolRun> runs =
+      List<FileRun> runs =
           ParallelSeeds.run(
                   seeds,
                   seed -> {
                     if (endless.get()) {
-                      return Optional.<ProtocolRun>empty();
+                      return Optional.<FileRun>empty();
                     }
-                    ProtocolRun run = limited.run(plan.trial(seed));
+                    FileRun run = limited.run(plan.trial(seed));
+                    if (verify && !run.endless() && !run.equalTo(limited.run(plan.trial(seed)))) {
+                      differing.add(seed);
+                    }
                     endless.compareAndSet(false, run.endless());
                     progress.accept(ended.incrementAndGet());
                     return Optional.of(run);
@@ -72,29 +79,35 @@ record ProtocolCampaign(
               .toList();
       double seconds = (System.nanoTime() - began) / 1e9;
       List<ShownRun> shown = new ArrayList<>();
-      String differs = "";
       int repetitions = file.isSuspect() ? REPETITIONS : 0;
-      for (ProtocolRun first : worthARepetition(runs)) {
+      for (FileRun first : worthARepetition(runs)) {
         ShownRun again = ShownRun.again(first, plan, limited);
         boolean same = first.equalTo(again.run());
         for (int i = 0; same && i < repetitions; i++) {
           same = first.equalTo(limited.run(plan.trial(first.seed())));
         }
-        differs = same ? differs : file.suspects();
+        if (!same) {
+          differing.add(first.seed());
+        }
         if (!again.run().passed() || runs.size() == 1) {
           shown.add(again);
         }
       }
-      return new ProtocolCampaign(plan, file.name(), runs, shown, messages, differs, seconds);
+      String differs = differing.isEmpty() ? "" : difference(file, plan, differing.first());
+      return new FileCampaign(plan, file.source().name(), runs, shown, messages, differs, seconds);
     }
+  }
+
+  private static String difference(SourceFile file, FilePlan plan, long seed) {
+    return "Seed " + seed + " gave two different runs. " + file.difference(() -> plan.trial(seed));
   }
 
   /// Of each reason the run that failed first, in virtual time; or any run, to see whether it
   /// repeats.
-  private static List<ProtocolRun> worthARepetition(List<ProtocolRun> runs) {
-    List<ProtocolRun> earliest = new ArrayList<>();
-    for (List<ProtocolRun> alike : byReason(runs).values()) {
-      earliest.add(alike.stream().min(Comparator.comparingLong(ProtocolRun::nanos)).orElseThrow());
+  private static List<FileRun> worthARepetition(List<FileRun> runs) {
+    List<FileRun> earliest = new ArrayList<>();
+    for (List<FileRun> alike : byReason(runs).values()) {
+      earliest.add(alike.stream().min(Comparator.comparingLong(FileRun::nanos)).orElseThrow());
     }
     return earliest.isEmpty()
         ? runs.subList(0, 1)
@@ -102,14 +115,14 @@ record ProtocolCampaign(
   }
 
   /// The failed runs, most frequent reasons first. Reasons that differ in numbers are the same.
-  private static Map<String, List<ProtocolRun>> byReason(List<ProtocolRun> runs) {
-    Map<String, List<ProtocolRun>> reasons = new LinkedHashMap<>();
-    for (ProtocolRun run : runs) {
+  private static Map<String, List<FileRun>> byReason(List<FileRun> runs) {
+    Map<String, List<FileRun>> reasons = new LinkedHashMap<>();
+    for (FileRun run : runs) {
       if (!run.passed()) {
         reasons.computeIfAbsent(Attempt.reason(run.why()), _ -> new ArrayList<>()).add(run);
       }
     }
-    Map<String, List<ProtocolRun>> sorted = new LinkedHashMap<>();
+    Map<String, List<FileRun>> sorted = new LinkedHashMap<>();
     reasons.entrySet().stream()
         .sorted(Comparator.comparingInt(each -> -each.getValue().size()))
         .forEach(each -> sorted.put(each.getKey(), each.getValue()));
@@ -139,26 +152,29 @@ record ProtocolCampaign(
       return null;
     }
     long seed = shown.getFirst().run().seed();
-    String title = SimReport.title(name, plan.nodes(), seed);
-    return shown.getFirst().page(title, plan.replay(seed));
+    return shown.getFirst().page(plan.title(name, seed), plan.replay(seed));
   }
 
   JsonObject json() {
     List<Map<String, Object>> failures = new ArrayList<>();
-    for (List<ProtocolRun> alike : byReason(runs).values()) {
-      ProtocolRun first = alike.getFirst();
+    for (List<FileRun> alike : byReason(runs).values()) {
+      FileRun first = alike.getFirst();
       Map<String, Object> failure = new LinkedHashMap<>();
       failure.put("why", first.why());
-      failure.put("seeds", alike.stream().map(ProtocolRun::seed).toList());
+      if (!first.details().isEmpty()) {
+        failure.put("details", first.details());
+      }
+      failure.put("seeds", alike.stream().map(FileRun::seed).toList());
       failure.put("virtualSeconds", SimReport.rounded(first.seconds()));
       failure.put("replay", plan.replay(first.seed()));
       failures.add(failure);
     }
-    return new JsonObject()
-        .with("file", name)
-        .with("seed", runs.getFirst().seed())
-        .with("runs", runs.size())
-        .with("nodes", plan.nodes())
+    JsonObject json =
+        new JsonObject()
+            .with("file", name)
+            .with("seed", runs.getFirst().seed())
+            .with("runs", runs.size());
+    return (plan.nodes() == FilePlan.NODES_OWN ? json : json.with("nodes", plan.nodes()))
         .with("verdict", SimReport.verdict(passed()))
         .with("traceHash", runs.getFirst().traceHash())
         .with("wallSeconds", SimReport.rounded(wallSeconds))
@@ -179,14 +195,15 @@ record ProtocolCampaign(
             : runs.size() == 1
                 ? "fail"
                 : String.format(Locale.ROOT, "%,d of %,d runs fail", failed(), runs.size());
-    text.append(name).append(", ").append(Output.count(plan.nodes(), "node"));
+    text.append(plan.subject(name));
     text.append(", seed").append(runs.size() == 1 ? " " : "s " + runs.getFirst().seed() + " to ");
     text.append(last).append(": ").append(verdict);
     text.append(String.format(Locale.ROOT, ", in %.1f s%n", wallSeconds));
     text.append("  faults: ").append(counts(faults())).append('\n');
-    Map<String, List<ProtocolRun>> reasons = byReason(runs);
+    Map<String, List<FileRun>> reasons = byReason(runs);
     for (ShownRun each : shown) {
       text.append('\n').append(each.run().passed() ? "" : each.run().why() + "\n");
+      text.append(each.run().details().indent(2));
       text.append(text(each.run(), each.lines(messages), reasons));
     }
     if (reasons.size() > REASONS_SHOWN) {
@@ -200,7 +217,7 @@ record ProtocolCampaign(
     return text.toString();
   }
 
-  private String text(ProtocolRun run, List<String> lines, Map<String, List<ProtocolRun>> reasons) {
+  private String text(FileRun run, List<String> lines, Map<String, List<FileRun>> reasons) {
     StringBuilder text = new StringBuilder();
     String lately = lines.isEmpty() ? "" : ", and before that:";
     text.append(
@@ -211,7 +228,7 @@ record ProtocolCampaign(
     }
     text.append("  faults: ").append(counts(run.faults())).append('\n');
     text.append("  again, with messages: ").append(plan.replay(run.seed())).append('\n');
-    for (List<ProtocolRun> alike : reasons.values()) {
+    for (List<FileRun> alike : reasons.values()) {
       if (alike.size() > 1 && alike.stream().anyMatch(each -> each.seed() == run.seed())) {
         text.append("  also with the seeds ")
             .append(
@@ -228,7 +245,7 @@ record ProtocolCampaign(
 
   private static Map<String, Integer> words(Map<FaultKind, Integer> faults) {
     Map<String, Integer> words = new LinkedHashMap<>();
-    faults.forEach((kind, times) -> words.put(ProtocolPlan.word(kind), times));
+    faults.forEach((kind, times) -> words.put(FilePlan.word(kind), times));
     return words;
   }
 
@@ -236,7 +253,7 @@ record ProtocolCampaign(
     String counts =
         faults.entrySet().stream()
             .filter(each -> each.getValue() > 0)
-            .map(each -> ProtocolPlan.word(each.getKey()) + " " + each.getValue())
+            .map(each -> FilePlan.word(each.getKey()) + " " + each.getValue())
             .collect(Collectors.joining(", "));
     return counts.isEmpty() ? "none" : counts;
   }

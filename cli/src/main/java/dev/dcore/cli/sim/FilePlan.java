@@ -13,12 +13,25 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// All settings of a protocol's runs except the seed.
+/// All settings of a file's runs except the seed.
 ///
 /// @param source as its user typed it
+/// @param nodes of a protocol; [#NODES_OWN] for a program
 /// @param only the surprises that are left, see [Surprises]; null for all
-record ProtocolPlan(String source, int nodes, FaultChoice faults, @Nullable List<String> only) {
+record FilePlan(String source, int nodes, FaultChoice faults, @Nullable List<String> only) {
   static final int NODES_USUAL = 5;
+
+  /// A program starts its nodes itself.
+  static final int NODES_OWN = 0;
+
+  /// What runs, as `Lease.java, 5 nodes`.
+  String subject(String name) {
+    return nodes == NODES_OWN ? name : name + ", " + Output.count(nodes, "node");
+  }
+
+  String title(String name, long seed) {
+    return subject(name) + ", seed " + seed;
+  }
 
   Trial trial(long seed) {
     return trial(seed, _ -> {});
@@ -34,19 +47,18 @@ record ProtocolPlan(String source, int nodes, FaultChoice faults, @Nullable List
   }
 
   /// The same run with these surprises alone.
-  ProtocolPlan withOnly(List<String> surprises) {
-    return new ProtocolPlan(source, nodes, faults, surprises);
+  FilePlan withOnly(List<String> surprises) {
+    return new FilePlan(source, nodes, faults, surprises);
   }
 
   /// The one command that runs this seed again.
   String replay(long seed) {
     List<String> words = new ArrayList<>(List.of("./dcore", "sim", "run", Output.quoted(source)));
-    if (nodes != NODES_USUAL) {
+    if (nodes != NODES_USUAL && nodes != NODES_OWN) {
       words.addAll(List.of("--nodes", String.valueOf(nodes)));
     }
     if (!faults.kinds().isEmpty()) {
-      String kinds =
-          faults.kinds().stream().map(ProtocolPlan::word).collect(Collectors.joining(","));
+      String kinds = faults.kinds().stream().map(FilePlan::word).collect(Collectors.joining(","));
       words.addAll(List.of("--faults", kinds));
     }
     switch (faults.strength()) {

@@ -8,16 +8,15 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The smallest run of a protocol that fails as one of its seeds does.
-record ShrunkProtocol(ProtocolFile file, ProtocolPlan plan, long seed, SimShrink shrink)
-    implements Shrunk {
+/// The smallest run of a file that fails as one of its seeds does.
+record ShrunkFile(SourceFile file, FilePlan plan, long seed, SimShrink shrink) implements Shrunk {
   /// Shrinks the first run that failed.
   ///
   /// @param limit real time that a run may take
   /// @return null when none failed, or a failed one does not end, or not the same way again
-  static @Nullable ShrunkProtocol of(
-      ProtocolFile file, ProtocolPlan plan, ProtocolCampaign campaign, Duration limit) {
-    ProtocolRun first =
+  static @Nullable ShrunkFile of(
+      SourceFile file, FilePlan plan, FileCampaign campaign, Duration limit) {
+    FileRun first =
         campaign.runs().stream()
             .filter(run -> !run.passed() && !run.endless())
             .findFirst()
@@ -31,12 +30,12 @@ record ShrunkProtocol(ProtocolFile file, ProtocolPlan plan, long seed, SimShrink
           SimShrink.of((choices, watch) -> limited.run(plan.trial(seed, choices, watch)).why());
       return shrink == null
           ? null
-          : new ShrunkProtocol(file, plan.withOnly(shrink.smallest().surprises()), seed, shrink);
+          : new ShrunkFile(file, plan.withOnly(shrink.smallest().surprises()), seed, shrink);
     }
   }
 
   private String title() {
-    return SimReport.title(file.name(), plan.nodes(), seed);
+    return plan.title(file.source().name(), seed);
   }
 
   @Override
@@ -51,22 +50,12 @@ record ShrunkProtocol(ProtocolFile file, ProtocolPlan plan, long seed, SimShrink
 
   @Override
   public ReplayTest test() throws CommandFailed {
-    Class<?> type = file.type();
-    if (type == null) {
-      throw new CommandFailed(
-          "a test cannot call the method simulate of "
-              + file.name()
-              + ": put it into a class that is not private");
-    }
-    return new ReplayTest(
-        type.getPackageName(),
-        title(),
-        plan.replay(seed),
-        shrink.smallest(),
-        type.getCanonicalName()
-            + ".simulate(\n        new dev.dcore.sim.service.Trial(\n            "
+    String trial =
+        "new dev.dcore.sim.service.Trial(\n            "
             + String.join(", ", seed + "L", plan.nodes() + "", source(plan.faults()), "choices")
-            + ", _ -> {}));");
+            + ", _ -> {})";
+    return new ReplayTest(
+        file.packageName(), title(), plan.replay(seed), shrink.smallest(), file.statements(trial));
   }
 
   private static String source(FaultChoice faults) {

@@ -4,16 +4,18 @@ import dev.dcore.sim.chaos.FaultKind;
 import java.util.List;
 import java.util.Map;
 
-/// The end of one run of a protocol.
+/// The end of one run of a [SourceFile].
 ///
 /// @param why it failed, in one sentence; empty when it passed
+/// @param details lines that explain it, such as the stacks of a deadlock; may be empty
 /// @param endless whether it had to be stopped
 /// @param nanos of virtual time that passed
 /// @param faults that happened, by kind
 /// @param lately the last events, one a line
-record ProtocolRun(
+record FileRun(
     long seed,
     String why,
+    String details,
     boolean endless,
     String traceHash,
     long nanos,
@@ -27,12 +29,12 @@ record ProtocolRun(
     return nanos / 1e9;
   }
 
-  ProtocolRun stopped(String reason) {
-    return new ProtocolRun(seed, reason, true, traceHash, nanos, faults, lately);
+  FileRun stopped(String reason) {
+    return new FileRun(seed, reason, details, true, traceHash, nanos, faults, lately);
   }
 
   /// Whether it went as another run of the same seed.
-  boolean equalTo(ProtocolRun again) {
+  boolean equalTo(FileRun again) {
     return endless || again.endless || (why.equals(again.why) && traceHash.equals(again.traceHash));
   }
 }

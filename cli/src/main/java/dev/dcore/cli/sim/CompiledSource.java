@@ -1,0 +1,134 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.cli.applications.SourceCompiler;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.base.TypedText;
+import java.io.IOException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.instruction.LineNumber;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The classes of a Java source, and of the sources beside it that it uses, in memory.
+final class CompiledSource {
+  private final String name;
+  private final String text;
+  private final Map<String, byte[]> classes;
+  private final Map<String, byte[]> guarded = new TreeMap<>();
+
+  private CompiledSource(String name, String text, Map<String, byte[]> classes) {
+    this.name = name;
+    this.text = text;
+    this.classes = classes;
+    classes.keySet().forEach(each -> guarded.put(each, LoopGuard.guarded(classes, each)));
+  }
+
+  /// @throws CommandFailed when it does not compile
+  static CompiledSource of(Path source) throws CommandFailed {
+    try {
+      Path classes = Files.createTempDirectory("dcore-sim");
+      try {
+        SourceCompiler.compileProgram(source, classes);
+        String text = TypedText.decode(Files.readAllBytes(source));
+        return new CompiledSource(String.valueOf(source.getFileName()), text, read(classes));
+      } finally {
+        delete(classes);
+      }
+    } catch (IOException e) {
+      throw new CommandFailed(source + " cannot be read: " + e, e);
+    }
+  }
+
+  private static Map<String, byte[]> read(Path classes) throws IOException {
+    Map<String, byte[]> all = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(classes)) {
+      for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
+        String path = classes.relativize(file).toString().replaceFirst("\\.class$", "");
+        all.put(path.replace('/', '.').replace('\\', '.'), Files.readAllBytes(file));
+      }
+    }
+    return all;
+  }
+
+  private static void delete(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(each);
+      }
+    }
+  }
+
+  /// The file's name, without its directory.
+  String name() {
+    return name;
+  }
+
+  Collection<byte[]> classes() {
+    return classes.values();
+  }
+
+  /// Loads the classes afresh, with assertions on.
+  ///
+  /// @param check runs in each of their methods and loops, see [LoopGuard]
+  ClassLoader loader(Runnable check) {
+    return new LoopGuard.Loader(guarded, check);
+  }
+
+  /// The classes of the file itself, in its order and not initialized.
+  List<Class<?>> types(ClassLoader loader) throws ClassNotFoundException {
+    List<ClassModel> own =
+        classes.values().stream()
+            .map(bytes -> ClassFile.of().parse(bytes))
+            .filter(this::isOwn)
+            .sorted(Comparator.comparingInt(CompiledSource::firstLine))
+            .toList();
+    List<Class<?>> types = new ArrayList<>();
+    for (ClassModel each : own) {
+      types.add(loader.loadClass(each.thisClass().asInternalName().replace('/', '.')));
+    }
+    return types;
+  }
+
+  private boolean isOwn(ClassModel type) {
+    return type.findAttribute(Attributes.sourceFile())
+        .filter(file -> file.sourceFile().equalsString(name))
+        .isPresent();
+  }
+
+  private static int firstLine(ClassModel type) {
+    return type.methods().stream()
+        .flatMap(method -> method.code().stream())
+        .flatMap(code -> code.elementStream())
+        .mapToInt(each -> each instanceof LineNumber number ? number.line() : Integer.MAX_VALUE)
+        .min()
+        .orElse(Integer.MAX_VALUE);
+  }
+
+  /// Whether it is in a compact source file, whose class no other source can name.
+  boolean isCompact(Class<?> type) {
+    String declaration =
+        "(?m)^[^/*\n]*\\b(class|interface|enum|record)\\s+"
+            + Pattern.quote(type.getNestHost().getSimpleName())
+            + "\\b";
+    return !Pattern.compile(declaration).matcher(text).find();
+  }
+
+  /// The innermost line of the file that a thread was at, as `Lease.java:17`; empty when none was.
+  String line(StackTraceElement... stack) {
+    return Stream.of(stack)
+        .filter(frame -> name.equals(frame.getFileName()) && frame.getLineNumber() > 0)
+        .findFirst()
+        .map(frame -> name + ":" + frame.getLineNumber())
+        .orElse("");
+  }
+}

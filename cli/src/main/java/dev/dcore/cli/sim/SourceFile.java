@@ -1,0 +1,64 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.service.Trial;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/// A Java source that `dcore sim run` runs: a protocol with `simulate`, or a program with `main`.
+sealed interface SourceFile permits ProtocolFile, ProgramFile {
+  /// One run, which [RunLimit] watches from another thread.
+  interface Running {
+    /// Runs it to its end, or until the calling thread is interrupted.
+    FileRun run();
+
+    long virtualNanos();
+
+    /// Whether the file's code is not the reason why no virtual time has passed since the last
+    /// call.
+    boolean isExcused();
+
+    /// The thread that does the work.
+    Thread worker();
+  }
+
+  /// @throws CommandFailed when it does not compile, or has nothing to run
+  static SourceFile load(Path source) throws CommandFailed {
+    CompiledSource compiled = CompiledSource.of(source);
+    try {
+      SourceFile protocol = ProtocolFile.find(compiled);
+      SourceFile found = protocol != null ? protocol : ProgramFile.find(compiled);
+      if (found == null) {
+        throw new CommandFailed(
+            compiled.name()
+                + " does not say what to run and what must hold: add a method `"
+                + ProtocolFile.SIGNATURE
+                + "` for a protocol, or `void main()` for a program; `dcore sim new` makes a"
+                + " protocol to start from");
+      }
+      return found;
+    } catch (ClassNotFoundException | LinkageError e) {
+      throw new CommandFailed(compiled.name() + " cannot be loaded: " + e, e);
+    }
+  }
+
+  CompiledSource source();
+
+  /// Prepares a run, on the thread that will run it.
+  Running prepare(Trial trial);
+
+  /// Whether the file uses anything by which two runs of one seed may differ.
+  boolean isSuspect();
+
+  /// How two runs of one seed differ, or why they may, in a few sentences.
+  String difference(Supplier<Trial> trials);
+
+  /// Java statements that run the file, and throw when the run fails.
+  ///
+  /// @param trial the expression for its [Trial]
+  /// @throws CommandFailed when another source cannot call the file
+  String statements(String trial) throws CommandFailed;
+
+  /// The package from which [#statements] can call it.
+  String packageName();
+}
