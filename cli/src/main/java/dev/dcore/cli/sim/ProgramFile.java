@@ -196,7 +196,10 @@ record ProgramFile(CompiledSource source, Class<?> type, Method main) implements
 
   @Override
   public String difference(Supplier<Trial> trials) {
-    return (Simulated.verify(trials, () -> program(() -> {})) + " " + USUAL_CAUSES).strip();
+    String first = Simulated.verify(trials, () -> program(() -> {}));
+    return first.isEmpty()
+        ? USUAL_CAUSES
+        : Character.toUpperCase(first.charAt(0)) + first.substring(1) + " " + USUAL_CAUSES;
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /// Thread-safe.
 final class RunLimit implements AutoCloseable {
   /// A step of a simulated cluster takes microseconds.
-  private static final Duration STANDSTILL = Duration.ofSeconds(5);
+  static final Duration STANDSTILL = Duration.ofSeconds(5);
 
   /// More processor time than the first step needs, which loads the classes of a node. On a busy
   /// machine that step can last longer than [#STANDSTILL].
@@ -28,13 +28,20 @@ final class RunLimit implements AutoCloseable {
 
   private final SourceFile file;
   private final Duration longest;
+  private final Duration standstill;
   private final List<Watched> running = new ArrayList<>();
   private final Thread thread =
       Thread.ofPlatform().daemon().name("run-limit").unstarted(this::look);
 
   /// @param longest real time that a run may take
   RunLimit(SourceFile file, Duration longest) {
+    this(file, longest, STANDSTILL);
+  }
+
+  /// @param standstill real time in which some virtual time must pass
+  RunLimit(SourceFile file, Duration longest, Duration standstill) {
     this.file = file;
+    this.standstill = standstill;
     this.longest = longest;
     thread.start();
   }
@@ -102,6 +109,7 @@ final class RunLimit implements AutoCloseable {
     }
     boolean stands =
         stands(
+            standstill,
             Duration.ofNanos(now - watched.movedNanos),
             Duration.ofNanos(processorNanos(worker) - watched.processorNanosWhenMoved),
             worker.getState());
@@ -111,7 +119,7 @@ final class RunLimit implements AutoCloseable {
         watched.stopped =
             stands
                 ? "this does not end: no virtual time has passed for "
-                    + SpanConverter.text(STANDSTILL.toMillis())
+                    + SpanConverter.text(standstill.toMillis())
                 : "the run takes longer than "
                     + SpanConverter.text(longest.toMillis())
                     + ": let less virtual time pass, or use --timeout";
@@ -125,10 +133,10 @@ final class RunLimit implements AutoCloseable {
   ///
   /// @param real time since virtual time last passed
   /// @param worked processor time that its thread has used since
-  static boolean stands(Duration real, Duration worked, Thread.State state) {
+  static boolean stands(Duration standstill, Duration real, Duration worked, Thread.State state) {
     boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-    return real.compareTo(STANDSTILL) > 0
-        && (waits || worked.compareTo(WORK_MAX) > 0 || real.compareTo(STARVATION_MAX) > 0);
+    boolean works = worked.compareTo(WORK_MAX) > 0 || worked.compareTo(standstill) > 0;
+    return real.compareTo(standstill) > 0 && (waits || works || real.compareTo(STARVATION_MAX) > 0);
   }
 
   private static long processorNanos(Thread thread) {

@@ -3,10 +3,10 @@ package dev.dcore.cli.sim;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.picture.RunText;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A run of a file of which more is told than that it failed.
@@ -28,12 +28,17 @@ record ShownRun(FileRun run, @Nullable Recording recording) {
     return new ShownRun(again, recording);
   }
 
-  /// The last events and messages, one a line.
+  /// The last events, and the last messages or lines of output, one a line.
   List<String> lines(int messages) {
-    List<String> sent = recording == null ? List.of() : RunText.messages(recording, messages);
-    return Stream.concat(run.lately().stream(), sent.stream())
-        .sorted(Comparator.comparingDouble(ShownRun::seconds))
-        .toList();
+    if (recording == null) {
+      return run.lately();
+    }
+    List<String> lines = new ArrayList<>(RunText.output(recording, messages));
+    run.lately().forEach(lines::remove);
+    lines.addAll(run.lately());
+    lines.addAll(RunText.messages(recording, messages));
+    lines.sort(Comparator.comparingDouble(ShownRun::seconds));
+    return lines;
   }
 
   /// Each line begins with its time.

@@ -4,27 +4,49 @@ import static java.lang.Thread.State.RUNNABLE;
 import static java.lang.Thread.State.TIMED_WAITING;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.service.Trial;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RunLimitTest {
   @Test
+  void anEndlessLoopOfAProgramIsStoppedAtItsLine(@TempDir Path directory) throws Exception {
+    Path source = directory.resolve("Spin.java");
+    Files.writeString(source, "void main() {\n  while (true) {}\n}\n");
+
+    try (RunLimit limit =
+        new RunLimit(SourceFile.load(source), Duration.ofHours(1), Duration.ofMillis(100))) {
+      FileRun run = limit.run(new Trial(1, 0, FaultChoice.DRAWN, _ -> {}));
+
+      assertTrue(run.endless());
+      assertEquals(
+          "Spin.java:2: this does not end: no virtual time has passed for 100ms", run.why());
+    }
+  }
+
+  @Test
   void aRunThatWaitsForAProcessorIsNotBlamed() {
-    assertFalse(RunLimit.stands(ofSeconds(30), ofSeconds(1), RUNNABLE));
+    assertFalse(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(30), ofSeconds(1), RUNNABLE));
   }
 
   @Test
   void aRunThatLoopsOrSleepsIsStoppedAfterFiveSeconds() {
-    assertFalse(RunLimit.stands(ofSeconds(4), ofSeconds(4), RUNNABLE));
-    assertTrue(RunLimit.stands(ofSeconds(6), ofSeconds(3), RUNNABLE));
-    assertFalse(RunLimit.stands(ofSeconds(4), ZERO, TIMED_WAITING));
-    assertTrue(RunLimit.stands(ofSeconds(6), ZERO, TIMED_WAITING));
+    assertFalse(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(4), ofSeconds(4), RUNNABLE));
+    assertTrue(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(6), ofSeconds(3), RUNNABLE));
+    assertFalse(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(4), ZERO, TIMED_WAITING));
+    assertTrue(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(6), ZERO, TIMED_WAITING));
   }
 
   @Test
   void aRunThatWaitsInNativeCodeIsStoppedAfterAMinute() {
-    assertTrue(RunLimit.stands(ofSeconds(61), ZERO, RUNNABLE));
+    assertTrue(RunLimit.stands(RunLimit.STANDSTILL, ofSeconds(61), ZERO, RUNNABLE));
   }
 }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,9 @@ final class Life implements Home {
 
   /// A slow input of a bare node is about so many turns of threads.
   private static final int TURNS_PER_INPUT = 4;
+
+  /// It logs trace events, which the observers have already.
+  private static final String TRACE_LOG = "dev.dcore.node.TraceLog";
 
   final World world;
 
@@ -137,6 +141,15 @@ final class Life implements Home {
 
   @Override
   public void print(String text, boolean error) {
+    String logging = Stacks.loggingNode();
+    if (logging.isEmpty()) {
+      printLines(text, error);
+    } else if (alive && machine != null && !logging.equals(TRACE_LOG)) {
+      world.simulation().observer().traced(machine.process, NodeLog.of(text));
+    }
+  }
+
+  private void printLines(String text, boolean error) {
     StringBuilder line = error ? errors : output;
     for (int i = 0; i < text.length() && alive; i++) {
       if (text.charAt(i) == '\n') {

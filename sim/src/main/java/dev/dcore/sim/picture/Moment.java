@@ -38,6 +38,10 @@ public record Moment(
     return new Moment(kind, node, peer, fromNanos, end, protocol, text);
   }
 
+  Moment of(int other) {
+    return new Moment(kind, other, peer, fromNanos, toNanos, protocol, text);
+  }
+
   Moment lost() {
     return new Moment(Kind.LOST, node, peer, fromNanos, fromNanos, protocol, text);
   }

@@ -9,6 +9,7 @@ import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.messaging.RequestMessages;
+import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.kernel.store.ClientMessages;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Records a run: events, messages, faults, and what is broken.
@@ -48,6 +50,12 @@ public final class Recording implements Observer, NetworkTap {
 
   /// A history of clients ends with the operation that fits nowhere.
   private static final Pattern OPERATION = Pattern.compile("(\\d+\\.\\d+) client .*\\s*$");
+
+  /// The protocol of what a program prints, and of a service's remarks.
+  private static final String OUTPUT = "Output";
+
+  /// Stands for the lane of a program's `main`, which comes after those of all nodes.
+  private static final int MAIN = -2;
 
   private final Simulation simulation;
   private final List<MessageTable<?>> tables =
@@ -66,6 +74,7 @@ public final class Recording implements Observer, NetworkTap {
   private final List<Moment> rare = new ArrayList<>();
   private final Deque<Moment> common = new ArrayDeque<>();
   private long dropped;
+  private boolean mainPrinted;
 
   private Recording(Simulation simulation) {
     this.simulation = simulation;
@@ -111,6 +120,7 @@ public final class Recording implements Observer, NetworkTap {
     leading.values().forEach(each -> all.add(each.until(now())));
     all.sort(Comparator.comparingLong(Moment::fromNanos).thenComparing(Moment::kind));
     all.replaceAll(each -> each.saying(simulation.named(each.text())));
+    all.replaceAll(each -> each.node() == MAIN ? each.of(simulation.processes().size()) : each);
     return all;
   }
 
@@ -121,14 +131,23 @@ public final class Recording implements Observer, NetworkTap {
         .anyMatch(each -> each.fromNanos() <= arrives && arrives < each.toNanos());
   }
 
-  /// The protocol of the services of one's own; empty when there is none, or more than one.
+  /// The protocol of the services of one's own, or else that of a program's output; empty when
+  /// there is none, or more than one.
   String ownProtocol() {
+    if (ownProtocols.isEmpty() && rare.stream().anyMatch(this::isPrinted)) {
+      return OUTPUT;
+    }
     return ownProtocols.size() == 1 ? ownProtocols.iterator().next() : "";
   }
 
   /// Whether it is between services of one's own.
   boolean isOwn(Moment message) {
     return ownProtocols.contains(message.protocol());
+  }
+
+  /// Whether it is a line of a program, which has no messages of its own to show.
+  boolean isPrinted(Moment moment) {
+    return ownProtocols.isEmpty() && moment.protocol().equals(OUTPUT);
   }
 
   /// The number of messages and details that were too many.
@@ -138,7 +157,8 @@ public final class Recording implements Observer, NetworkTap {
 
   /// In the order of their indexes.
   List<String> nodes() {
-    return simulation.processes().stream().map(SimProcess::name).toList();
+    Stream<String> nodes = simulation.processes().stream().map(SimProcess::name);
+    return (mainPrinted ? Stream.concat(nodes, Stream.of("main")) : nodes).toList();
   }
 
   long now() {
@@ -220,6 +240,12 @@ public final class Recording implements Observer, NetworkTap {
   }
 
   @Override
+  public void printed(String line) {
+    mainPrinted = true;
+    add(Kind.NOTABLE, MAIN, Moment.NO_NODE, now(), now(), OUTPUT, new Remark(line).name());
+  }
+
+  @Override
   public void traced(SimProcess process, TraceEvent event) {
     Kind kind =
         switch (event.level()) {
@@ -227,7 +253,7 @@ public final class Recording implements Observer, NetworkTap {
           case NOTABLE -> Kind.NOTABLE;
           case WARNING -> Kind.WARNING;
         };
-    note(kind, process, family(event), TraceText.of(event));
+    note(kind, process, event instanceof Remark ? OUTPUT : family(event), TraceText.of(event));
     if (event instanceof RaftTrace.RoleChanged changed) {
       endLeading(process);
       if (changed.role() == Role.LEADER) {

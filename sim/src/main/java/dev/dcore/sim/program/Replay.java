@@ -3,6 +3,7 @@ package dev.dcore.sim.program;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
+import dev.dcore.sim.machines.NodeLog;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -81,7 +82,7 @@ final class Replay implements World.Diary, Observer {
 
   @Override
   public void traced(SimProcess process, TraceEvent event) {
-    if (!(event instanceof Remark)) {
+    if (!(event instanceof Remark || event instanceof NodeLog)) {
       note(process + " says \"" + TraceText.of(event) + "\"", () -> "");
     }
   }

@@ -6,12 +6,15 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One draw of the network, of a disk or of a buggify point, in words. Faults and requests of an
-/// operator have their own, see [dev.dcore.sim.runtime.Fault].
+/// One draw of the network, of a disk, of a machine or of a buggify point, in words. Faults and
+/// requests of an operator have their own, see [dev.dcore.sim.runtime.Fault].
 final class Surprise {
   private static final Pattern BUGGIFY = Pattern.compile("(\\w+)/.*buggify:(.*)");
   private static final Pattern NETWORK = Pattern.compile("network/([^:]+).*/([^/]+)");
   private static final Pattern DISK = Pattern.compile("world/(\\w+)/disk/(.*)");
+  private static final Pattern TURN = Pattern.compile("world/([^/]+)(?:/life-\\d+)?/turn");
+  private static final Pattern WALL_CLOCK = Pattern.compile("world/([^/]+)/wall-clock");
+  private static final String PACE = "chaos/swarm/pace";
   private static final List<String> TOLD_AS_FAULTS =
       List.of("chaos/", "ambush/", "leader-ambush/", "tail-ambush/", "operator/");
 
@@ -20,7 +23,7 @@ final class Surprise {
   /// Whether a fault tells it, or it is the first draw of a buggify point, which only arms it.
   static boolean isToldOtherwise(Drawn drawn) {
     String label = drawn.label();
-    return TOLD_AS_FAULTS.stream().anyMatch(label::startsWith)
+    return (TOLD_AS_FAULTS.stream().anyMatch(label::startsWith) && !label.equals(PACE))
         || (drawn.ordinal() == 0 && label.contains("buggify:"));
   }
 
@@ -46,7 +49,20 @@ final class Surprise {
     if (disk.matches() && disk.group(2).equals("latency")) {
       return later("the disk of " + disk.group(1) + " is done", millis);
     }
-    return label.equals("world/start-delay") ? later("a node starts", millis) : plain(drawn);
+    Matcher turn = TURN.matcher(label);
+    if (turn.matches()) {
+      return "a thread of " + turn.group(1) + " overtakes one that was ready before it";
+    }
+    Matcher clock = WALL_CLOCK.matcher(label);
+    if (clock.matches()) {
+      return String.format(
+          Locale.ROOT, "the wall clock of %s is %.3f ms ahead", clock.group(1), millis);
+    }
+    return switch (label) {
+      case PACE -> "the faults begin early, and in quick succession";
+      case "world/start-delay" -> later("a node starts", millis);
+      default -> plain(drawn);
+    };
   }
 
   private static String later(String what, double millis) {

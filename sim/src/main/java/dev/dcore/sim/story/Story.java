@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /// The last events of a run, for the author of a protocol: faults, what nodes think of each other,
 /// and the protocol's own trace events. Nodes are called by their names.
 public final class Story implements Observer {
-  private static final String KERNEL = "dev.dcore.kernel.";
+  /// The packages of the events that are not the author's own.
+  private static final List<String> PRODUCT =
+      List.of("dev.dcore.kernel.", "dev.dcore.sim.machines.");
 
   private static final int EVENTS_KEPT = 12;
 
@@ -115,7 +117,8 @@ public final class Story implements Observer {
       case RaftTrace.RoleChanged(Role role, long term, NodeId _) ->
           tell(node, "is " + role.label() + " in term " + term);
       default -> {
-        boolean own = event instanceof Remark || !event.getClass().getName().startsWith(KERNEL);
+        String type = event.getClass().getName();
+        boolean own = event instanceof Remark || PRODUCT.stream().noneMatch(type::startsWith);
         Level least = own ? Level.NOTABLE : Level.WARNING;
         if (event.level().compareTo(least) >= 0) {
           keep(own ? ownEvents : events, EVENTS_KEPT, node, TraceText.of(event));

@@ -39,6 +39,8 @@ public final class Stacks {
           "dev.dcore.sim.program.ProgramRun",
           "dev.dcore.sim.program.Replay");
 
+  private static final List<String> LOGGERS = List.of("ch.qos.logback.", "org.slf4j.");
+
   private static final String OWN = Stacks.class.getPackageName();
   private static final int CAUSES_MAX = 8;
 
@@ -68,6 +70,22 @@ public final class Stacks {
                     .findFirst()
                     .map(type -> !isAmong(PRODUCT, type))
                     .orElse(true));
+  }
+
+  /// The class of a node that is logging on this thread; empty when none is.
+  public static String loggingNode() {
+    boolean logs = false;
+    for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
+      String type = frame.getClassName();
+      if (isAmong(LOGGERS, type)) {
+        logs = true;
+      } else if (isUsers(frame)) {
+        break;
+      } else if (logs && !isLibrary(frame)) {
+        return type;
+      }
+    }
+    return "";
   }
 
   /// Whether it is of the program that is simulated.

@@ -101,6 +101,7 @@ class Lanes {
     this.paintSpans();
     this.paintMoments();
     this.paintMessageNames();
+    this.paintOutput();
     this.paintBroken();
     this.paintChosen();
     pen.restore();
@@ -280,6 +281,29 @@ class Lanes {
       const [x, y, toX, toY] = this.ends(i);
       this.pen.fillStyle = this.colours[this.run.kind[i] === LOST ? 'bad' : 'soft'];
       this.write(this.run.text[i].split(' ', 1)[0], (x + toX) / 2 + 5, y + (toY - y) * 0.45);
+    }
+  }
+
+  /** What was printed stands in rows below its lane, as far as there is room. */
+  paintOutput() {
+    const { run, pen, colours: { ink, line } } = this;
+    const top = 38;
+    const rows = Math.floor((this.lane - top - 28) / 14) + 1;
+    const ends = run.nodes.map(() => Array(Math.max(0, rows)).fill(-Infinity));
+    for (const i of this.seen.filter(each => run.protocol[each] === OUTPUT && this.visible(each))) {
+      const text = this.fitting(run.text[i], 220);
+      const width = pen.measureText(text).width;
+      const at = this.x(run.from[i]);
+      const x = Math.min(at + 3, this.names + this.width - width);
+      const row = ends[run.node[i]].findIndex(end => end < x);
+      if (row >= 0) {
+        const y = this.y(run.node[i]);
+        ends[run.node[i]][row] = x + width + 8;
+        pen.fillStyle = line;
+        pen.fillRect(at - 0.5, y + 4, 1, top + row * 14);
+        pen.fillStyle = ink;
+        this.write(text, x, y + top + row * 14);
+      }
     }
   }
 

@@ -4,6 +4,9 @@
 const CLASSES = ['detail', 'message', 'lost', 'notable', 'warning', 'down', 'leader', 'fault', 'broken'];
 const [DETAIL, MESSAGE, LOST, NOTABLE, WARNING, DOWN, LEADER, FAULT, BROKEN] = CLASSES.keys();
 
+// The protocol of what a program prints.
+const OUTPUT = 'Output';
+
 /** The run: columns of all moments in the order of their beginnings, in microseconds. */
 class Run {
   static async read(base64) {

@@ -82,7 +82,7 @@ function showDetails(i) {
   row('arrives', kind[i] === LOST && 'never');
   row('protocol', protocol[i]);
   // An event is its name and fields like `term=7`; all else is a sentence.
-  const parts = kind[i] < DOWN ? text[i].match(/^\S+|[\w-]+=(?:"(?:\\.|[^"\\])*"|\([^]*?\)+(?= |$)|.*?(?= [\w-]+=|$))/g) ?? [] : [text[i]];
+  const parts = kind[i] < DOWN && ![OUTPUT, 'NodeLog'].includes(protocol[i]) ? text[i].match(/^\S+|[\w-]+=(?:"(?:\\.|[^"\\])*"|\([^]*?\)+(?= |$)|.*?(?= [\w-]+=|$))/g) ?? [] : [text[i]];
   for (const field of parts.slice(1)) {
     row(field.slice(0, field.indexOf('=')), field.slice(field.indexOf('=') + 1));
   }
@@ -289,7 +289,7 @@ function showHead() {
 function goTo(i) {
   const before = [];
   for (let at = i - 1; at >= 0 && before.length < 40; at--) {
-    if (run.kind[at] >= NOTABLE) {
+    if (run.kind[at] >= NOTABLE && (run.own !== OUTPUT || (lanes.shown?.has(at) ?? true))) {
       before.push(at);
     }
   }

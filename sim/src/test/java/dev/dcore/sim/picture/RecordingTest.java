@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;
@@ -56,6 +57,21 @@ final class RecordingTest {
     recording.broken("5.000000 s: no order explains it\n    1.250 client 3: get a = 7");
 
     assertTrue(RunText.of(recording).getLast().startsWith("   1.250  BROKEN: no order"));
+  }
+
+  @Test
+  void aProgramsOutputIsShownFirstAndMainHasALane() {
+    assertEquals("", recording.ownProtocol());
+
+    simulation.observer().printed("order 1 is accepted");
+    simulation.add("recorded", "n4", List.of("n1"));
+    simulation.observer().traced(simulation.processes().get(1), new Remark("ships order 1"));
+
+    assertEquals(List.of("n1", "n2", "n3", "n4", "main"), recording.nodes());
+    assertEquals("Output", recording.ownProtocol());
+    assertEquals(
+        List.of("   5.000 main order 1 is accepted", "   5.000 n2 ships order 1"),
+        RunText.output(recording, 10));
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Runs whose causes are known: a hundred faults, a thousand delays, and draws of a node's own.
@@ -79,6 +80,25 @@ final class ShrinkTest {
   void anotherLineIsAnotherReason() {
     assertEquals(Attempt.reason("at 1.5 s: n1 lost 7"), Attempt.reason("2.25 s: n2 lost 12"));
     assertNotEquals(Attempt.reason("A.java:7: no"), Attempt.reason("A.java:12: no"));
+  }
+
+  @Test
+  void drawsOfAProgramAreToldInWords() {
+    assertEquals(
+        List.of(
+            "a thread of n2 overtakes one that was ready before it",
+            "a thread of main overtakes one that was ready before it",
+            "the wall clock of n2 is 2.000 ms ahead",
+            "the faults begin early, and in quick succession"),
+        Stream.of(
+                "world/n2/life-1/turn",
+                "world/main/turn",
+                "world/n2/wall-clock",
+                "chaos/swarm/pace")
+            .map(label -> new RunChoices.Drawn(label, 0, 2_000_000, 0))
+            .filter(drawn -> !Surprise.isToldOtherwise(drawn))
+            .map(Surprise::words)
+            .toList());
   }
 
   @Test

@@ -1,0 +1,188 @@
+package dev.dcore.cli;
+
+import static dev.dcore.cli.SimCommandTest.sim;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.cli.Dcore.Ended;
+import dev.dcore.cli.applications.SourceCompiler;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `dcore sim run` and `dcore sim show` of an ordinary program.
+final class SimProgramTest {
+  @TempDir private Path directory;
+
+  private Path file() {
+    return directory.resolve("Shop.java");
+  }
+
+  private Ended run(String source, String... options) throws IOException {
+    Files.writeString(file(), source);
+    return sim(
+        Stream.concat(Stream.of("run", file().toString()), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private static void assertPrints(int exitCode, String pattern, Ended ended) {
+    assertEquals(exitCode, ended.exitCode(), ended.out() + ended.err());
+    assertTrue(ended.out().matches("(?s)" + pattern), ended.out());
+  }
+
+  @Test
+  void aCorrectProgramPassesAndRepeatsWithFreshStaticFields() throws IOException {
+    String program =
+        """
+        import dev.dcore.node.*;
+
+        static int runs;
+
+        void main() throws Exception {
+          assert ++runs == 1;
+          try (LocalCluster cluster = LocalCluster.start(1)) {
+            IO.println(UUID.randomUUID() + " at " + Instant.now());
+            Thread.sleep(1);
+            cluster.awaitHealthy().node(1).keyValues().put("order/1", "paid");
+          }
+        }
+        """;
+
+    assertPrints(
+        0,
+        "Shop.java, seeds 1 to 2: all 2 runs pass, in \\S+ s\n  faults: crash \\d+\n",
+        run(program, "--runs=2", "--faults=crash", "--strength=heavy", "--verify"));
+  }
+
+  @Test
+  void aFailureIsShownAndReducedToItsCauseAndToATest() throws Exception {
+    String program =
+        """
+        import dev.dcore.node.*;
+
+        void main() throws Exception {
+          Node kept = LocalCluster.start(1).node(1);
+          IO.println("opens");
+          Thread.sleep(1_000);
+          assert !kept.whenDown().isDone() : "the node is gone";
+        }
+        """;
+    String broken = "the node is gone (Shop.java:7)";
+    Path test = directory.resolve("SmallTest.java");
+
+    Ended ended =
+        run(program, "--runs=3", "--faults=crash", "--shrink", "--json", "--junit=" + test);
+
+    assertEquals(1, ended.exitCode(), ended.out() + ended.err());
+    JsonObject shrunk = JsonObject.parse(ended.out()).object("shrunk");
+    assertEquals(broken, shrunk.text("violation"));
+    assertTrue(shrunk.list("failsWith").size() < 4, ended.out());
+    assertTrue(shrunk.list("failsWith").getLast().text("what").startsWith("n1 is killed"));
+
+    String[] replay = shrunk.text("replay").split(" ", -1);
+    assertPrints(
+        1,
+        ".*the node is gone.* main opens\n.* fault: n1 is killed.*",
+        sim(Arrays.copyOfRange(replay, 2, replay.length)));
+
+    assertTrue(failureOf(test).contains(broken));
+  }
+
+  private String failureOf(Path test) throws Exception {
+    SourceCompiler.compile(List.of(file(), test), directory);
+    try (URLClassLoader classes = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+      classes.setDefaultAssertionStatus(true);
+      Class<?> type = classes.loadClass("SmallTest");
+      Constructor<?> make = type.getDeclaredConstructor();
+      Method run = type.getDeclaredMethod("thisRunPasses");
+      make.setAccessible(true);
+      run.setAccessible(true);
+      Object made = make.newInstance();
+      return assertThrows(InvocationTargetException.class, () -> run.invoke(made))
+          .getCause()
+          .getMessage();
+    }
+  }
+
+  @Test
+  void showPrintsTheOutputAndWritesThePage() throws IOException {
+    Files.writeString(
+        file(), "void main() { for (int i = 1; i <= 20; i++) { IO.println(\"order \" + i); } }");
+    Path page = directory.resolve("run.html");
+
+    Ended ended = sim("show", file().toString(), "--seed=12", "--report=" + page);
+
+    assertPrints(0, "Shop.java, seed 12: pass.*(   0.000 main order \\d+\n *){19}.*", ended);
+    assertTrue(ended.out().indexOf("order 8\n") < ended.out().indexOf("order 9\n"), ended.out());
+    assertFalse(ended.out().matches("(?s).*order 20.*order 20.*"), ended.out());
+    assertTrue(Files.exists(page));
+  }
+
+  @Test
+  void aRealSocketIsRefusedAtItsLine() throws IOException {
+    String program =
+        """
+        void main() throws Exception {
+          new DatagramSocket(0, InetAddress.getLoopbackAddress()).close();
+        }
+        """;
+
+    assertPrints(1, ".*\nShop.java:2 opens a real socket.*", run(program, "--runs=1"));
+  }
+
+  @Test
+  void aDeadlockComesWithItsStacks() throws IOException {
+    String program =
+        """
+        void main() {
+          Object stock = new Object(), till = new Object();
+          Thread.ofPlatform().name("packer").start(() -> takeBoth(stock, till));
+          takeBoth(till, stock);
+        }
+
+        void takeBoth(Object first, Object second) {
+          synchronized (first) {
+            LockSupport.parkNanos(1_000_000);
+            synchronized (second) { IO.println("has both"); }
+          }
+        }
+        """;
+
+    assertPrints(
+        1,
+        ".*Shop.java:10 waits for ever.*\"main\" waits.*:4\\).*\"packer\" waits.*:3\\).*run.html\n",
+        run(program, "--runs=1"));
+  }
+
+  @Test
+  void verifyNamesTheFirstDifference() throws IOException {
+    String program =
+        """
+        void main() throws Exception {
+          Path log = Path.of("%s");
+          Files.writeString(log, "x", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+          IO.println("size " + Files.size(log));
+        }
+        """
+            .formatted(directory.resolve("outlives"));
+
+    assertPrints(
+        1,
+        ".*Seed 1 gave two different runs\\. In the first run \"size \\d+\" is"
+            + " printed.*Shop.java:4.*",
+        run(program, "--runs=1", "--verify"));
+  }
+}
