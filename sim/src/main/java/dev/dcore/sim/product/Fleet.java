@@ -1,5 +1,7 @@
 package dev.dcore.sim.product;
 
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Peer;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.cluster.Member;
@@ -34,6 +36,8 @@ final class Fleet {
   /// A member without a replica, which keeps running through a restore.
   static final String PROGRAM = "p1";
 
+  private static final String CLUSTER = "dcore";
+
   private final Course course;
   private final BiConsumer<Life, NodeBuilder> applications;
   private final Path root = Files.createTempDirectory("cluster");
@@ -42,6 +46,7 @@ final class Fleet {
   private final Map<String, Life> lives = new TreeMap<>();
   private final Map<String, String> addresses = new TreeMap<>();
   private List<NodeId> firstVoters = List.of();
+  private @Nullable Path authority;
   private int expected;
   private int names;
   private int starts;
@@ -54,6 +59,12 @@ final class Fleet {
     this.applications = applications;
   }
 
+  /// Gives each node a certificate from now on, so that they seal their datagrams.
+  void protect() throws IOException {
+    authority = file("authority");
+    Credentials.makeAuthority(authority, CLUSTER);
+  }
+
   /// Starts a new cluster.
   void found(int nodes, boolean program) throws IOException, InterruptedException {
     for (int i = 0; i < nodes; i++) {
@@ -64,6 +75,7 @@ final class Fleet {
       start(name);
     }
     if (program) {
+      var _ = prepare(PROGRAM);
       start(PROGRAM);
     }
   }
@@ -94,7 +106,7 @@ final class Fleet {
   String add() throws IOException {
     String name = "n" + ++names;
     replicas.add(name);
-    ids.put(name, Node.identity(file(name)));
+    ids.put(name, prepare(name));
     return name;
   }
 
@@ -115,9 +127,19 @@ final class Fleet {
     Patience.retry(name + " does not start", () -> launch(name).name());
   }
 
+  /// Gives a node with an empty disk its id, and perhaps a certificate.
+  private NodeId prepare(String name) throws IOException {
+    NodeId id = Node.identity(file(name));
+    if (authority != null) {
+      Path own = file(name).resolve(Credentials.DIRECTORY);
+      Credentials.issue(authority, new Peer(CLUSTER, name, id), List.of(), own);
+    }
+    return id;
+  }
+
   private Node launch(String name) throws NodeFailed, InterruptedException {
     Life life = new Life(name, ++starts);
-    NodeBuilder builder = Node.builder().name(name).dataDirectory(file(name));
+    NodeBuilder builder = Node.builder().cluster(CLUSTER).name(name).dataDirectory(file(name));
     builder.stopTimeout(STOP_TIMEOUT).seeds(addresses.values().toArray(String[]::new));
     String[] voters = firstVoters.stream().map(NodeId::toString).toArray(String[]::new);
     if (name.equals(PROGRAM)) {
@@ -160,7 +182,7 @@ final class Fleet {
   /// Gives a node that does not run an empty disk, and with that a new id.
   void wipe(String name) throws InterruptedException {
     delete(name, "");
-    ids.put(name, Patience.retry(name + " gets no id", () -> Node.identity(file(name))));
+    ids.put(name, Patience.retry(name + " gets no id", () -> prepare(name)));
   }
 
   /// Deletes the files with this prefix, among them those of reliable channels.

@@ -34,6 +34,10 @@ final class Life {
     return node != null && !node.whenDown().isDone();
   }
 
+  boolean hasReplica() {
+    return !name.equals(Fleet.PROGRAM);
+  }
+
   Node node() {
     return Objects.requireNonNull(node, "the node has not started");
   }

@@ -7,6 +7,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
+import dev.dcore.node.Security;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Fault;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +52,7 @@ final class Operator {
     GROW_OR_SHRINK,
     RESTORE,
     FILL_STORE,
+    ROTATE_KEYS,
     /// Other faults are too short for leases to expire.
     LONG_OUTAGE
   }
@@ -118,6 +121,7 @@ final class Operator {
       case GROW_OR_SHRINK -> resize(replica);
       case RESTORE -> restore(draw, away);
       case FILL_STORE -> fill(replica, away);
+      case ROTATE_KEYS -> rotateKeys(any);
       case LONG_OUTAGE -> cutOff(any, OUTAGES.get(draw.below(OUTAGES.size())));
     }
   }
@@ -201,10 +205,12 @@ final class Operator {
     course.disturb();
   }
 
-  private Path backUp(String name) throws IOException, InterruptedException {
+  private Path backUp(String name) throws DcoreException, IOException, InterruptedException {
     Path file = fleet.file("store.dcb");
+    Node node = node(name);
+    var _ = node.keyValues().get("any"); // As `dcore backup` does, so the replica has caught up.
     try (OutputStream out = Files.newOutputStream(file)) {
-      long _ = node(name).group().orElseThrow().backup(out);
+      long _ = node.group().orElseThrow().backup(out);
     }
     return file;
   }
@@ -242,23 +248,35 @@ final class Operator {
     }
   }
 
+  /// A member that misses a key hears no datagrams, so the members would not agree in the end.
+  private void rotateKeys(String name) throws InterruptedException {
+    tell(name, "replaces the key of the datagrams");
+    Patience.await(
+        "the key cannot be replaced",
+        () -> {
+          Security security = node(name).security();
+          int number = security.installKey();
+          security.useKey(number);
+          for (Security.Key old : security.keys()) {
+            if (old.number() != number) {
+              security.removeKey(old.number());
+            }
+          }
+          return "";
+        });
+  }
+
   private void cutOff(String name, Duration time) throws InterruptedException {
     String words = name + " is cut off from the others";
     simulation.observer().struck(new Fault(name, "partition", words, time.toNanos()));
     List<SimProcess> all = simulation.processes();
-    int victim =
-        all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow().index();
-    // Repeated, since the end of another fault heals links too.
+    BitSet side = new BitSet();
+    all.stream().filter(each -> each.name().equals(name)).forEach(each -> side.set(each.index()));
+    // Repeated, since the end of the other faults heals all links.
     for (Duration left = time; left.isPositive(); left = left.minus(TICK)) {
-      for (int other = 0; other < all.size(); other++) {
-        simulation.network().cut(victim, other);
-        simulation.network().cut(other, victim);
-      }
+      simulation.network().split(side);
       Thread.sleep(TICK);
-    }
-    for (int other = 0; other < all.size(); other++) {
-      simulation.network().heal(victim, other);
-      simulation.network().heal(other, victim);
+      simulation.network().rejoin(side);
     }
   }
 }

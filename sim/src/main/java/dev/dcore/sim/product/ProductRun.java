@@ -51,6 +51,7 @@ final class ProductRun {
       new Course(simulation.queue(), SLOW_SHARES.get(draw.below(SLOW_SHARES.size())));
   private final Map<String, Workload> workloads = new LinkedHashMap<>();
   private Map<String, Integer> procedures = new LinkedHashMap<>();
+  private boolean operated = true;
 
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
@@ -72,6 +73,13 @@ final class ProductRun {
     return chosen;
   }
 
+  /// Runs these workloads in place of the drawn ones, and no procedures.
+  void only(Function<Course, List<Workload>> chosen) {
+    workloads.clear();
+    chosen.apply(course).forEach(each -> workloads.put("workload-" + workloads.size(), each));
+    operated = false;
+  }
+
   Map<String, Integer> work() {
     return course.counts();
   }
@@ -83,10 +91,14 @@ final class ProductRun {
   void run() throws IOException, InterruptedException {
     World.current().memory(Operator.HEAP_BYTES);
     Fleet fleet = new Fleet(course, draw.chance(0.3) ? settings.nodes() : 0, this::install);
+    List<Procedure> chosen = operated ? some(List.of(Procedure.values())) : List.of();
+    if (chosen.contains(Procedure.ROTATE_KEYS)) {
+      fleet.protect();
+    }
     fleet.found(settings.nodes(), draw.chance(0.5));
     Patience.await("the cluster does not begin", fleet::disagreement);
 
-    Operator operator = new Operator(simulation, course, fleet, some(List.of(Procedure.values())));
+    Operator operator = new Operator(simulation, course, fleet, chosen);
     procedures = operator.done();
     if (settings.faultNanos() > 0) {
       // An orderly change promises more when nothing else happens.

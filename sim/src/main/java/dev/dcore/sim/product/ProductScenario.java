@@ -57,12 +57,18 @@ public final class ProductScenario {
   ///
   /// @param watch gets the simulation before anything happens in it
   public ScenarioResult run(Consumer<Simulation> watch) {
+    return run(watch, _ -> {});
+  }
+
+  /// @param change gets the run before it begins
+  ScenarioResult run(Consumer<Simulation> watch, Consumer<ProductRun> change) {
     Simulated.Outcome outcome =
         Simulated.attempt(
             new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, log, watch),
             () -> {
               run = new ProductRun(settings);
-              run.run();
+change.accept(run);
+run.run();
             });
     Map<String, Integer> faults = new LinkedHashMap<>();
     outcome.faults().forEach((kind, n) -> faults.put(kind.name().toLowerCase(Locale.ROOT), n));
@@ -81,6 +87,11 @@ public final class ProductScenario {
         outcome.nanos() / 1e9,
         outcome.events(),
         figures,
-        outcome.why().isEmpty() ? List.of() : List.of(outcome.why()));
+        outcome.why().isEmpty() ? List.of() : List.of(sentence(outcome.why())));
+  }
+
+  /// All promises are checked in one line, which tells nothing.
+  private static String sentence(String why) {
+    return why.replaceFirst(" \\(Workload\\.java:\\d+\\)$", "");
   }
 }

@@ -19,6 +19,8 @@ import java.util.TreeMap;
 /// at a time. The subscriber gets every acknowledged message, in order and at least once. A number
 /// belongs to one message for ever, also through a restore.
 final class Topics implements Workload {
+  static final String NAME = "news";
+
   /// After which another reader replaces one that has died.
   private static final Duration LEASE = Duration.ofSeconds(30);
 
@@ -38,7 +40,7 @@ final class Topics implements Workload {
 
   @Override
   public ApplicationRun start(Load load) {
-    KeptTopic<Integer> topic = load.node().durableTopic("news", Integer.class);
+    KeptTopic<Integer> topic = load.node().durableTopic(NAME, Integer.class);
     load.repeat("publish", 1_500, () -> publish(load, topic));
     return Consumers.keep(
         load,
@@ -68,6 +70,15 @@ final class Topics implements Workload {
   private void read(Load load, Runnable checkOpen, int index, KeptMessage message)
       throws InterruptedException {
     checkOpen.run();
+    checkOrder(handled, index, message);
+    Turns.Turn turn = readers.begin(load.life);
+    turn.step();
+    turn.work(load.dawdles() ? load.millis(1_000, 60_000) : load.millis(0, 200), load::isBusy);
+    handled.set(index);
+  }
+
+  /// @param handled the publications that this message's subscriber has handled
+  void checkOrder(BitSet handled, int index, KeptMessage message) {
     Write write = published.get(index);
     write.see();
     number(index, message.number());
@@ -80,14 +91,15 @@ final class Topics implements Workload {
           other,
           write);
     }
-    Turns.Turn turn = readers.begin(load.life);
-    turn.step();
-    turn.work(load.dawdles() ? load.millis(1_000, 60_000) : load.millis(0, 200), load::isBusy);
-    handled.set(index);
   }
 
   @Override
   public String pending(List<Life> lives) {
+    return missing(handled);
+  }
+
+  /// What a subscriber has yet to handle, in words, or empty.
+  String missing(BitSet handled) {
     for (int i = 0; i < published.size(); i++) {
       if (published.get(i).isDurable(course) && !handled.get(i)) {
         return "the subscriber does not get " + published.get(i);

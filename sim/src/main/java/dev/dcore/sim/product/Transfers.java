@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Transactions move money between accounts, and count themselves. The balances always add up to
-/// zero, and no acknowledged transfer is lost. A watcher on each node gets every change once and in
-/// order, or a new snapshot, and ends up with what the store has.
+/// zero, and no acknowledged transfer is lost. A watcher on each replica gets every change once and
+/// in order, or a new snapshot, and ends up with what the store has.
 final class Transfers implements Workload {
   private static final String PREFIX = "bank/";
   private static final String COUNT = PREFIX + "count";
@@ -37,6 +37,9 @@ final class Transfers implements Workload {
   @Override
   public ApplicationRun start(Load load) {
     load.repeat("commit a transaction", 1_500, () -> transfer(load));
+    if (!load.life.hasReplica()) {
+      return () -> {};
+    }
     load.context.thread(
         () -> {
           while (true) {
@@ -143,7 +146,7 @@ final class Transfers implements Workload {
       check(!durable.get(i) || stored.containsKey(RECEIPT + i), "%s is lost", transfers.get(i));
     }
     return lives.stream()
-        .filter(life -> !stored.equals(views.get(life.number)))
+        .filter(life -> life.hasReplica() && !stored.equals(views.get(life.number)))
         .map(life -> "the watcher of " + life + " does not have what the store has")
         .findFirst()
         .orElse("");

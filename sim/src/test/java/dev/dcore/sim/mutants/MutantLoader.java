@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/// Loads kernel and simulator once more, apart from those of the test, with some classes replaced:
-/// so the mutated class is the one that the runtime uses.
+/// Loads the product and the simulator once more, apart from those of the test, with some classes
+/// replaced: so the mutated class is the one that the runtime uses. Only the scheduler of threads
+/// is shared, since a JVM can be patched once.
 final class MutantLoader extends ClassLoader {
   static {
     registerAsParallelCapable();
@@ -20,7 +21,7 @@ final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith("dev.dcore.kernel.") && !name.startsWith("dev.dcore.sim.")) {
+    if (!name.startsWith("dev.dcore.") || name.startsWith("dev.dcore.sim.threads.")) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
