@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
 /// waits for one through an election. A change is repeated only while it has had no effect.
 final class GroupChanges {
   private static final String SUBJECT = "group-change";
+  private static final String IN_PROGRESS = "group-change-in-progress";
   private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
 
   /// As long as a write waits for a leader.
@@ -33,6 +35,10 @@ final class GroupChanges {
   /// The leader answers when a new voter has the whole state. A leader that is lost ends the wait
   /// earlier.
   private static final long ANSWER_NANOS = Duration.ofDays(1).toNanos();
+
+  /// An answer is lost with its stream, and only its sender learns of that. So the node that waits
+  /// asks this often whether the change is still in progress.
+  private static final long INQUIRY_NANOS = Duration.ofSeconds(3).toNanos();
 
   /// A node that forwarded a change waits so long for it to arrive in its own log.
   private static final long ARRIVAL_NANOS = Duration.ofSeconds(2).toNanos();
@@ -59,16 +65,59 @@ final class GroupChanges {
   private record Change(
       GroupRequest request, int hops, long deadlineNanos, Consumer<GroupAnswer> answer) {}
 
+  /// A change that was sent to another node.
+  private final class Forwarding {
+    final Change change;
+    final Member to;
+    final Runnable inquiry = this::inquire;
+    boolean ended;
+
+    Forwarding(Change change, Member to) {
+      this.change = change;
+      this.to = to;
+    }
+
+    void end(Outcome outcome) {
+      if (!ended) {
+        ended = true;
+        timers.cancel(inquiry);
+        onOutcome(change, to, outcome);
+      }
+    }
+
+    /// A node of release 0.2 rejects the question.
+    private void inquire() {
+      timers.set(inquiry, INQUIRY_NANOS);
+      host.call(
+          to.id(),
+          IN_PROGRESS,
+          new byte[0],
+          INQUIRY_NANOS,
+          outcome -> {
+            if (outcome instanceof Outcome.Ok(byte[] yes) && yes.length == 0) {
+              end(new Outcome.Indeterminate("the answer of " + to.name() + " is lost"));
+            }
+          });
+    }
+  }
+
   private final Host host;
   private final BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica;
   private final Timers<Runnable> timers;
+
+  /// The senders of forwarded changes that have no answer yet, once for each change.
+  private final List<NodeId> waiting = new ArrayList<>();
 
   /// @param replica asks this node's replica; a status comes at once
   GroupChanges(Host host, BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica) {
     this.host = host;
     this.replica = replica;
     this.timers = host.timers(Runnable::run);
-    host.serve(SUBJECT, (_, body, answer) -> onForwarded(body, answer));
+    host.serve(SUBJECT, this::onForwarded);
+    host.serve(
+        IN_PROGRESS,
+        (from, _, answer) ->
+            answer.accept(new Outcome.Ok(new byte[waiting.contains(from) ? 1 : 0])));
   }
 
   static boolean isChange(GroupRequest request) {
@@ -133,7 +182,9 @@ final class GroupChanges {
       return;
     }
     byte[] body = FORWARDED.encode(forwarded(change.request(), change.hops() + 1));
-    host.call(to, SUBJECT, body, ANSWER_NANOS, outcome -> onOutcome(change, member, outcome));
+    Forwarding forwarding = new Forwarding(change, member);
+    timers.set(forwarding.inquiry, INQUIRY_NANOS);
+    host.call(to, SUBJECT, body, ANSWER_NANOS, forwarding::end);
   }
 
   private void onOutcome(Change change, Member asked, Outcome outcome) {
@@ -187,7 +238,7 @@ final class GroupChanges {
         });
   }
 
-  private void onForwarded(byte[] body, Consumer<Outcome> answer) {
+  private void onForwarded(NodeId from, byte[] body, Consumer<Outcome> answer) {
     Change change;
     try {
       Forwarded forwarded = FORWARDED.decode(body);
@@ -196,11 +247,15 @@ final class GroupChanges {
               request(forwarded),
               forwarded.hops(),
               host.nowNanos() + LEADER_NANOS,
-              done -> withConfiguration(own -> answer.accept(result(done, own))));
+              done -> {
+                waiting.remove(from);
+                withConfiguration(own -> answer.accept(result(done, own)));
+              });
     } catch (MalformedFrame | IllegalArgumentException e) {
       answer.accept(new Outcome.Rejected(ErrorCode.UNSUPPORTED, String.valueOf(e.getMessage())));
       return;
     }
+    waiting.add(from);
     attempt(change);
   }
 

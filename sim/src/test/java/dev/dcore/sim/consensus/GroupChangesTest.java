@@ -51,6 +51,19 @@ final class GroupChangesTest {
     assertInstanceOf(GroupAnswer.Done.class, group.await(ticket));
   }
 
+  /// The leader has a stream to the life before the power loss, and its answer is lost with that.
+  @Test
+  void aChangeWhoseAnswerIsLostEnds() {
+    start();
+    SimProcess asker = group.node(4);
+    done(asker, new GroupRequest.SetPolicy(QuorumPolicy.NONE, false));
+    asker.losePower();
+    asker.start();
+    group.runFor(2);
+
+    assertInstanceOf(ClientReply.Indeterminate.class, group.reply(asker, ADD_FOURTH));
+  }
+
   @Test
   void withoutAMajorityAChangeIsRefused() {
     start();
