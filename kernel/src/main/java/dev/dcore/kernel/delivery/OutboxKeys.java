@@ -1,6 +1,7 @@
 package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
@@ -197,6 +198,7 @@ final class OutboxKeys {
     drafts.forEach(draft -> draft.parts.forEach(part -> edits.addAll(part.beside())));
     edits.add(new Edit(LAST, Bytes.ofLong(last)));
     saving = true;
+    boolean tried = !keys.isStopped();
     keys.write(
         edits,
         failure -> {
@@ -207,12 +209,22 @@ final class OutboxKeys {
           for (int i = 0; i < lists.size(); i++) {
             long number = lists.get(i).items().getFirst().number();
             for (Unsaved part : drafts.get(i).parts) {
-              part.saved().accept(new Courier.Sent(failure.isEmpty() ? number : 0, failure));
+              part.saved().accept(sent(number, failure, tried));
               number += part.messages().items().size();
             }
           }
           save();
         });
+  }
+
+  /// A write that has failed may be on the disk all the same, and the next life would send it.
+  private static Courier.Sent sent(long number, String failure, boolean tried) {
+    if (failure.isEmpty()) {
+      return new Courier.Sent(number, "");
+    }
+    return tried
+        ? new Courier.Sent(ErrorCode.INDETERMINATE, failure)
+        : new Courier.Sent(0, failure);
   }
 
   /// Takes messages for one write.

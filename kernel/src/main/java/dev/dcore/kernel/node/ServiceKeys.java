@@ -149,6 +149,11 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
     save();
   }
 
+  @Override
+  public boolean isStopped() {
+    return !stopped.isEmpty();
+  }
+
   private void save() {
     GroupReplica own = replica;
     if (!stopped.isEmpty()) {

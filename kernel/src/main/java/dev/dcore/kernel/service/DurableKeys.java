@@ -32,6 +32,12 @@ public interface DurableKeys {
   /// Writes all of these, or none. Writes are saved in their order.
   ///
   /// @param saved gets an empty text when they cannot be lost any more and can be read, or why that
-  ///   is not so: then nothing more will be written until the node starts again
+  ///   is not so: then nothing more will be written until the node starts again, and the next life
+  ///   may find this write unless [#isStopped] was true before it
   void write(List<Edit> edits, Consumer<String> saved);
+
+  /// Whether a write has failed, so that later ones fail without any effect.
+  default boolean isStopped() {
+    return false;
+  }
 }

@@ -67,8 +67,8 @@ public final class ProductScenario {
             new Trial(settings.seed, settings.nodes, FaultChoice.DRAWN, log, watch),
             () -> {
               run = new ProductRun(settings);
-change.accept(run);
-run.run();
+              change.accept(run);
+              run.run();
             });
     Map<String, Integer> faults = new LinkedHashMap<>();
     outcome.faults().forEach((kind, n) -> faults.put(kind.name().toLowerCase(Locale.ROOT), n));

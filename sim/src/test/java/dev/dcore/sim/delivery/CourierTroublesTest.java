@@ -8,10 +8,12 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
 import java.time.Duration;
@@ -96,6 +98,17 @@ class CourierTroublesTest {
     sender.disk().failWith(1);
     assertNotEquals("", send(receiver.name(), HOUR));
     assertNotEquals("", send(receiver.name(), HOUR));
+  }
+
+  @Test
+  void aMessageWhoseSyncFailsMayBeSentAndLaterOnesAreNot() {
+    assertEquals("", send(receiver.name(), HOUR));
+    cluster.runFor(Duration.ofSeconds(1));
+    sender.disk().failWith(new DiskFaults(0, 0, 1, 0, 0, 0));
+    Courier.Send send = message(receiver.name(), HOUR);
+
+    assertEquals(ErrorCode.INDETERMINATE, cluster.ask(sender, send).orElseThrow().code());
+    assertEquals(ErrorCode.FAILED_PRECONDITION, cluster.ask(sender, send).orElseThrow().code());
   }
 
   @Test
