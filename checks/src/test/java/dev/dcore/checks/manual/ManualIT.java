@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -75,10 +76,13 @@ class ManualIT {
       ExecutorService threads = servesApplications(page) ? applicationThread : shellThreads;
       start(threads, page.name(), "the commands", directory -> runCommands(page, directory));
     }
-    for (Block program : java) {
-      if (!PagePrograms.needsAgents(program)) {
-        String what = "the program at line " + program.line();
-        start(programThreads, program.page(), what, directory -> programs.run(program, directory));
+    for (ManualPage page : pages) {
+      for (Block program : page.blocks(Kind.JAVA)) {
+        if (!PagePrograms.needsAgents(program)
+            && PagePrograms.simulatedAs(program, page).isEmpty()) {
+          String what = "the program at line " + program.line();
+          start(programThreads, page.name(), what, directory -> programs.run(program, directory));
+        }
       }
     }
   }
@@ -117,6 +121,12 @@ class ManualIT {
 
   private static void runCommands(ManualPage page, Path directory) throws Exception {
     List<Executable> comparisons = new ArrayList<>();
+    for (Block program : page.blocks(Kind.JAVA)) {
+      Optional<String> file = PagePrograms.simulatedAs(program, page);
+      if (file.isPresent()) {
+        Files.writeString(directory.resolve(file.get()), program.code());
+      }
+    }
     try (PageShell shell = new PageShell(page, directory)) {
       for (Block block : page.blocks()) {
         if (runs(block)) {

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -85,6 +86,12 @@ public final class PagePrograms implements AutoCloseable {
   /// Whether it is a client of the agents that the commands of its page start.
   static boolean needsAgents(Block program) {
     return program.code().contains(RELATIVE_PATH + ".dcore");
+  }
+
+  /// The file under which the commands of its page run it in the simulator; empty when they do not.
+  static Optional<String> simulatedAs(Block program, ManualPage page) {
+    String file = className(program) + ".java";
+    return Optional.of(file).filter(_ -> page.text().contains("./dcore sim run " + file));
   }
 
   private static String source(Block program) {
