@@ -208,8 +208,8 @@ public final class Group {
   }
 
   /// Writes the whole state of this node's replica as it is now, on the calling thread; writes
-  /// continue meanwhile. A replica can be behind: read any key first, as `dcore backup` does, and
-  /// the backup has every write that was acknowledged before.
+  /// continue meanwhile. A replica can be behind: first read any key with [ReadLevel#FOLLOWER], as
+  /// `dcore backup` does, and the backup has every write that was acknowledged before.
   ///
   /// @return the position of that state
   /// @throws IOException also when there is no state to be had, in one sentence

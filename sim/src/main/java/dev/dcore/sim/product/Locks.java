@@ -65,7 +65,8 @@ final class Locks implements Workload {
     }
   }
 
-  private static Duration time(Load load) {
+  /// How long a holder works.
+  static Duration time(Load load) {
     return load.dawdles() ? load.millis(8_000, 14_000) : load.millis(0, load.isBusy() ? 1_500 : 0);
   }
 

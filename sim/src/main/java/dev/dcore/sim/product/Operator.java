@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -207,10 +208,11 @@ final class Operator {
 
   private Path backUp(String name) throws DcoreException, IOException, InterruptedException {
     Path file = fleet.file("store.dcb");
-    Node node = node(name);
-    var _ = node.keyValues().get("any"); // As `dcore backup` does, so the replica has caught up.
+    Group group = node(name).group().orElseThrow();
+    // As `dcore backup` does, so that the replica has caught up.
+    var _ = Dcore.await(group.keyValues().get(new byte[1], ReadLevel.FOLLOWER));
     try (OutputStream out = Files.newOutputStream(file)) {
-      long _ = node.group().orElseThrow().backup(out);
+      long _ = group.backup(out);
     }
     return file;
   }

@@ -26,6 +26,7 @@ final class ProductRun {
 
   private enum Feature {
     LOCKS(Locks::new),
+    PERMITS(Permits::new),
     REGISTERS(Registers::new),
     TRANSFERS(Transfers::new),
     JOBS(Jobs::new),

@@ -8,13 +8,17 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
-/// An application on one node, which saves its progress. It has one run at a time, with rising
-/// tokens. Each run begins with the last state that was saved, and in the end one runs and saves.
+/// An application on one node, which saves its progress and sometimes fails. It has one run at a
+/// time, with rising tokens. Each run begins with the last state that was saved, and in the end one
+/// runs and saves.
 final class Singleton implements Workload {
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
@@ -23,6 +27,9 @@ final class Singleton implements Workload {
 
   /// The state is an index into this list.
   private final List<Write> saves = new ArrayList<>();
+
+  /// The numbers of the lives in which a run has its thread.
+  private final Set<Integer> working = new TreeSet<>();
 
   private long savedNanos;
 
@@ -39,17 +46,24 @@ final class Singleton implements Workload {
   @Override
   public ApplicationRun start(Load load) {
     ApplicationContext context = load.context;
+    check(!working.contains(load.life.number), "%s starts a run beside the last", load.life);
     Turns.Turn turn = runs.begin(load.life, context.fencingToken());
     if (context.held() && !runs.isExcused(load.life)) {
       checkState(load.life, context.state());
     }
     context.thread(
         () -> {
-          while (true) {
-            turn.work(PERIOD, context::held);
-            save(load);
-            Thread.sleep(load.millis(100, 500));
+          working.add(load.life.number);
+          try {
+            while (!load.sometimes(0.03)) {
+              turn.work(PERIOD, context::held);
+              save(load);
+              Thread.sleep(load.millis(100, 500));
+            }
+          } finally {
+            working.remove(load.life.number);
           }
+          throw new IOException("the run fails on purpose");
         });
     return () -> {};
   }
