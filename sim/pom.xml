@@ -55,6 +55,11 @@
           <groupId>junit</groupId>
           <artifactId>junit</artifactId>
         </exclusion>
+        <!-- A tool of its build, whose old Bouncy Castle would hide ours. -->
+        <exclusion>
+          <groupId>net.ju-n.maven.plugins</groupId>
+          <artifactId>checksum-maven-plugin</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
