@@ -7,6 +7,9 @@ module dev.dcore.sim {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
   requires transitive dev.dcore.node;
+  requires io.netty.buffer;
+  requires io.netty.common;
+  requires io.netty.transport;
   requires java.instrument;
   requires jdk.attach;
   requires static org.junit.jupiter.api;

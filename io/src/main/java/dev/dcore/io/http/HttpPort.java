@@ -1,10 +1,10 @@
 package dev.dcore.io.http;
 
-import dev.dcore.io.transport.LoopThread;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.Tcp;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// A connection costs little until it has asked for something, and of too many the oldest that ask
 /// for nothing are closed. So clients that come, go, or say nothing never keep others out.
 public final class HttpPort implements AutoCloseable {
-  /// Connections that wait to be accepted: a burst of clients.
-  private static final int BACKLOG = 1_024;
-
   /// Memory for requests with an incomplete beginning, of all connections together: ten of the
   /// largest.
   private static final long BEGINNINGS_BYTES_MAX = 4L << 20;
@@ -39,12 +36,11 @@ public final class HttpPort implements AutoCloseable {
   /// No pool: the traffic is small, and pools hold megabytes for each thread.
   private static final ByteBufAllocator ALLOCATOR = new UnpooledByteBufAllocator(false, true);
 
-  private final LoopThread thread;
   private final HttpLimits limits;
   private final Room work;
   private final AnswerRoom answers;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-  private final Channel server;
+  private final Tcp.Listener server;
   private volatile @Nullable RequestHandler handler;
   private volatile @Nullable Supplier<SSLEngine> engines;
 
@@ -59,21 +55,11 @@ public final class HttpPort implements AutoCloseable {
   /// From [#close(Duration)] on: counted down when no connection is owed an answer.
   private @Nullable CountDownLatch answered;
 
-  private HttpPort(LoopThread thread, HttpLimits limits, InetSocketAddress bind)
-      throws IOException {
-    this.thread = thread;
+  private HttpPort(String name, HttpLimits limits, InetSocketAddress bind) throws IOException {
     this.limits = limits;
     this.work = new Room(limits.workBytesMax());
     this.answers = new AnswerRoom(limits);
-    this.server =
-        LoopThread.bound(
-            thread
-                .server(ALLOCATOR, this::onAccepted)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                // One that has sent all it wants to say may still want to hear the answer.
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .bind(bind));
+    this.server = Platform.current().tcp().listen(name, bind, ALLOCATOR, this::onAccepted);
   }
 
   /// @param name of the thread that waits for clients
@@ -81,18 +67,12 @@ public final class HttpPort implements AutoCloseable {
   /// @throws IOException when the port is in use or not an address of this machine
   public static HttpPort take(String name, InetSocketAddress bind, HttpLimits limits)
       throws IOException {
-    LoopThread thread = LoopThread.start(name);
-    try {
-      return new HttpPort(thread, limits, bind);
-    } catch (IOException e) {
-      thread.stop();
-      throw e;
-    }
+    return new HttpPort(name, limits, bind);
   }
 
   /// Its address, with the port that was free.
   public InetSocketAddress address() {
-    return (InetSocketAddress) server.localAddress();
+    return server.address();
   }
 
   /// Begins to answer. Called once.
@@ -107,16 +87,16 @@ public final class HttpPort implements AutoCloseable {
   public void serve(RequestHandler answers, @Nullable Supplier<SSLEngine> tls) {
     engines = tls;
     handler = answers;
-    server.config().setAutoRead(true);
+    server.accept();
   }
 
   /// Gives the port back and closes all connections; handlers are interrupted, and not waited for.
   /// Returns when the sockets are closed. Not to be called on the loop.
   @Override
   public void close() {
-    server.close().awaitUninterruptibly();
+    boolean _ = server.unbind();
     later(() -> List.copyOf(connections).forEach(Connection::close));
-    thread.stopAndWait();
+    server.stop();
     executor.shutdownNow();
   }
 
@@ -125,8 +105,7 @@ public final class HttpPort implements AutoCloseable {
   ///
   /// @param grace how long to wait at most
   public synchronized void close(Duration grace) {
-    if (server.isOpen() && handler != null) {
-      server.close().awaitUninterruptibly();
+    if (server.unbind() && handler != null) {
       CountDownLatch all = new CountDownLatch(1);
       later(
           () -> {
@@ -183,7 +162,7 @@ public final class HttpPort implements AutoCloseable {
 
   /// On the loop, unless that has ended, and with it all connections.
   void later(Runnable task) {
-    thread.later(task);
+    server.later(task);
   }
 
   private void onAccepted(Channel channel) {

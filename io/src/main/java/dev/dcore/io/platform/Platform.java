@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ public class Platform {
   public static final Platform REAL = new Platform();
 
   private static final long ORIGIN_NANOS = System.nanoTime();
+  private static final Tcp SYSTEM_TCP = new SystemTcp();
   private static volatile @Nullable Supplier<Platform> simulator;
 
   /// Starts a node.
@@ -70,6 +73,20 @@ public class Platform {
   /// Where this process finds a directory that its program names.
   public Path directory(Path named) {
     return named;
+  }
+
+  public Tcp tcp() {
+    return SYSTEM_TCP;
+  }
+
+  /// This process as the operating system knows it; empty for a simulated one.
+  public Optional<ProcessHandle> process() {
+    return Optional.of(ProcessHandle.current());
+  }
+
+  /// When this process started; the present where the operating system does not say.
+  public final Instant startedAt() {
+    return process().flatMap(own -> own.info().startInstant()).orElseGet(Instant::now);
   }
 
   public Loop loop(String name) {

@@ -1,6 +1,7 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -400,7 +401,7 @@ public record AdminClient(
   }
 
   private Socket connect() throws IOException {
-    return connect(new Socket());
+    return connect(Platform.current().tcp().socket());
   }
 
   private Socket connect(Socket unconnected) throws IOException {
@@ -465,7 +466,7 @@ public record AdminClient(
     if (INSECURE.containsKey(address)) {
       return;
     }
-    try (Socket probe = open(new Socket())) {
+    try (Socket probe = open(Platform.current().tcp().socket())) {
       String head = "GET /dashboard HTTP/1.0\r\nHost: " + address + "\r\n\r\n";
       probe.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       if (status(line(new BufferedInputStream(probe.getInputStream()))) == BAD_REQUEST) {

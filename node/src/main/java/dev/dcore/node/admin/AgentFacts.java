@@ -1,6 +1,7 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
 import java.io.IOException;
@@ -28,14 +29,18 @@ public record AgentFacts(
 
   /// @param admin where its admin API listens
   public static AgentFacts ofThisProcess(Node node, InetSocketAddress admin) {
-    ProcessHandle process = ProcessHandle.current();
     return new AgentFacts(
         node.name(),
         node.cluster().label(),
         node.address().toString(),
         new Address(admin.getAddress().getHostAddress(), admin.getPort()).toString(),
-        process.pid(),
-        process.info().startInstant().orElseGet(Instant::now));
+        ownPid(),
+        Platform.current().startedAt());
+  }
+
+  /// A simulated process has the pid 0, which no real one has.
+  static long ownPid() {
+    return Platform.current().process().map(ProcessHandle::pid).orElse(0L);
   }
 
   /// @return empty when there is none

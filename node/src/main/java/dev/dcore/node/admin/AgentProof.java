@@ -36,7 +36,7 @@ final class AgentProof {
 
   /// The content of `agent.json`.
   static JsonObject withKey(AgentFacts facts) {
-    boolean own = facts.pid() == ProcessHandle.current().pid();
+    boolean own = facts.pid() == AgentFacts.ownPid();
     return own ? facts.json().with(KEY_FIELD, KEY) : facts.json();
   }
 

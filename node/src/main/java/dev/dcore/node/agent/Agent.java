@@ -2,6 +2,7 @@ package dev.dcore.node.agent;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.dns.DnsPort;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
@@ -82,7 +83,7 @@ public final class Agent implements AutoCloseable {
 
   /// What every agent answers.
   private static void serve(Node node) {
-    Instant started = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
+    Instant started = Platform.current().startedAt();
     Messages messages = node.messages();
     messages.on("echo", byte[].class, (body, _) -> body);
     messages.on(

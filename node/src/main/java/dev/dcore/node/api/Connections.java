@@ -1,10 +1,9 @@
 package dev.dcore.node.api;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -60,9 +59,9 @@ public final class Connections implements AutoCloseable {
     return IN_USE.isBound() && !Thread.currentThread().isInterrupted() ? IN_USE.get() : null;
   }
 
-  /// A socket that can be kept: only a channel can tell without blocking that its peer has closed.
+  /// A socket that can be kept.
   public static Socket newSocket() throws IOException {
-    return SocketChannel.open().socket();
+    return Platform.current().tcp().reusableSocket();
   }
 
   public String probe() {
@@ -74,7 +73,8 @@ public final class Connections implements AutoCloseable {
   /// @param answers sends the [#probe] on one that has been idle
   public @Nullable Socket take(Object agent, Predicate<Socket> answers) {
     Kept next = poll(agent);
-    while (next != null && !isOpen(next.socket.getChannel())) {
+    // An agent sends nothing between two answers, except to close the connection.
+    while (next != null && !Platform.current().tcp().isQuiet(next.socket)) {
       close(next);
       next = poll(agent);
     }
@@ -97,18 +97,6 @@ public final class Connections implements AutoCloseable {
       }
     }
     return null;
-  }
-
-  /// An agent sends nothing between two answers, except to close the connection.
-  private static boolean isOpen(SocketChannel channel) {
-    try {
-      channel.configureBlocking(false);
-      boolean silent = channel.read(ByteBuffer.allocate(1)) == 0;
-      channel.configureBlocking(true);
-      return silent;
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   /// @return false when there is no room, and the caller closes it

@@ -12,7 +12,6 @@ import dev.dcore.node.Setting;
 import dev.dcore.node.context.NodeContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -104,8 +103,8 @@ public final class RunScope {
     IOException last = new IOException("all are kept for others");
     for (int port : ports.candidates(owner, firstPort, PORTS_MAX)) {
       InetSocketAddress candidate = new InetSocketAddress(runs.bindHost(), port);
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(candidate);
+      try {
+        Platform.current().tcp().requireFree(candidate);
       } catch (IOException e) {
         last = e;
         continue;

@@ -1,5 +1,6 @@
 package dev.dcore.node.catalogue;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.context.Scheduler;
@@ -60,7 +61,7 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   private String overNetwork(Registration registration) {
     Address address = registration.address();
     long end = scheduler.nanoTime() + TIMEOUT.toNanos();
-    try (Socket socket = new Socket()) {
+    try (Socket socket = Platform.current().tcp().socket()) {
       socket.connect(
           new InetSocketAddress(address.host(), address.port()), (int) TIMEOUT.toMillis());
       return registration.check().equals(Registration.TCP)

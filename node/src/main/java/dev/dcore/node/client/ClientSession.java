@@ -1,5 +1,6 @@
 package dev.dcore.node.client;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.catalogue.CatalogueFeature;
 import dev.dcore.node.configuration.ConfigurationFeature;
@@ -16,7 +17,6 @@ import dev.dcore.node.store.StorePort;
 import dev.dcore.node.topics.AgentTopics;
 import dev.dcore.node.topics.Topics;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -88,10 +88,10 @@ final class ClientSession {
 
   /// The address of this machine from which the client reaches its agent.
   private String host() {
-    try (DatagramSocket unsent = new DatagramSocket()) {
+    try {
       var agent = remote.failover().current().address();
-      unsent.connect(new InetSocketAddress(agent.host(), agent.port()));
-      return unsent.getLocalAddress().getHostAddress();
+      var peer = new InetSocketAddress(agent.host(), agent.port());
+      return Platform.current().tcp().sourceFor(peer).getHostAddress();
     } catch (IOException e) {
       throw new IllegalStateException("this client's address is not known: " + e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package dev.dcore.node.monitoring;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.node.Node;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,10 @@ public final class AgentMetrics {
   private static final Duration DELAY = Duration.ofSeconds(5);
 
   private final Node node;
+
+  /// Empty in a simulation, which has no JVM to measure and begins with the first question.
+  private final Optional<ProcessHandle> process = Platform.current().process();
+
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
   private volatile @Nullable Begun begun;
 
@@ -45,7 +51,7 @@ public final class AgentMetrics {
             DELAY.toMillis(), TimeUnit.MILLISECONDS, task -> Thread.startVirtualThread(task))
         .execute(
             () -> {
-              if (!node.whenDown().isDone()) {
+              if (process.isPresent() && !node.whenDown().isDone()) {
                 var _ = begun();
               }
             });
@@ -56,13 +62,20 @@ public final class AgentMetrics {
     return before == null ? begin() : before;
   }
 
-  @SuppressWarnings("resource") // The collectors of garbage end with the process.
   private synchronized Begun begin() {
     Begun before = begun;
     if (before != null) {
       return before;
     }
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    process.ifPresent(own -> measureJvm(own, registry));
+    Begun now = new Begun(registry, new NodeMeters(node, registry));
+    begun = now;
+    return now;
+  }
+
+  @SuppressWarnings("resource") // The collectors of garbage end with the process.
+  private static void measureJvm(ProcessHandle process, MeterRegistry registry) {
     // Prometheus wants other names for these two.
     registry
         .config()
@@ -72,15 +85,12 @@ public final class AgentMetrics {
     new JvmGcMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
-    FunctionCounter.builder("process.cpu", ProcessHandle.current(), AgentMetrics::processorSeconds)
+    FunctionCounter.builder("process.cpu", process, AgentMetrics::processorSeconds)
         .description("Processor time that the process has used.")
         .baseUnit("seconds")
         .register(registry);
     new FileDescriptorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    Begun now = new Begun(registry, new NodeMeters(node, registry));
-    begun = now;
-    return now;
   }
 
   private static double processorSeconds(ProcessHandle process) {

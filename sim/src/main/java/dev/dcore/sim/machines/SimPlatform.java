@@ -13,11 +13,14 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
 import dev.dcore.sim.persistence.SimDisk;
+import dev.dcore.sim.sockets.SimTcp;
+import dev.dcore.sim.sockets.TcpNetwork;
 import dev.dcore.sim.threads.Carrier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,10 +38,14 @@ final class SimPlatform extends Platform {
 
   private final Life life;
   private final World world;
+  private final SimTcp tcp;
 
   SimPlatform(Life life) {
     this.life = life;
     this.world = life.world;
+    int machine = life.machine == null ? TcpNetwork.OUTSIDE : life.machine.process.index();
+    this.tcp = new SimTcp(world.tcp(), machine, this);
+    life.atEnd(tcp::end);
   }
 
   private Machine machine() {
@@ -70,6 +77,16 @@ final class SimPlatform extends Platform {
   @Override
   public Path directory(Path named) {
     return world.files().own(named);
+  }
+
+  @Override
+  public SimTcp tcp() {
+    return tcp;
+  }
+
+  @Override
+  public Optional<ProcessHandle> process() {
+    return Optional.empty();
   }
 
   @Override

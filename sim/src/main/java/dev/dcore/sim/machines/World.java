@@ -11,6 +11,7 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.TcpNetwork;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
@@ -55,6 +56,7 @@ public final class World {
   private final SimFileSystem files;
   private final Map<Path, Machine> machines = new LinkedHashMap<>();
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
+  private final TcpNetwork tcp;
   private final Troubles troubles;
   private final Life main;
   private long memoryBytes = 256L << 20;
@@ -66,10 +68,12 @@ public final class World {
     this.carrier = Invariant.present(Carrier.current(), "a world is made on its carrier");
     this.diary = diary;
     this.files = new SimFileSystem(spareDisk(), World::callerLives);
+    this.tcp = new TcpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
     this.troubles = new Troubles(simulation, faults, machines.values());
     this.main = new Life(this, null, "main", new SimClock(queue, 0));
     simulation.observe(Observer.both(simulation.observer(), troubles));
     carrier.temporaryDirectory(files.getPath("/tmp"));
+    carrier.sockets(() -> ((Life) carrier.home()).platform.tcp().programSocket(carrier::refuse));
   }
 
   /// That of the calling thread.
@@ -145,6 +149,10 @@ public final class World {
 
   SimFileSystem files() {
     return files;
+  }
+
+  TcpNetwork tcp() {
+    return tcp;
   }
 
   long memoryBytes() {

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.net.SocketImpl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class Carrier extends Thread {
   private @Nullable Home visited;
   private @Nullable SimThread retried;
   private @Nullable Path temporary;
+  private @Nullable Supplier<SocketImpl> sockets;
   private @Nullable Throwable crash;
   private int started;
   private int unwinds;
@@ -197,6 +199,11 @@ public final class Carrier extends Thread {
     temporary = directory;
   }
 
+  /// What stands behind each `new Socket()`.
+  public void sockets(Supplier<SocketImpl> factory) {
+    sockets = factory;
+  }
+
   /// Ends the run, unless it has ended or failed before.
   public void fail(String why) {
     fail(new Failure(why, null));
@@ -244,6 +251,10 @@ public final class Carrier extends Thread {
     return Objects.requireNonNull(temporary);
   }
 
+  SocketImpl newSocket() {
+    return Objects.requireNonNull(sockets).get();
+  }
+
   @Nullable SimThread standIn(Thread platform) {
     return standIns.get(platform);
   }
@@ -258,7 +269,7 @@ public final class Carrier extends Thread {
   }
 
   /// Fails the run for what the calling thread does, and unwinds that thread.
-  RunOver refuse(String what) {
+  public RunOver refuse(String what) {
     fail(Stacks.line(Thread.currentThread().getStackTrace()) + " " + what);
     return new RunOver();
   }

@@ -3,6 +3,7 @@ package dev.dcore.sim.threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
+import java.net.SocketImpl;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,11 @@ final class OutsideHooks {
   })
   static void socket(Carrier carrier) {
     throw carrier.refuse("opens a real socket, which cannot be simulated: replace it in this run");
+  }
+
+  @Patch("java/net/Socket.createImpl()")
+  static @Nullable SocketImpl clientSocket(Carrier carrier) {
+    return SharedState.isSimulated(carrier) ? carrier.newSocket() : null;
   }
 
   @Patch("java/net/InetAddress.getAddressesFromNameService(Ljava/lang/String;)")

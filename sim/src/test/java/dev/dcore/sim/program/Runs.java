@@ -21,6 +21,11 @@ final class Runs {
     return new Trial(seed, 3, new FaultChoice(List.of(kinds), FaultChoice.Strength.HEAVY), _ -> {});
   }
 
+  /// Fails the test unless the program passes without faults.
+  static void calmly(Simulated.Program main) {
+    new ProgramRun(calm(1), main).run().requirePassed();
+  }
+
   /// Why the program fails without faults; empty when it passes.
   static String why(Simulated.Program main) {
     return Simulated.attempt(calm(1), main).why();

@@ -1,0 +1,114 @@
+package dev.dcore.io.platform;
+
+import dev.dcore.io.transport.LoopThread;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.util.function.Consumer;
+
+/// The sockets of the operating system.
+final class SystemTcp implements Tcp {
+  @Override
+  public Socket socket() {
+    return new Socket();
+  }
+
+  /// Only a channel can tell without blocking that its peer has closed.
+  @Override
+  public Socket reusableSocket() throws IOException {
+    return SocketChannel.open().socket();
+  }
+
+  @Override
+  public boolean isQuiet(Socket reusable) {
+    SocketChannel channel = reusable.getChannel();
+    try {
+      channel.configureBlocking(false);
+      boolean quiet = channel.read(ByteBuffer.allocate(1)) == 0;
+      channel.configureBlocking(true);
+      return quiet;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public InetAddress sourceFor(InetSocketAddress peer) throws IOException {
+    try (DatagramSocket unsent = new DatagramSocket()) {
+      unsent.connect(peer);
+      return unsent.getLocalAddress();
+    }
+  }
+
+  @Override
+  public void requireFree(InetSocketAddress address) throws IOException {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(address);
+    }
+  }
+
+  @Override
+  public Listener listen(
+      String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
+      throws IOException {
+    return NettyListener.bind(name, bind, allocator, accepted);
+  }
+
+  private record NettyListener(LoopThread thread, Channel server) implements Listener {
+    static Listener bind(
+        String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
+        throws IOException {
+      LoopThread thread = LoopThread.start(name);
+      try {
+        return new NettyListener(
+            thread,
+            LoopThread.bound(
+                thread
+                    .server(allocator, accepted)
+                    .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                    .childOption(ChannelOption.TCP_NODELAY, true)
+                    // One that has sent all it wants to say may still want to hear the answer.
+                    .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                    .bind(bind)));
+      } catch (IOException e) {
+        thread.stop();
+        throw e;
+      }
+    }
+
+    @Override
+    public InetSocketAddress address() {
+      return (InetSocketAddress) server.localAddress();
+    }
+
+    @Override
+    public void accept() {
+      server.config().setAutoRead(true);
+    }
+
+    @Override
+    public void later(Runnable task) {
+      thread.later(task);
+    }
+
+    @Override
+    public boolean unbind() {
+      boolean bound = server.isOpen();
+      server.close().awaitUninterruptibly();
+      return bound;
+    }
+
+    @Override
+    public void stop() {
+      thread.stopAndWait();
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package dev.dcore.sim.sockets;
+
+import dev.dcore.io.transport.Loop;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.AbstractScheduledEventExecutor;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.netty.util.concurrent.Ticker;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Netty's view of a simulated process's [Loop]: tasks and one-shot timers on that process's clock.
+/// Only its [SimListener] stops it.
+final class SimEventLoop extends AbstractScheduledEventExecutor implements EventLoop {
+  private final Loop loop;
+  private final Ticker ticker;
+
+  /// When the loop next looks at the timers. Most are cancelled, and so cost no event.
+  private long wakeNanos = Long.MAX_VALUE;
+
+  private boolean stopped;
+
+  private record Clock(LongSupplier process, long initialNanoTime) implements Ticker {
+    @Override
+    public long nanoTime() {
+      return process.getAsLong() - initialNanoTime;
+    }
+
+    @Override
+    public void sleep(long time, TimeUnit unit) throws InterruptedException {
+      unit.sleep(time);
+    }
+  }
+
+  SimEventLoop(Loop loop, LongSupplier clock) {
+    this.loop = loop;
+    this.ticker = new Clock(clock, clock.getAsLong());
+  }
+
+  /// Runs a task, unless the loop has ended.
+  void later(Runnable task) {
+    boolean _ = loop.later(task);
+  }
+
+  void stopAndWait() {
+    loop.stop();
+    try {
+      boolean _ = loop.awaitStopped();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    stopped = true;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (!loop.later(task) && !loop.inLoop()) {
+      throw new RejectedExecutionException("the loop has ended");
+    }
+  }
+
+  @Override
+  public boolean inEventLoop(Thread current) {
+    return loop.inLoop();
+  }
+
+  @Override
+  public Ticker ticker() {
+    return ticker;
+  }
+
+  @Override
+  public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+    ScheduledFuture<?> timer = super.schedule(task, delay, unit);
+    wakeAt(ticker.nanoTime() + unit.toNanos(delay));
+    return timer;
+  }
+
+  private void wakeAt(long nanos) {
+    if (nanos < wakeNanos) {
+      wakeNanos = nanos;
+      loop.after(Duration.ofNanos(Math.max(1, nanos - ticker.nanoTime())), () -> onWoken(nanos));
+    }
+  }
+
+  private void onWoken(long dueNanos) {
+    if (dueNanos != wakeNanos) {
+      return;
+    }
+    wakeNanos = Long.MAX_VALUE;
+    for (Runnable due = pollScheduledTask(); due != null; due = pollScheduledTask()) {
+      due.run();
+    }
+    long next = nextScheduledTaskDeadlineNanos();
+    if (next >= 0) {
+      wakeAt(next);
+    }
+  }
+
+  @Override
+  public ChannelFuture register(Channel channel) {
+    return register(new DefaultChannelPromise(channel, this));
+  }
+
+  @Override
+  public ChannelFuture register(ChannelPromise promise) {
+    promise.channel().unsafe().register(this, promise);
+    return promise;
+  }
+
+  @Override
+  @Deprecated
+  public ChannelFuture register(Channel channel, ChannelPromise promise) {
+    channel.unsafe().register(this, promise);
+    return promise;
+  }
+
+  @Override
+  public EventLoopGroup parent() {
+    return this;
+  }
+
+  @Override
+  public EventLoop next() {
+    return this;
+  }
+
+  @Override
+  public boolean isShuttingDown() {
+    return stopped;
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return stopped;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return stopped;
+  }
+
+  @Override
+  public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
+    throw stoppedByListener();
+  }
+
+  @Override
+  @Deprecated
+  public void shutdown() {
+    throw stoppedByListener();
+  }
+
+  @Override
+  public Future<?> terminationFuture() {
+    throw stoppedByListener();
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) {
+    throw stoppedByListener();
+  }
+
+  private static UnsupportedOperationException stoppedByListener() {
+    return new UnsupportedOperationException("only its listener stops this loop");
+  }
+}

@@ -1,0 +1,298 @@
+package dev.dcore.sim.sockets;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// One end of a TCP connection, as Linux keeps it for a process. No call blocks.
+///
+/// Segments arrive in order. One that does not pass is retransmitted with backoff. The system works
+/// on while its process is paused, and after the process has closed the socket or was killed.
+final class TcpEnd {
+  /// Bytes that may be written and not yet read by the peer: the buffers of both systems.
+  static final int WINDOW_BYTES = 128 << 10;
+
+  private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long RETRANSMIT_NANOS_MAX = Duration.ofMinutes(2).toNanos();
+
+  /// The default of Linux, which gives up after a quarter of an hour.
+  private static final int RETRANSMISSIONS_MAX = 15;
+
+  private static final byte[] NO_DATA = new byte[0];
+
+  private enum Kind {
+    SYN,
+    SYN_ACK,
+    DATA,
+    FIN,
+    RESET
+  }
+
+  private record Segment(Kind kind, byte[] data, long arrivesNanos) {}
+
+  private final SimTcp owner;
+  private final TcpNetwork network;
+  private final InetSocketAddress local;
+  private final InetSocketAddress remote;
+  private final Deque<Segment> inFlight = new ArrayDeque<>();
+  private final Deque<ByteBuffer> received = new ArrayDeque<>();
+  private Runnable onChange = () -> {};
+
+  /// Null until a listener has got the SYN.
+  private @Nullable TcpEnd peer;
+
+  private int windowBytes = WINDOW_BYTES;
+  private int retransmissions;
+  private boolean established;
+  private boolean inputEnded;
+  private boolean outputEnded;
+
+  /// Its process has no use for it any more.
+  private boolean closed;
+
+  /// Why its system has dropped the connection, or empty.
+  private String broken = "";
+
+  private TcpEnd(SimTcp owner, InetSocketAddress local, InetSocketAddress remote) {
+    this.owner = owner;
+    this.network = owner.network();
+    this.local = local;
+    this.remote = remote;
+    owner.onOpened(this);
+  }
+
+  /// Begins to connect.
+  static TcpEnd to(SimTcp owner, InetSocketAddress remote) {
+    var local = new InetSocketAddress(owner.sourceFor(remote), owner.network().ephemeralPort());
+    TcpEnd client = new TcpEnd(owner, local, remote);
+    client.send(Kind.SYN, NO_DATA);
+    return client;
+  }
+
+  InetSocketAddress local() {
+    return local;
+  }
+
+  InetSocketAddress remote() {
+    return remote;
+  }
+
+  /// @param action runs when a call may have another result than before; it must not block
+  void onChange(Runnable action) {
+    onChange = action;
+  }
+
+  /// @throws IOException when it never will be
+  boolean isEstablished() throws IOException {
+    requireOpen();
+    if (!established && !broken.isEmpty()) {
+      throw new ConnectException(broken);
+    }
+    return established;
+  }
+
+  /// Whether [#read] would return 0.
+  boolean isQuiet() {
+    return received.isEmpty() && !inputEnded && !closed && broken.isEmpty();
+  }
+
+  int available() {
+    return received.stream().mapToInt(ByteBuffer::remaining).sum();
+  }
+
+  /// Data that has arrived before a reset can still be read.
+  ///
+  /// @return the number of bytes: 0 when there are none now, -1 at the end of the stream
+  int read(byte[] into, int offset, int length) throws IOException {
+    requireOpen();
+    int count = 0;
+    while (count < length && !received.isEmpty()) {
+      ByteBuffer next = received.getFirst();
+      int part = Math.min(length - count, next.remaining());
+      next.get(into, offset + count, part);
+      count += part;
+      if (!next.hasRemaining()) {
+        received.removeFirst();
+      }
+    }
+    if (count > 0 && peer != null) {
+      peer.onRead(count);
+    } else if (inputEnded) {
+      return -1;
+    } else if (!broken.isEmpty()) {
+      throw new SocketException(broken);
+    }
+    return count;
+  }
+
+  /// @return the number of bytes that it has taken: 0 when the window is full
+  int write(byte[] from, int offset, int length) throws IOException {
+    requireOpen();
+    if (outputEnded || !broken.isEmpty()) {
+      throw new SocketException(outputEnded ? "Broken pipe" : broken);
+    }
+    int count = Math.min(length, windowBytes);
+    windowBytes -= count;
+    for (int at = offset, end = offset + count; at < end; ) {
+      int part = network.segmentBytes(end - at);
+      send(Kind.DATA, Arrays.copyOfRange(from, at, at + part));
+      at += part;
+    }
+    return count;
+  }
+
+  void shutdownOutput() {
+    if (!outputEnded && !closed && broken.isEmpty()) {
+      outputEnded = true;
+      send(Kind.FIN, NO_DATA);
+    }
+  }
+
+  /// What was written is still delivered. With unread data, it resets the connection.
+  void close() {
+    if (established && received.isEmpty()) {
+      shutdownOutput();
+      release();
+    } else {
+      abort();
+    }
+  }
+
+  /// Closes with a reset. Nothing is retransmitted any more.
+  void abort() {
+    if (!closed && broken.isEmpty()) {
+      reset();
+    }
+    release();
+  }
+
+  /// Its machine has lost power: the peer is told nothing.
+  void vanish() {
+    drop("Connection reset");
+    release();
+  }
+
+  private void requireOpen() throws SocketException {
+    if (closed) {
+      throw new SocketException("Socket closed");
+    }
+  }
+
+  private void release() {
+    closed = true;
+    received.clear();
+    owner.onClosed(this);
+    onChange.run();
+  }
+
+  private void reset() {
+    broken = "Connection reset";
+    send(Kind.RESET, NO_DATA);
+  }
+
+  private void drop(String why) {
+    broken = broken.isEmpty() ? why : broken;
+    inFlight.clear();
+    onChange.run();
+  }
+
+  private void onRead(int count) {
+    boolean full = windowBytes == 0;
+    windowBytes += count;
+    if (full) {
+      onChange.run();
+    }
+  }
+
+  // ---------------------------------------------------------------------------------- the network
+
+  private void send(Kind kind, byte[] data) {
+    inFlight.add(new Segment(kind, data, network.queue().nowNanos() + network.delayNanos()));
+    if (inFlight.size() == 1) {
+      awaitArrival();
+    }
+  }
+
+  private void awaitArrival() {
+    long nanos = Math.max(network.queue().nowNanos(), inFlight.getFirst().arrivesNanos);
+    network.queue().at(nanos, this::deliver);
+  }
+
+  private void deliver() {
+    Segment next = inFlight.peekFirst();
+    if (next == null) {
+      return;
+    }
+    if (owner.hasLostPower()) {
+      drop("Connection reset");
+    } else if (!passes()) {
+      retransmit();
+    } else {
+      retransmissions = 0;
+      inFlight.removeFirst();
+      if (!inFlight.isEmpty()) {
+        awaitArrival();
+      }
+      if (next.kind == Kind.SYN) {
+        knock();
+      } else if (peer != null) {
+        peer.onSegment(next, this);
+      }
+    }
+  }
+
+  private boolean passes() {
+    SimListener listener = peer == null ? network.listener(remote) : null;
+    SimTcp other = peer != null ? peer.owner : listener != null ? listener.owner() : owner;
+    return network.connects(owner.machine(), other.machine())
+        && (listener == null || listener.hasRoom())
+        && !network.loses();
+  }
+
+  private void retransmit() {
+    if (!broken.isEmpty() || retransmissions == RETRANSMISSIONS_MAX) {
+      drop("Connection timed out");
+    } else {
+      long nanos = Math.min(RETRANSMIT_NANOS << retransmissions++, RETRANSMIT_NANOS_MAX);
+      network.queue().in(nanos, this::deliver);
+    }
+  }
+
+  /// Its SYN has reached the port's machine.
+  private void knock() {
+    SimListener listener = network.listener(remote);
+    if (listener == null || !listener.listensAt(remote)) {
+      network.queue().in(network.delayNanos(), () -> drop("Connection refused"));
+      return;
+    }
+    TcpEnd server = new TcpEnd(listener.owner(), /* local= */ remote, /* remote= */ local);
+    peer = server;
+    server.peer = this;
+    server.established = true;
+    server.send(Kind.SYN_ACK, NO_DATA);
+    listener.onConnected(server);
+  }
+
+  private void onSegment(Segment segment, TcpEnd sender) {
+    if (segment.kind == Kind.RESET) {
+      drop("Connection reset");
+    } else if (!broken.isEmpty() || (closed && segment.kind == Kind.DATA)) {
+      // A system answers with a reset for a connection that it does not know.
+      network.queue().in(network.delayNanos(), () -> sender.drop("Connection reset"));
+    } else {
+      established = true;
+      inputEnded |= segment.kind == Kind.FIN;
+      if (segment.kind == Kind.DATA) {
+        received.add(ByteBuffer.wrap(segment.data));
+      }
+      onChange.run();
+    }
+  }
+}
