@@ -1,5 +1,6 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.io.platform.Platform;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -47,16 +48,20 @@ public final class Grant implements AutoCloseable {
   /// Calls the listener, on a thread of its own, when it is lost without being closed: also when
   /// the node or the store that gave it is closed. What it throws is logged.
   public void onLoss(Runnable listener) {
+    Platform caller = Platform.current();
     var _ =
         claim.ended.thenAccept(
             reason -> {
               if (!reason.isEmpty() && !closed) {
-                Thread.ofVirtual().name("dcore-lost").start(() -> tell(listener));
+                Thread _ =
+                    caller.within(
+                        () -> Thread.ofVirtual().name("dcore-lost").start(() -> tell(listener)));
               }
             });
   }
 
   private static void tell(Runnable listener) {
+    Platform.current().enterProgram();
     try {
       listener.run();
     } catch (Throwable e) {

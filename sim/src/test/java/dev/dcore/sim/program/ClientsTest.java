@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.http.Answer;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.errors.DcoreException;
@@ -21,6 +23,7 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.context.Handles;
 import dev.dcore.sim.junit.Seeds;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -33,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// Clients that are no members, HTTP ports and health checks, on simulated TCP.
@@ -218,6 +222,40 @@ final class ClientsTest {
     for (String service : List.of("open", "web")) {
       assertEquals(count, Awaited.value(() -> services.healthy(service).size(), it -> it == count));
     }
+  }
+
+  @Test
+  void crashOfAClientFreesItsLockAndRunsNoListener() {
+    Runs.calmly(
+        () -> {
+          LocalCluster cluster = LocalCluster.start(3, NodeBuilder::admin);
+          CompletableFuture<Grant> first = new CompletableFuture<>();
+          List<String> said = new ArrayList<>();
+          Application holder =
+              new Application() {
+                @Override
+                public ApplicationSpec spec() {
+                  return ApplicationSpec.of("holder");
+                }
+
+                @Override
+                public ApplicationRun start(ApplicationContext context) throws Exception {
+                  Grant grant = connect(cluster).locks().lock("till").acquire(RECOVERY);
+                  grant.onLoss(() -> said.add("a dead process hears of its loss"));
+                  first.complete(grant);
+                  return () -> {};
+                }
+              };
+          Node host = Node.builder().name("host").application(holder).start();
+          long token = first.get().fencingToken();
+          Lock lock = connect(cluster).locks().lock("till");
+          assertThrows(KvStoreFailed.class, () -> lock.acquire(Duration.ofSeconds(20)));
+
+          Handles.make().platformOf(host).crash();
+
+          assertTrue(lock.acquire(RECOVERY).fencingToken() > token);
+          assertEquals(List.of(), said);
+        });
   }
 
   @Test
