@@ -217,11 +217,6 @@ public final class Resources {
   /// @throws KvStoreFailed when that node cannot have it; an indeterminate one when the move is
   ///   still in progress
   public ResourceView move(String name, String member) throws KvStoreFailed, InterruptedException {
-    return move(name, member, stopTime());
-  }
-
-  ResourceView move(String name, String member, Duration wait)
-      throws KvStoreFailed, InterruptedException {
     Kept kept = present(name);
     String type = kept.resource().spec().type();
     Host to = awaitHost(type, member);
@@ -241,7 +236,7 @@ public final class Resources {
         change(name, now -> Orders.move(name, now, to.id(), "it was moved there", token));
     directory.require(() -> !isOlder(name, revision));
     Kept moved =
-        await(name, wait, now -> now.resource().target().isEmpty() && isStarted(name, now));
+        await(name, stopTime(), now -> now.resource().target().isEmpty() && isStarted(name, now));
     if (moved == null) {
       throw new KvStoreFailed(ErrorCode.CONFLICT, "it was deleted meanwhile");
     }

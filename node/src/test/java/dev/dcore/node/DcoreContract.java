@@ -33,15 +33,14 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// What a program can rely on from a [Dcore], whether it is a member or a client.
+/// What a program can rely on from a [Dcore], whether it is a member or a client. What waits for a
+/// timeout is in the simulator's `RedeliveryTest`.
 abstract class DcoreContract {
   static final Duration LONG = Duration.ofMinutes(1);
 
@@ -395,25 +394,6 @@ abstract class DcoreContract {
   }
 
   @Test
-  void waitEndsWhenADelayOrTheTimeOfAnotherWorkerIsOver() throws Exception {
-    JobQueue<byte[]> queue = at(3).queue(own("delayed"), byte[].class);
-    CompletableFuture<List<Job<byte[]>>> first = queue.take(1, Duration.ofMillis(300), LONG);
-    JobOptions later = JobOptions.DEFAULT.withDelay(Duration.ofMillis(300));
-    long number = queue.put(new byte[] {7}, later).get();
-
-    assertEquals(number, first.get(30, TimeUnit.SECONDS).getFirst().number());
-    Job<byte[]> second = queue.take(1, LONG, LONG).get(30, TimeUnit.SECONDS).getFirst();
-
-    assertEquals(number, second.number());
-    assertEquals(2, second.attempt());
-    assertTrue(second.ack().get());
-    for (int millis : new int[] {1, 50}) {
-      Duration wait = Duration.ofMillis(millis);
-      assertEquals(List.of(), queue.take(1, LONG, wait).get(30, TimeUnit.SECONDS));
-    }
-  }
-
-  @Test
   void deadJobsAreListedRetriedAndDeleted() throws Exception {
     JobQueue<String> queue = at(1).queue(own("failing"), String.class);
     for (String each : List.of("a", "b")) {
@@ -445,46 +425,6 @@ abstract class DcoreContract {
   }
 
   @Test
-  void workersDoEachJobUntilItSucceeds() throws Exception {
-    Map<String, Integer> done = new ConcurrentSkipListMap<>();
-    CountDownLatch all = new CountDownLatch(20);
-    List<Subscription> workers = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      JobQueue<Mail> queue = at(1 + i % 3).queue(own("worked"), Mail.class);
-      workers.add(
-          queue.work(
-              (mail, job) -> {
-                if (mail.to().endsWith("7") && job.attempt() == 1) {
-                  throw new IOException("the first attempt fails");
-                }
-                done.merge(mail.to(), 1, Integer::sum);
-                all.countDown();
-              }));
-    }
-    for (int i = 0; i < 20; i++) {
-      var _ = at(2).queue(own("worked"), Mail.class).put(new Mail("m" + i)).get();
-    }
-    assertTrue(all.await(30, TimeUnit.SECONDS));
-    workers.forEach(Subscription::close);
-    assertEquals(20, done.size());
-    assertEquals(20, done.values().stream().mapToInt(each -> each).sum());
-  }
-
-  @Test
-  void anotherWorkerGetsTheJobOfADeadOneAfterItsTime() throws Exception {
-    JobQueue<Mail> queue = at(1).queue(own("deserted"), Mail.class);
-    var _ = queue.put(new Mail("a")).get();
-    Job<Mail> lost = queue.take(1, Duration.ofSeconds(1), LONG).get().getFirst();
-    CompletableFuture<Job<Mail>> next = new CompletableFuture<>();
-    JobQueue<Mail> atWorker = at(2).queue(own("deserted"), Mail.class);
-    try (Subscription _ = atWorker.work((_, job) -> next.complete(job), Duration.ofSeconds(1))) {
-      assertTrue(next.get(30, TimeUnit.SECONDS).fencingToken() > lost.fencingToken());
-    }
-    assertThrows(
-        IllegalArgumentException.class, () -> atWorker.work((_, _) -> {}, Duration.ofMillis(1)));
-  }
-
-  @Test
   void aClosedWorkerAndACancelledTakeLeaveTheNextJobItsAttempt() throws Exception {
     JobQueue<String> queue = at(1).queue(own("closed"), String.class);
     BlockingQueue<String> handled = new LinkedBlockingQueue<>();
@@ -500,40 +440,6 @@ abstract class DcoreContract {
 
     assertEquals("second", queue.take(1, LONG, LONG).get().getFirst().body());
     assertEquals(List.of(), List.copyOf(handled));
-  }
-
-  @Test
-  void aHandlerIsInterruptedWhenItsJobIsLostButNotWhenItHasEndedItItself() throws Exception {
-    JobQueue<String> queue = at(1).queue(own("lost"), String.class);
-    BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    CountDownLatch over = new CountDownLatch(1);
-    JobHandler<String> handler =
-        (text, job) -> {
-          if (text.equals("acked")) {
-            assertTrue(queue.ack(job.receipt()).get());
-          }
-          said.add(text);
-          try {
-            over.await();
-            said.add(text + " ends");
-          } catch (InterruptedException _) {
-            said.add(text + " is interrupted");
-          }
-        };
-    Duration time = Duration.ofSeconds(1);
-    var _ = queue.put("acked").get();
-    try (Subscription _ = queue.work(handler, time)) {
-      assertEquals("acked", said.take());
-    }
-    long number = queue.put("deleted").get();
-    try (Subscription _ = queue.work(handler, time)) {
-      assertEquals("deleted", said.take());
-      assertTrue(queue.delete(number).get());
-      assertEquals("deleted is interrupted", said.poll(30, TimeUnit.SECONDS));
-    } finally {
-      over.countDown();
-    }
-    assertEquals("acked ends", said.take());
   }
 
   private static boolean isEmpty(JobQueue<?> queue) {
@@ -620,33 +526,6 @@ abstract class DcoreContract {
     CompletableFuture<Long> third = topic.publish("c");
 
     assertEquals(3, second.thenApply(_ -> third.join()).get(30, TimeUnit.SECONDS));
-  }
-
-  @Test
-  void oneReaderOfASubscriberGetsEachMessageUntilItSucceeds() throws Exception {
-    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-    AtomicBoolean failed = new AtomicBoolean();
-    List<Subscription> readers = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
-      KeptTopic<String> topic = at(i).durableTopic(own("shared"), String.class);
-      readers.add(
-          topic.subscribe(
-              "s",
-              (text, _) -> {
-                seen.add(text);
-                if (text.equals("2") && !failed.getAndSet(true)) {
-                  throw new IOException("the first time fails");
-                }
-              }));
-    }
-    KeptTopic<String> topic = at(1).durableTopic(own("shared"), String.class);
-    for (String text : List.of("1", "2", "3")) {
-      var _ = topic.publish(text).get();
-    }
-    for (String text : List.of("1", "2", "2", "3")) {
-      assertEquals(text, next(seen));
-    }
-    readers.forEach(Subscription::close);
   }
 
   @Test

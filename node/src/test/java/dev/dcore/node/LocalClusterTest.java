@@ -18,41 +18,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// The store of three nodes in this program, by its plainest methods.
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LocalClusterTest {
-  /// It outlasts a stall of some seconds, and passes while the other tests run.
-  private static final Duration LEASE_TIME = Duration.ofSeconds(6);
-
   /// A stall of a second is rare even on a busy machine.
   private static final int ATTEMPTS_MAX = 10;
 
   private static LocalCluster cluster;
-  private static KeptLease lease;
-  private static long grantedNanos;
 
   @BeforeAll
   static void start() throws Exception {
     cluster = LocalCluster.start(3);
-    lease = cluster.node(1).keyValues().lease(LEASE_TIME);
-    grantedNanos = System.nanoTime();
-    assertTrue(cluster.node(1).keyValues().putIfAbsent("lock", "mine", lease).set());
   }
 
   @AfterAll
   static void stop() {
-    lease.release();
     cluster.close();
   }
 
@@ -170,47 +156,6 @@ class LocalClusterTest {
   }
 
   @Test
-  void anOverviewHasWhatAllProgramsSayAndWaitsForNoneThatHangs() throws Exception {
-    for (int i = 1; i <= 3; i++) {
-      int sessions = i;
-      cluster.node(i).cluster().report("sessions", () -> sessions);
-    }
-    CountDownLatch never = new CountDownLatch(1);
-    try (Subscription _ =
-        cluster
-            .node(2)
-            .cluster()
-            .report(
-                "hangs",
-                () -> {
-                  try {
-                    never.await();
-                  } catch (InterruptedException _) {
-                    // It ends as well.
-                  }
-                  return 0;
-                })) {
-      // A member that stands still for a second is rightly told as silent, or its statement as
-      // late.
-      Overview overview =
-          Awaited.value(
-              () -> cluster.node(1).cluster().overview().join(),
-              it -> it.silent().isEmpty() && it.numbers("sessions").getCount() == 3);
-
-      assertEquals(6, overview.numbers("sessions").getSum());
-      assertEquals(Map.of("n2", "no answer within 1 s"), overview.reports("hangs"));
-      assertEquals(Map.of(), overview.silent());
-      Overview atLast =
-          Awaited.value(
-              () -> cluster.node(3).cluster().overview().join(), it -> it.members().size() == 3);
-      assertEquals(
-          List.of("n1", "n2", "n3"), atLast.members().stream().map(MemberReport::name).toList());
-    } finally {
-      never.countDown();
-    }
-  }
-
-  @Test
   void closingTwiceIsHarmless() throws Exception {
     LocalCluster alone = LocalCluster.start(1);
     alone.close();
@@ -245,20 +190,6 @@ class LocalClusterTest {
     assertEquals(
         new Compared(true, Optional.of("red")), store.compareAndSet("color", "red", "blue"));
     assertEquals(new Compared(false, Optional.empty()), store.compareAndSet("none", "x", "y"));
-  }
-
-  @Test
-  @Order(Integer.MAX_VALUE)
-  void keysOfLeaseStayUntilItIsClosed() throws Exception {
-    TextKeyValues store = cluster.node(1).keyValues();
-    long end = grantedNanos + LEASE_TIME.plusSeconds(1).toNanos();
-    do {
-      assertTrue(lease.held());
-      assertEquals(Optional.of("mine"), store.get("lock"));
-      Thread.sleep(50);
-    } while (System.nanoTime() < end);
-    lease.close();
-    assertEquals(Optional.empty(), store.get("lock"));
   }
 
   @Test

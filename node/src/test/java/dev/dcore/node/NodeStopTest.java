@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.Lock;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.node.context.OrderlyStop;
@@ -29,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,40 +134,6 @@ class NodeStopTest {
   }
 
   @Test
-  void votersStayUntilAMemberThatStopsWithThemHasAcknowledgedItsJob() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(PATIENCE))) {
-      CountDownLatch begun = new CountDownLatch(1);
-      CountDownLatch asked = new CountDownLatch(4);
-      CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
-      Node busy = cluster.node(1);
-      var _ =
-          putOnce(busy, "last")
-              .work(
-                  (_, job) -> {
-                    begun.countDown();
-                    asked.await();
-                    acknowledged.complete(job.ack().get());
-                  });
-      begun.await();
-      // The job goes on when the idle voters have asked repeatedly, or have left.
-      busy.messages()
-          .onUnordered(
-              StoppingMembers.NAME,
-              (_, _) -> {
-                asked.countDown();
-                return new byte[acknowledged.isDone() ? 0 : 1];
-              });
-
-      List<CompletableFuture<Void>> left = cluster.nodes().stream().map(Node::leave).toList();
-      left.get(1).get();
-      left.get(2).get();
-
-      assertTrue(acknowledged.getNow(false));
-      left.getFirst().get();
-    }
-  }
-
-  @Test
   void aMemberNeedsTheStoreFromTheBeginningOfItsStop() throws Exception {
     try (Node node = start(PATIENCE)) {
       Supplier<byte[]> answer =
@@ -264,31 +228,6 @@ class NodeStopTest {
       assertEquals(Phase.LEAVING, node.phase());
     }
     node.whenDown().get();
-  }
-
-  @Test
-  @Tag("soak")
-  void aNodeWithoutAMajorityStillTellsTheOthersThatItLeaves() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(4)) {
-      // Each of these two sessions waits for the store when it ends.
-      Node node = cluster.node(1);
-      var _ = node.coordination(Coordinators.raft()).lock("held").acquire(PATIENCE);
-      var _ = node.configuration().setting("k", Integer.class, 0);
-      cluster.node(2).halt();
-      cluster.node(3).halt();
-
-      node.close();
-
-      Supplier<MemberState> seen =
-          () ->
-              cluster.node(4).members().stream()
-                  .filter(each -> each.name().equals("n1"))
-                  .findFirst()
-                  .orElseThrow()
-                  .state();
-      Set<MemberState> gone = Set.of(MemberState.LEFT, MemberState.DEAD);
-      assertEquals(MemberState.LEFT, Awaited.value(seen::get, gone::contains));
-    }
   }
 
   /// A program that asks for an orderly stop on a signal.

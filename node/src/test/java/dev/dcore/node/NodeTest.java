@@ -13,7 +13,6 @@ import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.Incarnation;
-import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.testing.ClosedPort;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -289,53 +287,6 @@ class NodeTest {
     try (Node node = builder("n1").seeds(nobody.endpoint()).start()) {
       NodeFailed late = assertThrows(NodeFailed.class, () -> node.awaitUp(Duration.ofMillis(50)));
       assertTrue(String.valueOf(late.getMessage()).contains("no seed"), late::toString);
-    }
-  }
-
-  /// Its loop is held, and more commands wait for it than it takes.
-  @Test
-  void aCallerOfAnOverloadedNodeIsToldSoAndChangesNothing() throws Exception {
-    Semaphore held = new Semaphore(0);
-    AtomicBoolean hold = new AtomicBoolean();
-    CountDownLatch holding = new CountDownLatch(1);
-    Tracer tracer =
-        new Tracer() {
-          @Override
-          public void trace(long nowNanos, TraceEvent event) {
-            if (hold.get()) {
-              holding.countDown();
-              held.acquireUninterruptibly();
-            }
-          }
-
-          @Override
-          public boolean wants(TraceEvent.Level level) {
-            return true; // Each command is traced before it is carried out.
-          }
-        };
-    try (Node node = builder("n1").tags(Map.of("zone", "a")).tracer(tracer).start()) {
-      assertEquals(Map.of("zone", "a"), node.tags());
-      node.tags(Map.of("zone", "b"));
-      assertEquals(Map.of("zone", "b"), node.tags());
-      hold.set(true);
-      try {
-        node.tags(Map.of("zone", "c"));
-        assertTrue(holding.await(20, TimeUnit.SECONDS));
-        assertThrows(
-            IllegalStateException.class,
-            () -> {
-              while (true) {
-                node.tags(Map.of("zone", "c"));
-              }
-            });
-
-        assertThrows(IllegalStateException.class, node::members);
-        assertThrows(
-            IllegalStateException.class, () -> node.changeTags(Map.of("role", "db"), List.of()));
-      } finally {
-        hold.set(false);
-        held.release(Integer.MAX_VALUE / 2);
-      }
     }
   }
 

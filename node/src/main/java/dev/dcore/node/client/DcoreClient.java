@@ -426,25 +426,15 @@ public final class DcoreClient implements Dcore {
   @Deprecated(since = "0.3")
   public <T> Subscription subscribeKept(
       String topic, String subscriber, Class<T> type, Consumer<? super T> listener) {
-    return subscribeKept(
-        topic, subscriber, type, listener, TopicFollower.LEASE, OrderlyStop.TIMEOUT);
-  }
-
-  <T> Subscription subscribeKept(
-      String topic,
-      String subscriber,
-      Class<T> type,
-      Consumer<? super T> listener,
-      Duration lease,
-      Duration stopTime) {
     var reading =
-        new TopicFollower.Reading(topic, Topics.subscriber(subscriber), Instant.EPOCH, lease);
+        new TopicFollower.Reading(
+            topic, Topics.subscriber(subscriber), Instant.EPOCH, TopicFollower.LEASE);
     TopicFollower follower =
         session
             .ports(storeTimeout)
             .topics()
             .subscribe(reading, message -> listener.accept(payloads.decode(message.bytes(), type)));
-    return () -> follower.stop(stopTime);
+    return () -> follower.stop(OrderlyStop.TIMEOUT);
   }
 
   // ----------------------------------------------------------------- topics that retain no message

@@ -31,7 +31,6 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -214,24 +213,6 @@ class DcoreClientTest {
   }
 
   @Test
-  void aSubscriberKeepsItsPlaceWhileItHandlesAMessageForLong() throws Exception {
-    try (Agent one = start("n1")) {
-      DcoreClient client = DcoreClient.connect(directory);
-      assertEquals(1, client.publishKept("kept", "a"));
-      KeptTopic<String> topic = one.node().durableTopic("kept", String.class);
-      BlockingQueue<Long> others = new LinkedBlockingQueue<>();
-      Duration time = Duration.ofSeconds(2);
-      Consumer<String> slow =
-          _ ->
-              others.add(
-                  topic.read("r", 0, 0, time, time.multipliedBy(3).dividedBy(2)).join().reader());
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, slow, time, SOON)) {
-        assertEquals(0, others.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-      }
-    }
-  }
-
-  @Test
   void aSubscriberReadsATopicThatWasMadeAgainFromItsBeginning() throws Exception {
     try (Agent one = start("n1")) {
       DcoreClient client = DcoreClient.connect(directory);
@@ -255,33 +236,6 @@ class DcoreClientTest {
         }
         long _ = client.publishKept("kept", "c");
         assertEquals("c", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-      }
-    }
-  }
-
-  @Test
-  void aSubscriptionEndsAlsoWhenItsListenerCatchesTheInterrupt() throws Exception {
-    try (Agent _ = start("n1")) {
-      DcoreClient client = DcoreClient.connect(directory);
-      long _ = client.publishKept("kept", "a");
-      long _ = client.publishKept("kept", "b");
-      BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-      Consumer<String> catching =
-          text -> {
-            seen.add(text);
-            try {
-              new CountDownLatch(1).await();
-            } catch (InterruptedException _) {
-              // As many listeners do.
-            }
-          };
-      try (Subscription _ =
-          client.subscribeKept("kept", "r", String.class, catching, SOON, Duration.ZERO)) {
-        assertEquals("a", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-      }
-      BlockingQueue<String> next = new LinkedBlockingQueue<>();
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, next::add)) {
-        assertEquals("b", next.poll(SOON.toSeconds(), TimeUnit.SECONDS));
       }
     }
   }

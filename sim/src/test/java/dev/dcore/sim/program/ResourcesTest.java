@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.counting;
@@ -12,6 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.resources.ResourceType;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.Node;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.ResourceView;
+import dev.dcore.node.Resources;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,14 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Resources on the nodes of one cluster: each test has a type of its own.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ResourcesTest {
+/// Resources on the nodes of one cluster.
+@ExtendWith(InSimulator.class)
+final class ResourcesTest {
   private static final Duration TIME = Duration.ofSeconds(20);
 
   private LocalCluster cluster;
@@ -56,22 +62,13 @@ class ResourcesTest {
     }
   }
 
-  @BeforeAll
-  void start() throws Exception {
-    cluster = LocalCluster.start(3);
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
-  }
-
   private List<Node> nodes() {
     return List.of(cluster.node(1), cluster.node(2), cluster.node(3));
   }
 
   @Test
   void stateTravelsAndNoRequestFailsWhileAResourceMoves() throws Exception {
+    cluster = LocalCluster.start(3);
     for (Node node : nodes()) {
       node.resources().type("sum", new Sums());
     }
@@ -95,6 +92,7 @@ class ResourcesTest {
 
   @Test
   void aDrainingNodeGivesItsResourcesAway() throws Exception {
+    cluster = LocalCluster.start(3);
     for (Node node : nodes()) {
       node.resources().type("drained", new Sums());
     }
@@ -114,6 +112,7 @@ class ResourcesTest {
 
   @Test
   void aRebalanceMakesMoreMovesThanAreWrittenAtATime() throws Exception {
+    cluster = LocalCluster.start(3);
     Resources resources = cluster.node(1).resources();
     resources.type("many", new Sums());
     for (int i = 0; i < 160; i++) {
@@ -145,6 +144,7 @@ class ResourcesTest {
 
   @Test
   void anotherNodeGetsWhatOneGivesUpWithItsState() throws Exception {
+    cluster = LocalCluster.start(3);
     Map<String, OwnedResource> running = new ConcurrentHashMap<>();
     for (Node node : nodes()) {
       node.resources()
@@ -187,6 +187,7 @@ class ResourcesTest {
 
   @Test
   void aNameIsTakenOnceAndDeletedNamesAreFree() throws Exception {
+    cluster = LocalCluster.start(3);
     cluster.node(3).resources().type("once", new Sums());
     Resources resources = cluster.node(3).resources();
     ResourceView first = resources.create("once", ResourceSpec.of("once"));
@@ -200,6 +201,7 @@ class ResourcesTest {
 
   @Test
   void aRequestWhoseHandlerThrowsMayHaveHadItsEffect() throws Exception {
+    cluster = LocalCluster.start(3);
     Resources resources = cluster.node(1).resources();
     cluster.node(2).resources().type("throws", new Sums());
     resources.create("throws", ResourceSpec.of("throws"));
@@ -210,6 +212,7 @@ class ResourcesTest {
 
   @Test
   void concurrentCreationsKeepTheQuota() throws Exception {
+    cluster = LocalCluster.start(3);
     var _ = cluster.node(1).resources().configure("few", _ -> new ResourceType(false, "least", 3));
     List<CompletableFuture<String>> outcomes = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
@@ -228,6 +231,7 @@ class ResourcesTest {
 
   @Test
   void aNodeReadsTheQuotaThatItHasSet() throws Exception {
+    cluster = LocalCluster.start(3);
     Resources resources = cluster.node(2).resources();
     for (long quota = 1; quota <= 30; quota++) {
       long wanted = quota;

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.delivery.DeadLetter;
-import java.nio.file.Path;
+import dev.dcore.node.DeadLetters;
+import dev.dcore.node.Node;
+import dev.dcore.node.Received;
+import dev.dcore.node.ReliableChannel;
+import dev.dcore.node.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,23 +21,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Messages that arrive although both ends stop, between real nodes.
-class ReliableChannelTest {
+/// Messages that arrive although both ends stop.
+@ExtendWith(InSimulator.class)
+final class ReliableChannelTest {
   private static final Duration SHORT = Duration.ofMillis(300);
 
   record Sale(String item, int count) {}
 
-  @TempDir private Path directory;
-
   private Node start(String name, String... seeds) throws Exception {
-    return Node.builder()
-        .name(name)
-        .bind("127.0.0.1:0")
-        .seeds(seeds)
-        .dataDirectory(directory.resolve(name))
-        .start();
+    return Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds).start();
   }
 
   private static void count(Node node) {

@@ -1,20 +1,18 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.http.Answer;
-import dev.dcore.io.http.RequestRefused;
-import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
-import dev.dcore.kernel.errors.ErrorCode;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationReport;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.Overview;
+import dev.dcore.node.ResourceRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -23,10 +21,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-@Timeout(60)
-class ApplicationsTest {
+/// How applications start, fail, move and stop.
+@ExtendWith(InSimulator.class)
+final class ApplicationsTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
@@ -59,8 +58,7 @@ class ApplicationsTest {
         LocalCluster.start(
             1,
             node ->
-                node.transport(TransportKind.IN_PROCESS)
-                    .application(speaking(ApplicationSpec.of("a").needing("b")))
+                node.application(speaking(ApplicationSpec.of("a").needing("b")))
                     .application(speaking(ApplicationSpec.of("b"))))) {
       assertSaid("b begins", "a begins");
       cluster.node(1).close();
@@ -74,10 +72,7 @@ class ApplicationsTest {
         IllegalArgumentException.class,
         () ->
             LocalCluster.start(
-                1,
-                node ->
-                    node.transport(TransportKind.IN_PROCESS)
-                        .application(speaking(ApplicationSpec.of("a").needing("b")))));
+                1, node -> node.application(speaking(ApplicationSpec.of("a").needing("b")))));
   }
 
   /// Fails twice, once at its start and once in a thread.
@@ -108,9 +103,7 @@ class ApplicationsTest {
 
   @Test
   void whatFailsIsStartedAgainWhileItsNodeStaysUp() throws Exception {
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            1, node -> node.transport(TransportKind.IN_PROCESS).application(new Shaky()))) {
+    try (LocalCluster cluster = LocalCluster.start(1, node -> node.application(new Shaky()))) {
       assertSaid("start 2", "start 3");
       Overview overview = cluster.node(1).cluster().overview().get();
       ApplicationReport report = overview.members().getFirst().applications().getFirst();
@@ -157,9 +150,7 @@ class ApplicationsTest {
 
   @Test
   void aShareGoesOnWithItsStateAtAnotherNode() throws Exception {
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            3, node -> node.transport(TransportKind.IN_PROCESS).application(new Counter()))) {
+    try (LocalCluster cluster = LocalCluster.start(3, node -> node.application(new Counter()))) {
       assertEquals(2, add(cluster.node(1), 2));
       assertEquals(5, add(cluster.node(2), 3));
       String share =
@@ -199,9 +190,7 @@ class ApplicationsTest {
             return () -> {};
           }
         };
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            1, node -> node.transport(TransportKind.IN_PROCESS).application(greeter))) {
+    try (LocalCluster cluster = LocalCluster.start(1, node -> node.application(greeter))) {
       assertSaid("hello");
       var _ =
           cluster
@@ -209,64 +198,6 @@ class ApplicationsTest {
               .configuration()
               .set("greeter", "{\"text\": \"good day\"}".getBytes(StandardCharsets.UTF_8));
       assertSaid("good day");
-    }
-  }
-
-  private static String get(String address, String path, String... headers) throws Exception {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + path));
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      HttpResponse<String> answer =
-          client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() + " " + answer.body().strip();
-    }
-  }
-
-  @Test
-  void anApplicationServesHttpUntilItEnds() throws Exception {
-    Application server =
-        new Application() {
-          @Override
-          public ApplicationSpec spec() {
-            return ApplicationSpec.of("server");
-          }
-
-          @Override
-          public ApplicationRun start(ApplicationContext context) throws IOException {
-            context.serve(
-                18_080,
-                request ->
-                    switch (request.path()) {
-                      case "/here" -> Answer.of(200, "text/plain", new byte[] {'a'});
-                      case "/wrong" -> throw new IllegalArgumentException("say \"what\"");
-                      case "/broken" -> throw new IOException("a file cannot be read");
-                      case "/busy" -> throw new GroupFailed(ErrorCode.INDETERMINATE, "no leader");
-                      default -> throw new RequestRefused(404, "no such page");
-                    });
-            said.add("serves");
-            return () -> {};
-          }
-        };
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            1, node -> node.transport(TransportKind.IN_PROCESS).application(server))) {
-      assertSaid("serves");
-      Overview overview = cluster.node(1).cluster().overview().get();
-      String address = String.valueOf(overview.addresses("server").get("n1"));
-      assertEquals("200 a", get(address, "/here"));
-      assertEquals("400 {\"error\":\"say \\\"what\\\"\"}", get(address, "/wrong"));
-      assertEquals("404 {\"error\":\"no such page\"}", get(address, "/"));
-      assertEquals("503 {\"error\":\"a file cannot be read\"}", get(address, "/broken"));
-      assertEquals("200 a", get(address, "/here", "Origin", "http://127.0.0.1:1"));
-      assertTrue(get(address, "/here", "Origin", "http://example.org").startsWith("403"));
-      assertEquals(
-          "503 {\"error\":\"it is not known whether it was done: no"
-              + " leader\",\"code\":\"INDETERMINATE\"}",
-          get(address, "/busy"));
-      cluster.node(1).close();
-      assertThrows(ConnectException.class, () -> get(address, "/here"));
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.dcore.node;
+package dev.dcore.sim.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,13 +10,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
-import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.MessageFailed;
+import dev.dcore.node.Node;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceRequest;
+import dev.dcore.node.ResourceView;
+import dev.dcore.node.Resources;
+import dev.dcore.node.TextKeyValues;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -28,15 +40,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Resources and shares whose handlers are slow when they have to leave a node.
-class HandOverTest {
+@ExtendWith(InSimulator.class)
+final class HandOverTest {
   private static final Duration TIME = Duration.ofSeconds(60);
 
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
@@ -91,8 +108,7 @@ class HandOverTest {
   }
 
   private static LocalCluster start(Duration stopTimeout) throws Exception {
-    return LocalCluster.start(
-        3, node -> node.transport(TransportKind.IN_PROCESS).stopTimeout(stopTimeout));
+    return LocalCluster.start(3, node -> node.stopTimeout(stopTimeout));
   }
 
   @Test
@@ -102,8 +118,7 @@ class HandOverTest {
       CompletableFuture<Integer> slow = ask(resources, "hang");
       assertEquals("hangs", said.take());
 
-      KvStoreFailed unfinished =
-          assertThrows(KvStoreFailed.class, () -> resources.move("r", "n1", Duration.ZERO));
+      KvStoreFailed unfinished = assertThrows(KvStoreFailed.class, () -> resources.move("r", "n1"));
       assertTrue(unfinished.indeterminate(), unfinished.getMessage());
       assertEquals(List.of("request ends", "stops"), List.of(said.take(), said.take()));
       Throwable failure = assertThrows(ExecutionException.class, slow::get).getCause();
@@ -138,7 +153,7 @@ class HandOverTest {
       Resources resources = cluster.node(1).resources();
       resources.type("t", new Counter("n1"));
       Resources leaving = cluster.node(2).resources();
-      assertThrows(KvStoreFailed.class, () -> leaving.move("r", "n1", Duration.ZERO));
+      assertThrows(KvStoreFailed.class, () -> leaving.move("r", "n1"));
       assertEquals("stops", said.take());
 
       cluster.node(2).close();
@@ -243,9 +258,7 @@ class HandOverTest {
 
   private static LocalCluster startSmall(int nodes) throws Exception {
     StoreLimits limits = StoreLimits.DEFAULT.withStateBytes(200_000);
-    return LocalCluster.start(
-        nodes,
-        node -> node.transport(TransportKind.IN_PROCESS).stateMachine(new KvMachine(limits)));
+    return LocalCluster.start(nodes, node -> node.stateMachine(new KvMachine(limits)));
   }
 
   /// Leaves no byte of room.
@@ -333,9 +346,7 @@ class HandOverTest {
   @ValueSource(booleans = {false, true})
   void aShareStartsElsewhereOnlyWhenItsWorkHasEnded(boolean served) throws Exception {
     Lingering application = new Lingering(served);
-    try (LocalCluster cluster =
-        LocalCluster.start(
-            2, node -> node.transport(TransportKind.IN_PROCESS).application(application))) {
+    try (LocalCluster cluster = LocalCluster.start(2, node -> node.application(application))) {
       Resources resources = cluster.node(1).resources();
       String share = application.spec().resource(0);
       try {
@@ -349,11 +360,14 @@ class HandOverTest {
               () -> resources.find(share).map(ResourceView::owner).orElse(""), it -> !it.isEmpty());
       String other = owner.equals("n1") ? "n2" : "n1";
 
-      assertThrows(KvStoreFailed.class, () -> resources.move(share, other, Duration.ofMillis(300)));
+      FutureTask<ResourceView> move = new FutureTask<>(() -> resources.move(share, other));
+      Thread.startVirtualThread(move);
       assertEquals("interrupted", said.take());
+      assertThrows(TimeoutException.class, () -> move.get(5, TimeUnit.SECONDS));
       mayStop.release(2);
 
       assertEquals(List.of("ends, held true", "begins"), List.of(said.take(), said.take()));
+      assertEquals(other, move.get().owner());
     }
   }
 }

@@ -1,0 +1,71 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.node.JobHandler;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.Subscription;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Workers whose node is cut off or halted.
+@ExtendWith(InSimulator.class)
+final class JobQueueTest {
+
+  @Test
+  void aWorkerThatIsCutOffStopsItsAttemptWhichDoesNotCount() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int follower = cluster.leader() % 3 + 1;
+    JobQueue<String> queue = cluster.node(follower).queue("cut off", String.class);
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    Semaphore mayEnd = new Semaphore(0);
+    var _ = queue.put("long", JobOptions.DEFAULT.withAttempts(1)).get();
+    try (Subscription _ = queue.work(waiting(said, mayEnd), Duration.ofSeconds(1))) {
+      assertEquals("attempt 1", said.take());
+      cluster.cutOff(follower);
+      try {
+        assertEquals("interrupted", said.poll(30, TimeUnit.SECONDS));
+      } finally {
+        mayEnd.release();
+        cluster.heal();
+      }
+      assertEquals("attempt 1", said.poll(60, TimeUnit.SECONDS));
+    }
+    cluster.awaitHealthy();
+  }
+
+  @Test
+  void aHaltInterruptsRunningHandlers() throws Exception {
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    try (Node node = Node.builder().name("halted").start()) {
+      JobQueue<String> queue = node.queue("jobs", String.class);
+      var _ = queue.put("long").get();
+      var _ = queue.work(waiting(said, new Semaphore(0)), Duration.ofDays(1));
+      assertEquals("attempt 1", said.take());
+
+      node.halt();
+
+      assertEquals("interrupted", said.poll(30, TimeUnit.SECONDS));
+    }
+  }
+
+  private static JobHandler<String> waiting(BlockingQueue<String> said, Semaphore mayEnd) {
+    return (_, job) -> {
+      said.add("attempt " + job.attempt());
+      try {
+        mayEnd.acquire();
+      } catch (InterruptedException e) {
+        said.add("interrupted");
+        throw e;
+      }
+    };
+  }
+}

@@ -1,0 +1,85 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.node.Coordinators;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.members.StoppingMembers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// A stop that waits for other members.
+@ExtendWith(InSimulator.class)
+final class NodeStopTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @Test
+  void votersStayUntilAMemberThatStopsWithThemHasAcknowledgedItsJob() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(PATIENCE))) {
+      CountDownLatch begun = new CountDownLatch(1);
+      CountDownLatch asked = new CountDownLatch(4);
+      CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+      Node busy = cluster.node(1);
+      JobQueue<String> queue = busy.queue("jobs", String.class);
+      var _ = queue.put("last", JobOptions.DEFAULT.withAttempts(1)).join();
+      var _ =
+          queue.work(
+              (_, job) -> {
+                begun.countDown();
+                asked.await();
+                acknowledged.complete(job.ack().get());
+              });
+      begun.await();
+      // The job goes on when the idle voters have asked repeatedly, or have left.
+      busy.messages()
+          .onUnordered(
+              StoppingMembers.NAME,
+              (_, _) -> {
+                asked.countDown();
+                return new byte[acknowledged.isDone() ? 0 : 1];
+              });
+
+      List<CompletableFuture<Void>> left = cluster.nodes().stream().map(Node::leave).toList();
+      left.get(1).get();
+      left.get(2).get();
+
+      assertTrue(acknowledged.getNow(false));
+      left.getFirst().get();
+    }
+  }
+
+  @Test
+  void aNodeWithoutAMajorityStillTellsTheOthersThatItLeaves() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(4)) {
+      // Each of these two sessions waits for the store when it ends.
+      Node node = cluster.node(1);
+      var _ = node.coordination(Coordinators.raft()).lock("held").acquire(PATIENCE);
+      var _ = node.configuration().setting("k", Integer.class, 0);
+      cluster.node(2).halt();
+      cluster.node(3).halt();
+
+      node.close();
+
+      Supplier<MemberState> seen =
+          () ->
+              cluster.node(4).members().stream()
+                  .filter(each -> each.name().equals("n1"))
+                  .findFirst()
+                  .orElseThrow()
+                  .state();
+      Set<MemberState> gone = Set.of(MemberState.LEFT, MemberState.DEAD);
+      assertEquals(MemberState.LEFT, Awaited.value(seen::get, gone::contains));
+    }
+  }
+}
