@@ -54,6 +54,8 @@ public final class Recording implements Observer, NetworkTap {
   /// The protocol of what a program prints, and of a service's remarks.
   private static final String OUTPUT = "Output";
 
+  private static final String STOPPED = "does not run";
+
   /// Stands for the lane of a program's `main`, which comes after those of all nodes.
   private static final int MAIN = -2;
 
@@ -108,7 +110,10 @@ public final class Recording implements Observer, NetworkTap {
   /// @return those until now
   List<Moment> moments() {
     List<Moment> all = new ArrayList<>(rare);
-    down.values().forEach(each -> all.add(each.until(now())));
+    // A program closes its nodes as it ends, also after a failure.
+    down.values().stream()
+        .filter(each -> each.fromNanos() < now() || !each.text().equals(STOPPED))
+        .forEach(each -> all.add(each.until(now())));
     Map<Integer, List<Moment>> absences = new TreeMap<>();
     all.stream()
         .filter(each -> each.kind() == Kind.DOWN)
@@ -211,7 +216,7 @@ public final class Recording implements Observer, NetworkTap {
         since,
         since,
         "",
-        since == 0 ? "has not started" : "does not run");
+        since == 0 ? "has not started" : STOPPED);
   }
 
   private void endLeading(SimProcess process) {

@@ -45,6 +45,13 @@ final class RecordingTest {
   }
 
   @Test
+  void nodesThatAreClosedAtTheEndAreNotTold() {
+    simulation.processes().forEach(SimProcess::kill);
+
+    assertEquals(List.of(), RunText.of(recording));
+  }
+
+  @Test
   void whatIsBrokenStandsWhereItHappened() {
     kill(simulation.processes().get(1));
     recording.broken("at 6.500 s n1 is wrong");
