@@ -54,7 +54,7 @@ final class SimProgramTest {
         void main() throws Exception {
           assert ++runs == 1;
           try (LocalCluster cluster = LocalCluster.start(1)) {
-            IO.println(UUID.randomUUID() + " at " + Instant.now());
+            IO.println(UUID.randomUUID() + " at " + Instant.now() + " by " + this);
             Thread.sleep(1);
             cluster.awaitHealthy().node(1).keyValues().put("order/1", "paid");
           }

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a program: its `main`, and a machine for each node that it starts. Confined to the
@@ -39,6 +40,9 @@ public final class World {
 
   /// Hours of an idle cluster.
   private static final long TURNS_MAX = 20_000_000;
+
+  /// As `Object.toString` prints it. It differs between runs that are otherwise the same.
+  private static final Pattern IDENTITY = Pattern.compile("(?:/0x\\p{XDigit}+)?@[0-9a-f]{1,8}\\b");
 
   /// Hears of all that decides whether two runs are the same.
   public interface Diary {
@@ -203,8 +207,9 @@ public final class World {
   /// @param process null for `main`
   void onLine(@Nullable SimProcess process, String line, boolean error) {
     if (!error) {
-      simulation.fact(line.hashCode());
-      diary.output(line);
+      String repeatable = IDENTITY.matcher(line).replaceAll("@…");
+      simulation.fact(repeatable.hashCode());
+      diary.output(repeatable);
     }
     if (process == null) {
       simulation.observer().printed(line);
