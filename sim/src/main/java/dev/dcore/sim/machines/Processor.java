@@ -6,6 +6,7 @@ import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.time.Event;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -26,6 +27,7 @@ final class Processor extends Event {
   private final LongSupplier slowness;
   private final List<SimThread> ready = new ArrayList<>();
   private long lastTurnNanos;
+  private long interruptStep = -1;
 
   /// @param slowness what a turn costs in addition, in nanoseconds
   Processor(World world, Choice order, BooleanSupplier paused, LongSupplier slowness) {
@@ -42,8 +44,20 @@ final class Processor extends Event {
       queue.in(YIELD_NANOS, () -> ready(thread, false));
     } else {
       ready.add(thread);
+      if (thread.thread().isInterrupted()) {
+        onInterrupt();
+      }
       wake();
     }
+  }
+
+  /// A pool interrupts its threads in the order of their identity hashes, which differs between
+  /// runs. So the order of the interrupts of one turn must not count.
+  private void onInterrupt() {
+    if (interruptStep == carrier.steps()) {
+      ready.sort(Comparator.comparingInt(SimThread::number));
+    }
+    interruptStep = carrier.steps();
   }
 
   /// Also to be called when the process resumes.

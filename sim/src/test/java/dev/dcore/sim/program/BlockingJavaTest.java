@@ -35,6 +35,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -159,6 +160,24 @@ final class BlockingJavaTest {
           assertEquals(16, order.length());
         });
     return order.toString();
+  }
+
+  @Test
+  void seedDecidesWhichThreadOfAPoolSeesItsInterruptFirst() {
+    for (Supplier<ExecutorService> pools :
+        List.<Supplier<ExecutorService>>of(
+            Executors::newVirtualThreadPerTaskExecutor, Executors::newCachedThreadPool)) {
+      assertEquals("", Simulated.verify(() -> Runs.calm(1), () -> () -> interruptAll(pools.get())));
+    }
+  }
+
+  private static void interruptAll(ExecutorService pool) throws InterruptedException {
+    for (int i = 0; i < 20; i++) {
+      var _ = pool.submit(() -> new CountDownLatch(1).await(1, TimeUnit.DAYS));
+    }
+    Thread.sleep(1);
+    pool.shutdownNow();
+    assertTrue(pool.awaitTermination(1, TimeUnit.SECONDS));
   }
 
   @Test
