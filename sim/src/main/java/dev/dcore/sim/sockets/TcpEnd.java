@@ -201,6 +201,15 @@ final class TcpEnd {
     broken = broken.isEmpty() ? why : broken;
     inFlight.clear();
     onChange.run();
+    if (peer != null && peer.awaitsHandshakeOf(this)) {
+      peer.peer = null;
+      peer.send(Kind.SYN, NO_DATA);
+    }
+  }
+
+  /// A client retransmits its SYN until it has an answer.
+  private boolean awaitsHandshakeOf(TcpEnd server) {
+    return server.equals(peer) && !established && !closed && broken.isEmpty();
   }
 
   private void onRead(int count) {

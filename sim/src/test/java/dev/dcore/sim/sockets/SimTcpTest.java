@@ -117,6 +117,22 @@ class SimTcpTest {
   }
 
   @Test
+  void aHandshakeThatAPowerLossCutsShortBeginsAgain() throws IOException {
+    TcpEnd connecting = TcpEnd.to(clients, listener.address());
+    while (accepted.size() < 2) {
+      assertTrue(queue.runNext(Long.MAX_VALUE));
+    }
+    links.powerOff(1);
+    server.end();
+    queue.runFor(SECOND);
+    assertFalse(connecting.isEstablished());
+
+    links.powerOn(1);
+    queue.runFor(10 * SECOND);
+    assertThrows(ConnectException.class, connecting::isEstablished);
+  }
+
+  @Test
   void aCutDelaysNodesAndSparesTheProgram() throws IOException {
     links.cut(1, 0);
     sendOne();
