@@ -3,7 +3,7 @@ import org.jspecify.annotations.NullMarked;
 /// The front door: what an application embeds ([dev.dcore.node.Node]), and the agent that runs one
 /// as a process of its own with an admin API.
 @NullMarked
-@SuppressWarnings("module") // The command line is compiled after this module.
+@SuppressWarnings("module") // The command line and the simulator are compiled after this module.
 module dev.dcore.node {
   requires transitive org.jspecify;
   requires transitive dev.dcore.kernel;
@@ -24,7 +24,8 @@ module dev.dcore.node {
   exports dev.dcore.node.monitoring;
   exports dev.dcore.node.storage;
   exports dev.dcore.node.context to
-      dev.dcore.cli;
+      dev.dcore.cli,
+      dev.dcore.sim;
   exports dev.dcore.node.remote to
       dev.dcore.cli;
   exports dev.dcore.node.api to
