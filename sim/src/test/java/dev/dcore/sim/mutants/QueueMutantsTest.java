@@ -1,6 +1,5 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.sim.queue.QueueRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ class QueueMutantsTest {
               STATE,
               "return job != null && taken != 0 && job.taken() == taken ? job : null;",
               "return job;",
-              3),
+              1),
           new Mutant(
               "job-that-a-worker-has-is-given-to-the-next",
               STATE,

@@ -1,6 +1,5 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.sim.topic.TopicRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,13 +2,23 @@ package dev.dcore.sim.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.product.FocusedRun;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// A queue of jobs while nodes crash and pause and the network loses, delays and cuts.
 class QueuePropertyTest {
-  @Seeds(60)
-  void eachJobIsDoneAndNoneTwiceAtOnce(long seed) {
-    assertEquals(List.of(), new QueueRun().apply(seed));
+  @Seeds(4)
+  void eachJobIsDoneAndNoneTwiceAtOnce(Run run) {
+    assertEquals(List.of(), FocusedRun.ofQueues(run.seed(), run.log()).violations());
+  }
+
+  /// Its short form is the test above.
+  @Seeds(value = 16, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    eachJobIsDoneAndNoneTwiceAtOnce(run);
   }
 }

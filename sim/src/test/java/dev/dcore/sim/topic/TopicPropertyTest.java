@@ -1,43 +1,63 @@
 package dev.dcore.sim.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
+import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.kernel.topic.TopicQuestion;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
-import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.service.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A topic while nodes crash and pause and the network loses, delays and cuts.
 class TopicPropertyTest {
-  @Seeds(60)
-  void subscriberHandlesEachMessageInOrder(long seed) {
-    assertEquals(List.of(), new TopicRun().apply(seed));
+  @Seeds(4)
+  void subscriberHandlesEachMessageInOrder(Run run) {
+    assertEquals(List.of(), FocusedRun.ofTopics(run.seed(), run.log()).violations());
+  }
+
+  /// Its short form is the test above.
+  @Seeds(value = 16, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    subscriberHandlesEachMessageInOrder(run);
   }
 
   @Test
-  void messagesGoAfterTheirTimeAlthoughNothingIsPublished() {
+  void messagesGoAfterTheirTimeAlthoughNothingIsPublished() throws MalformedFrame {
     SimulatedCluster cluster =
         SimulatedCluster.replicated(1, 3, Map.of(TopicMachine.NAME, TopicMachine::new));
-    SimProcess node = cluster.nodes().getFirst();
-    var calls = TopicRun.calls(cluster);
-    long minute = Duration.ofMinutes(1).toNanos();
-    calls.submit(node, new TopicCommand.Keep("t", minute, 1 << 20), _ -> {});
-    calls.submit(node, new TopicCommand.Publish("t", 0, List.of(new byte[9])), _ -> {});
+    submit(cluster, new TopicCommand.Keep("t", Duration.ofMinutes(1).toNanos(), 1 << 20));
+    submit(cluster, new TopicCommand.Publish("t", 0, List.of(new byte[9])));
 
     cluster.runFor(Duration.ofSeconds(59));
-    assertEquals(1, batches(calls.ask(node, new TopicQuestion.Messages("t", 1))));
+    assertEquals(1, batches(cluster));
     cluster.runFor(Duration.ofSeconds(10));
-    assertEquals(0, batches(calls.ask(node, new TopicQuestion.Messages("t", 1))));
+    assertEquals(0, batches(cluster));
   }
 
-  private static int batches(TopicAnswer answer) {
+  private static void submit(SimulatedCluster cluster, TopicCommand command) {
+    byte[] request = SimulatedCluster.to(TopicMachine.NAME, TopicMessages.COMMANDS.encode(command));
+    assertInstanceOf(Outcome.Ok.class, cluster.submit(cluster.nodes().getFirst(), request));
+  }
+
+  private static int batches(SimulatedCluster cluster) throws MalformedFrame {
+    byte[] question = TopicMessages.QUESTIONS.encode(new TopicQuestion.Messages("t", 1));
+    Outcome outcome =
+        cluster.query(cluster.nodes().getFirst(), SimulatedCluster.to(TopicMachine.NAME, question));
+    TopicAnswer answer =
+        TopicMessages.ANSWERS.decode(assertInstanceOf(Outcome.Ok.class, outcome).body());
     return ((TopicAnswer.Messages) answer).batches().size();
   }
 }

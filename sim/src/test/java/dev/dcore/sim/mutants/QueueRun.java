@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.FocusedRun;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// One run of nodes that use queues, for [Zoo] to load anew.
+public final class QueueRun extends ScenarioRun {
+  public QueueRun() {
+    super(false);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return FocusedRun.ofQueues(seed, log);
+  }
+}

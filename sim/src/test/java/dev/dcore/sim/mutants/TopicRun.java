@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.FocusedRun;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// One run of nodes that use topics, for [Zoo] to load anew.
+public final class TopicRun extends ScenarioRun {
+  public TopicRun() {
+    super(false);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return FocusedRun.ofTopics(seed, log);
+  }
+}

@@ -1,0 +1,32 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.util.List;
+import java.util.function.Function;
+
+/// The scenario `cluster` with one feature, which is also used by its calls for single steps, and
+/// without an operator.
+public final class FocusedRun {
+  private FocusedRun() {}
+
+  public static ScenarioResult ofQueues(long seed, RunChoices log) {
+    return run(seed, log, course -> List.of(new Jobs(course), new PulledJobs(course)));
+  }
+
+  public static ScenarioResult ofTopics(long seed, RunChoices log) {
+    return run(
+        seed,
+        log,
+        course -> {
+          Topics topics = new Topics(course);
+          return List.of(topics, new PulledTopic(course, topics));
+        });
+  }
+
+  private static ScenarioResult run(
+      long seed, RunChoices log, Function<Course, List<Workload>> workloads) {
+    return new ProductScenario(ProductScenario.Settings.of(seed, 3), log)
+        .run(_ -> {}, run -> run.only(workloads));
+  }
+}

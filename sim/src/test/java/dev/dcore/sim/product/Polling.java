@@ -1,0 +1,24 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.errors.DcoreException;
+import java.io.IOException;
+
+/// A consumer that asks for its work. Unlike a [Load#repeat] it continues while the load rests.
+@FunctionalInterface
+interface Polling {
+  void poll() throws DcoreException, IOException, InterruptedException;
+
+  static void start(Load load, Polling consumer) {
+    load.context.thread(
+        () -> {
+          while (true) {
+            try {
+              consumer.poll();
+            } catch (DcoreException | IllegalStateException _) {
+              // A fault, or the node stops.
+            }
+            Thread.sleep(load.millis(50, 400));
+          }
+        });
+  }
+}

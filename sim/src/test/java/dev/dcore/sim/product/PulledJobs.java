@@ -1,0 +1,159 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.JobQueue;
+import dev.dcore.sim.program.Simulated;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Callers of [JobQueue#take], which acknowledge, release, extend or forget their jobs, and are
+/// often late. A job has one taker until its visibility timeout, and each attempt is counted. A
+/// taker that was replaced changes nothing. A put that is repeated adds no second job. Every job is
+/// acknowledged in the end, and then it is gone.
+final class PulledJobs implements Workload {
+  private static final String QUEUE = "pulled";
+  private static final Duration VISIBILITY = Duration.ofSeconds(2);
+
+  /// The timeout is measured by a leader's clock, which may be fast.
+  private static final long SURE_NANOS = VISIBILITY.toNanos() * 9 / 10;
+
+  private static final class Put {
+    final String id;
+    final Turns takers;
+    long number;
+    long newestToken;
+    int attempts;
+    boolean acknowledged;
+
+    /// Acknowledgements that were sent, and not refused.
+    int acknowledging;
+
+    Put(String id, Course course) {
+      this.id = id;
+      this.takers = new Turns(course, id, Turns.Guard.ASKS, VISIBILITY);
+    }
+  }
+
+  private final Course course;
+  private final List<Put> puts = new ArrayList<>();
+
+  PulledJobs(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    JobQueue<Integer> queue = load.node().queue(QUEUE, Integer.class);
+    load.repeat("put a job with an id", 2_000, () -> put(load, queue));
+    Polling.start(load, () -> take(load, queue));
+    Polling.start(load, () -> take(load, queue));
+    return () -> {};
+  }
+
+  private boolean put(Load load, JobQueue<Integer> queue)
+      throws DcoreException, InterruptedException {
+    if (puts.isEmpty() || !load.sometimes(0.3)) {
+      puts.add(new Put("job " + puts.size(), course));
+      return put(queue, puts.size() - 1);
+    }
+    return put(queue, load.draw.below(puts.size()));
+  }
+
+  private boolean put(JobQueue<Integer> queue, int index)
+      throws DcoreException, InterruptedException {
+    JobOptions options = JobOptions.DEFAULT.withId(puts.get(index).id).withAttempts(1_000);
+    number(puts.get(index), Dcore.await(queue.put(index, options)));
+    return true;
+  }
+
+  private static void number(Put put, long number) {
+    check(
+        put.number == 0 || put.number == number,
+        "%s was added as %d and as %d",
+        put.id,
+        put.number,
+        number);
+    put.number = number;
+  }
+
+  private void take(Load load, JobQueue<Integer> queue)
+      throws DcoreException, IOException, InterruptedException {
+    long sureUntil = Simulated.nanos() + SURE_NANOS;
+    List<Job<Integer>> jobs =
+        Dcore.await(queue.take(1 + load.draw.below(3), VISIBILITY, Duration.ofSeconds(1)));
+    for (Job<Integer> job : jobs) {
+      taken(puts.get(job.body()), job);
+    }
+    for (Job<Integer> job : jobs) {
+      Put put = puts.get(job.body());
+      put.takers
+          .begin(load.life, job.fencingToken())
+          .work(load.millis(0, 600), () -> Simulated.nanos() < sureUntil);
+      if (load.sometimes(0.2)) {
+        Thread.sleep(load.millis(1_500, 4_000));
+      }
+      end(load, put, job);
+    }
+  }
+
+  private static void taken(Put put, Job<Integer> job) {
+    number(put, job.number());
+    if (job.fencingToken() > put.newestToken) {
+      check(!put.acknowledged, "%s is taken after it was acknowledged", put.id);
+      check(job.attempt() > put.attempts, "the attempts of %s are not counted", put.id);
+      put.newestToken = job.fencingToken();
+      put.attempts = job.attempt();
+    }
+  }
+
+  private static void end(Load load, Put put, Job<Integer> job)
+      throws DcoreException, InterruptedException {
+    if (load.sometimes(0.2)) {
+      return; // It forgets the job.
+    }
+    if (load.sometimes(0.1)) {
+      boolean _ = isDone(put, job, job.release(Duration.ofSeconds(1)));
+      return;
+    }
+    if (load.sometimes(0.1)) {
+      boolean _ = isDone(put, job, job.extend(VISIBILITY));
+    }
+    put.acknowledging++;
+    if (isDone(put, job, job.ack())) {
+      check(!put.acknowledged, "%s was acknowledged twice", put.id);
+      put.acknowledged = true;
+    } else {
+      put.acknowledging--;
+    }
+  }
+
+  /// @param call that has just begun
+  private static boolean isDone(Put put, Job<Integer> job, CompletableFuture<Boolean> call)
+      throws DcoreException, InterruptedException {
+    boolean replaced = put.newestToken > job.fencingToken();
+    boolean done = Dcore.await(call);
+    check(!done || !replaced, "a taker changes %s after another has taken it", put.id);
+    return done;
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws DcoreException, InterruptedException {
+    JobQueue<Integer> queue = lives.getFirst().node().queue(QUEUE, Integer.class);
+    List<Put> known = puts.stream().filter(put -> put.number != 0).toList();
+    var left = Dcore.await(queue.list(false, new byte[0], 1)).jobs();
+    if (!left.isEmpty()) {
+      return left.getFirst().id() + " is not done";
+    }
+    known.forEach(put -> check(put.acknowledging > 0, "%s is lost", put.id));
+    return "";
+  }
+}

@@ -1,0 +1,79 @@
+package dev.dcore.sim.product;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.KeptPage;
+import dev.dcore.node.KeptTopic;
+import dev.dcore.sim.program.Simulated;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+
+/// Callers of [KeptTopic#read] for a second subscriber of [Topics], with the same promises. Their
+/// lease is short, and they often stop within a page, die, or come back too late.
+final class PulledTopic implements Workload {
+  private static final Duration LEASE = Duration.ofSeconds(2);
+
+  /// The lease is measured by a leader's clock, which may be fast.
+  private static final long SURE_NANOS = LEASE.toNanos() * 9 / 10;
+
+  private final Topics topics;
+  private final Turns readers;
+  private final BitSet handled = new BitSet();
+
+  PulledTopic(Course course, Topics topics) {
+    this.topics = topics;
+    this.readers = new Turns(course, "the second subscriber", Turns.Guard.ASKS, LEASE);
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    Polling.start(load, new Reader(load));
+    return () -> {};
+  }
+
+  private final class Reader implements Polling {
+    private final Load load;
+    private final KeptTopic<Integer> topic;
+    private long reader;
+    private long last;
+
+    Reader(Load load) {
+      this.load = load;
+      this.topic = load.node().durableTopic(Topics.NAME, Integer.class);
+    }
+
+    @Override
+    public void poll() throws DcoreException, InterruptedException {
+      long sureUntil = Simulated.nanos() + SURE_NANOS;
+      KeptPage page = Dcore.await(topic.read("audit", reader, last, LEASE, Duration.ofSeconds(1)));
+      last = page.reader() == reader ? last : 0;
+      reader = page.reader();
+      if (reader == 0) {
+        return;
+      }
+      for (KeptMessage message : page.messages().stream().limit(1 + load.draw.below(9)).toList()) {
+        int index = Integer.parseInt(new String(message.bytes(), StandardCharsets.UTF_8));
+        topics.checkOrder(handled, index, message);
+        handled.set(index);
+        last = message.number();
+      }
+      readers
+          .begin(load.life, reader)
+          .work(load.millis(0, 600), () -> Simulated.nanos() < sureUntil);
+      if (load.sometimes(0.15)) {
+        reader = 0; // It dies.
+      } else if (load.sometimes(0.15)) {
+        Thread.sleep(LEASE.multipliedBy(2));
+      }
+    }
+  }
+
+  @Override
+  public String pending(List<Life> lives) {
+    return topics.missing(handled);
+  }
+}
