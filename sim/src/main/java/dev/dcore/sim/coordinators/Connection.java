@@ -1,22 +1,23 @@
 package dev.dcore.sim.coordinators;
 
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.coordinators.HolderInput;
-import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The way of one program to the server. The server executes each request at most once, but perhaps
 /// long after it was sent, and when its program has given up. Answers come late, twice, out of
-/// order or never. A watch that misses something fails.
+/// order or never. A stream that misses something breaks.
 final class Connection {
   /// No message is on its way for longer.
   static final long LATE_NANOS = Duration.ofSeconds(8).toNanos();
@@ -26,19 +27,48 @@ final class Connection {
   /// Probabilities for each message.
   ///
   /// @param endNanos the time from which on nothing happens any more
-  record Troubles(long endNanos, double late, double lost, double twice, double refused) {}
+  /// @param timeoutNanos after which a request without an answer fails
+  record Troubles(
+      long endNanos, long timeoutNanos, double late, double lost, double twice, double refused) {
+    static Troubles draw(Choice draw, long endNanos) {
+      return new Troubles(
+          endNanos,
+          // Shorter or longer than the protocols wait before they ask again.
+          draw.chance(0.3) ? LATE_NANOS / 4 : LATE_NANOS,
+          draw.below(4) * 0.05,
+          draw.below(4) * 0.03,
+          draw.below(3) * 0.1,
+          draw.below(3) * 0.03);
+    }
+  }
 
-  /// A request, or a watch.
-  static final class Call {
-    private final int request;
-    private final Consumer<HolderInput> caller;
-    private boolean over;
+  /// The notices of one watch, in order.
+  final class Stream {
+    private final Consumer<List<WatchNotice>> watcher;
+    private final CompletableFuture<Boolean> ended = begin();
     private long watch;
     private long noticeNanos;
 
-    private Call(int request, Consumer<HolderInput> caller) {
-      this.request = request;
-      this.caller = caller;
+    private Stream(Consumer<List<WatchNotice>> watcher) {
+      this.watcher = watcher;
+    }
+
+    void end() {
+      ended.complete(true);
+    }
+
+    private void send(List<WatchNotice> notices) {
+      noticeNanos = Math.max(noticeNanos, arrivalNanos());
+      boolean breaks = loses();
+      queue.at(
+          noticeNanos,
+          () -> {
+            if (breaks) {
+              fail(ended, "the watch broke");
+            } else if (!ended.isDone()) {
+              watcher.accept(notices);
+            }
+          });
     }
   }
 
@@ -50,7 +80,8 @@ final class Connection {
   private final Choice lost;
   private final Choice twice;
   private final Choice refused;
-  private final Set<Call> calls = new LinkedHashSet<>();
+  private final SortedMap<Long, CompletableFuture<?>> inFlight = new TreeMap<>();
+  private long begun;
   private long cutNanos;
 
   Connection(EventQueue queue, StoreServer server, Troubles troubles, Choices choices) {
@@ -65,48 +96,50 @@ final class Connection {
   }
 
   /// @param work of the server
-  void call(int request, Function<StoreServer, KvAnswer> work, Consumer<HolderInput> caller) {
-    Call call = begin(request, caller);
+  /// @return fails with [KvStoreFailed]
+  <T> CompletableFuture<T> call(Function<StoreServer, T> work) {
+    CompletableFuture<T> call = begin();
     if (happens(refused, troubles.refused)) {
-      tell(call, new HolderInput.Failed(request, "the server is busy", false));
+      queue.at(
+          arrivalNanos(),
+          () ->
+              call.completeExceptionally(
+                  new KvStoreFailed(ErrorCode.UNAVAILABLE, "the server is busy")));
     } else if (!loses()) {
       queue.at(
           arrivalNanos(),
           () -> {
-            KvAnswer answer = work.apply(server);
+            T answer = work.apply(server);
             int copies = loses() ? 0 : happens(twice, troubles.twice) ? 2 : 1;
             for (int i = 0; i < copies; i++) {
-              tell(call, new HolderInput.Answered(request, answer));
+              queue.at(arrivalNanos(), () -> call.complete(answer));
             }
           });
     }
-  }
-
-  Call watch(int request, KvWatch watch, Consumer<HolderInput> caller) {
-    Call call = begin(request, caller);
-    queue.at(
-        arrivalNanos(),
-        () -> {
-          if (!call.over) {
-            call.watch = server.watch(watch, notices -> notice(call, notices));
-          }
-        });
+    queue.in(troubles.timeoutNanos, () -> fail(call, "the server does not answer"));
     return call;
   }
 
-  private void notice(Call call, List<WatchNotice> notices) {
-    call.noticeNanos = Math.max(call.noticeNanos, arrivalNanos());
-    HolderInput input =
-        loses()
-            ? new HolderInput.Failed(call.request, "the watch broke", true)
-            : new HolderInput.Noticed(call.request, notices);
-    queue.at(call.noticeNanos, () -> hear(call, input));
-  }
-
-  void endWatch(Call call) {
-    call.over = true;
-    calls.remove(call);
-    server.endWatch(call.watch);
+  /// @param broken hears why the stream has ended before its time
+  Stream watch(KvWatch watch, Consumer<List<WatchNotice>> watcher, Consumer<Throwable> broken) {
+    Stream stream = new Stream(watcher);
+    var _ =
+        stream.ended.handle(
+            (_, failure) -> {
+              server.endWatch(stream.watch);
+              if (failure != null) {
+                queue.in(0, () -> broken.accept(failure));
+              }
+              return true;
+            });
+    queue.at(
+        arrivalNanos(),
+        () -> {
+          if (!stream.ended.isDone()) {
+            stream.watch = server.watch(watch, stream::send);
+          }
+        });
+    return stream;
   }
 
   /// Nothing arrives for this long. What was sent arrives after it, or never.
@@ -116,28 +149,20 @@ final class Connection {
 
   /// Fails all that is in progress. The server may execute it all the same.
   void breakOff() {
-    for (Call call : List.copyOf(calls)) {
-      endWatch(call);
-      call.caller.accept(new HolderInput.Failed(call.request, "the connection broke", true));
-    }
+    List.copyOf(inFlight.values()).forEach(call -> fail(call, "the connection broke"));
   }
 
-  private Call begin(int request, Consumer<HolderInput> caller) {
-    Call call = new Call(request, caller);
-    calls.add(call);
+  private <T> CompletableFuture<T> begin() {
+    CompletableFuture<T> call = new CompletableFuture<>();
+    long number = ++begun;
+    inFlight.put(number, call);
+    var _ = call.handle((_, _) -> inFlight.remove(number) != null);
     return call;
   }
 
-  private void tell(Call call, HolderInput input) {
-    queue.at(arrivalNanos(), () -> hear(call, input));
-  }
-
-  private void hear(Call call, HolderInput input) {
-    if (!call.over) {
-      if (call.watch == 0) {
-        calls.remove(call);
-      }
-      call.caller.accept(input);
+  private static void fail(CompletableFuture<?> call, String why) {
+    if (!call.isDone()) {
+      call.completeExceptionally(new KvStoreFailed(ErrorCode.INDETERMINATE, why));
     }
   }
 

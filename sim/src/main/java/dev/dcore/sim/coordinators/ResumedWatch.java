@@ -1,7 +1,6 @@
 package dev.dcore.sim.coordinators;
 
 import dev.dcore.kernel.base.EffectQueue;
-import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.coordinators.WatchResume;
 import dev.dcore.kernel.coordinators.WatchResume.Effect;
 import dev.dcore.kernel.coordinators.WatchResume.Input;
@@ -9,22 +8,27 @@ import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.sim.time.EventQueue;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A watch that goes on after its streams have broken, also in the middle of a revision.
+/// A watch that goes on after its streams have broken, also in the middle of a revision, as those
+/// of the adapter for etcd do.
 final class ResumedWatch {
-  private final Program program;
+  private final EventQueue queue;
+  private final Connection connection;
   private final KvWatch watch;
   private final Consumer<List<WatchNotice>> watcher;
   private final WatchResume resume;
   private final EffectQueue<Effect> effects = new EffectQueue<>(this::onEffect);
-  private Connection.@Nullable Call open;
+  private Connection.@Nullable Stream open;
   private boolean ended;
 
-  ResumedWatch(Program program, KvWatch watch, Consumer<List<WatchNotice>> watcher) {
-    this.program = program;
+  ResumedWatch(
+      EventQueue queue, Connection connection, KvWatch watch, Consumer<List<WatchNotice>> watcher) {
+    this.queue = queue;
+    this.connection = connection;
     this.watch = watch;
     this.watcher = watcher;
     this.resume = new WatchResume(watch.from(), WatchLimits.DEFAULT);
@@ -42,7 +46,7 @@ final class ResumedWatch {
 
   private void step(Input input) {
     if (!ended) {
-      resume.step(program.clock().nowNanos(), input, effects);
+      resume.step(queue.nowNanos(), input, effects);
       effects.handleAll();
     }
   }
@@ -51,7 +55,7 @@ final class ResumedWatch {
     switch (effect) {
       case Effect.Open(long stream, long from, long afterNanos) -> {
         cancel();
-        program.after(afterNanos, () -> open(stream, from));
+        queue.in(afterNanos, () -> open(stream, from));
       }
       case Effect.Give(List<WatchNotice> notices) -> {
         watcher.accept(notices);
@@ -64,28 +68,16 @@ final class ResumedWatch {
     if (!ended) {
       cancel();
       open =
-          program
-              .connection()
-              .watch(
-                  0,
-                  new KvWatch(watch.range(), from),
-                  input -> program.run(() -> hear(stream, input)));
+          connection.watch(
+              new KvWatch(watch.range(), from),
+              notices -> notices.forEach(notice -> hear(stream, notice)),
+              _ -> step(new Input.Broken(stream)));
     }
   }
 
   private void cancel() {
-    Connection.Call replaced = open;
-    if (replaced != null) {
-      open = null;
-      program.connection().endWatch(replaced);
-    }
-  }
-
-  private void hear(long stream, HolderInput input) {
-    if (input instanceof HolderInput.Noticed(int _, List<WatchNotice> notices)) {
-      notices.forEach(notice -> hear(stream, notice));
-    } else {
-      step(new Input.Broken(stream));
+    if (open != null) {
+      open.end();
     }
   }
 
@@ -96,7 +88,7 @@ final class ResumedWatch {
         for (int i = 0; i < events.size(); i++) {
           boolean whole = i == events.size() - 1;
           step(new Input.Changed(stream, events.subList(i, i + 1), whole));
-          if (!whole && program.connection().loses()) {
+          if (!whole && connection.loses()) {
             step(new Input.Broken(stream));
           }
         }

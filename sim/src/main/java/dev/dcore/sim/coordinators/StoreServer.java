@@ -2,7 +2,9 @@ package dev.dcore.sim.coordinators;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
@@ -38,6 +40,16 @@ final class StoreServer {
     return requests;
   }
 
+  /// The revision of the last write.
+  long position() {
+    return keys.position();
+  }
+
+  boolean hasLease(long lease) {
+    return keys.ask(new KvQuery.Leases(lease - 1, 1)) instanceof KvAnswer.Leases found
+        && found.leases().stream().anyMatch(each -> each.id() == lease);
+  }
+
   KvAnswer execute(KvMutation command) {
     requests++;
     String refusal = keys.refusal(command);
@@ -69,6 +81,19 @@ final class StoreServer {
     watches.put(id, watcher);
     settle();
     return id;
+  }
+
+  /// Tells a checker of the changes of each revision, at once.
+  void follow(KeyRange range, Consumer<List<KvEvent>> checker) {
+    long _ =
+        watch(
+            new KvWatch(range, 0),
+            notices -> {
+              for (WatchNotice notice : notices) {
+                Invariant.check(notice instanceof WatchNotice.Events, "a checker misses nothing");
+                checker.accept(((WatchNotice.Events) notice).events());
+              }
+            });
   }
 
   void endWatch(long id) {

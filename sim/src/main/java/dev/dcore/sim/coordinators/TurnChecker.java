@@ -1,131 +1,170 @@
 package dev.dcore.sim.coordinators;
 
+import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
-import dev.dcore.kernel.store.KvWatch;
-import dev.dcore.kernel.store.WatchNotice;
-import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.kernel.store.KvItem;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Invariants of all that contend. Programs whose clock stood still are excused: only the fencing
 /// token protects from them.
 ///
 /// - No more hold something at once than may.
 /// - A fencing token is greater than those of all earlier grants that it excludes, and no two
-///   grants have the same.
-/// - A contender keeps its place until it leaves, or is told that it has lost it. So one that has
-///   lost contact knows before another comes in, and none loses its place when others leave.
-/// - A place is gone when its contender has left, and soon after its program has.
+///   grants have the same. Permits are exempt from the first: their callers return in any order.
+/// - A contender keeps its place until it leaves, or its session ends. So one that has lost contact
+///   knows before another comes in, and none loses its place when others leave.
+/// - A place is gone when its contender has left, and soon after its session has.
 final class TurnChecker {
-  private final Simulation simulation;
-  private final List<String> violations = new ArrayList<>();
-  private final List<Turn> granted = new ArrayList<>();
-  private final TreeSet<Long> tokens = new TreeSet<>();
+  private static final KeyRange KEYS = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+  private static final String GUARDS = "dcore/guard/";
 
-  /// Turns by their keys.
-  private final Map<String, Turn> turns = new LinkedHashMap<>();
+  private record Turn(Client client, Grant grant, boolean reads) {
+    long token() {
+      return grant.fencingToken();
+    }
 
-  /// Keys of the places that the server has.
-  private final TreeSet<String> places = new TreeSet<>();
+    /// Whether its program would say that it holds it, and is not to be excused.
+    boolean holds() {
+      return grant.held() && client.trusted();
+    }
 
-  private final long orphanNanos;
+    boolean competesWith(Turn other) {
+      return !reads || !other.reads;
+    }
 
-  TurnChecker(Simulation simulation, StoreServer server, ContentionScenario.Rules rules) {
-    this.simulation = simulation;
-    this.orphanNanos = 3 * rules.leaseNanos() + Connection.LATE_NANOS;
-    long _ = server.watch(new KvWatch(Contest.ALL, 0), this::onChanges);
+    @Override
+    public String toString() {
+      return client + " with token " + token();
+    }
   }
 
-  List<String> violations() {
-    return violations;
+  /// Shows the sessions of one program.
+  private record Sessions(Client client, Control control) {
+    boolean lasts(long lease) {
+      return !client.hasCrashed() && control.lasts() && control.lease() == lease;
+    }
+  }
+
+  private static final class Idle implements Duty {
+    @Override
+    public void onKey(KvItem item) {}
+
+    @Override
+    public void review(long nowNanos, Writes writes) {}
+  }
+
+  private final Site site;
+  private final int permits;
+
+  /// By token, which is the revision that created the place.
+  private final SortedMap<Long, Turn> granted = new TreeMap<>();
+
+  /// The places that the server has, by key. Each has its program's name as its value.
+  private final SortedMap<String, KvItem> places = new TreeMap<>();
+
+  private final Map<String, Sessions> sessions = new TreeMap<>();
+
+  TurnChecker(Site site, int permits) {
+    this.site = site;
+    this.permits = permits;
+    site.server.follow(KEYS, this::onChanges);
   }
 
   int grants() {
     return granted.size();
   }
 
-  void begun(Turn turn) {
-    turns.put(text(turn.place().key()), turn);
+  /// A contender that waits has no grant to show its session, so a duty without work does.
+  void followSessions(Client client, LinearizableStore store) {
+    Control control = store.control(KeyRange.ofPrefix(Bytes.utf8("none/")), new Idle());
+    boolean _ = control.takePart();
+    sessions.put(client.toString(), new Sessions(client, control));
   }
 
-  void granted(Turn turn) {
-    if (!tokens.add(turn.token())) {
-      violate(turn + " has the token of another grant: " + turn.token());
-    }
-    if (turn.holds()) {
-      for (Turn earlier : granted) {
-        if (turn.place().ahead().contains(earlier.place().key())
-            && earlier.token() > turn.token()) {
-          violate(turn + " has a lower token than " + earlier + ", which was granted before");
-        }
+  void granted(Client client, Grant grant, boolean reads) {
+    Turn turn = new Turn(client, grant, reads);
+    for (Turn earlier : granted.tailMap(turn.token()).values()) {
+      if (earlier.token() == turn.token()) {
+        throw new AssertionError(turn + " has the token of another grant");
+      }
+      if (turn.holds() && turn.competesWith(earlier) && permits == 1) {
+        throw new AssertionError(turn + " is granted after " + earlier);
       }
     }
-    granted.add(turn);
-    List<Turn> holding = granted.stream().filter(Turn::holds).toList();
-    for (Turn each : holding) {
-      List<Turn> ahead = holding.stream().filter(other -> isAhead(other, each)).toList();
-      if (ahead.size() >= each.place().permits()) {
-        violate(each + " is held at the same time as " + ahead);
-      }
-    }
-  }
-
-  /// The session has ended. Its last sign of life may be on its way to the server for as long as a
-  /// connection is cut.
-  void orphaned(Turn turn) {
-    String key = text(turn.place().key());
-    simulation
-        .queue()
-        .in(
-            orphanNanos,
-            () -> {
-              if (places.contains(key)) {
-                violate(turn + " outlives its session");
-              }
-            });
-  }
-
-  private static boolean isAhead(Turn other, Turn turn) {
-    return other.token() < turn.token() && turn.place().ahead().contains(other.place().key());
-  }
-
-  private void onChanges(List<WatchNotice> notices) {
-    for (WatchNotice notice : notices) {
-      if (notice instanceof WatchNotice.Events(long _, List<KvEvent> events)) {
-        events.forEach(this::onChange);
+    granted.put(turn.token(), turn);
+    List<Turn> holding = granted.values().stream().filter(Turn::holds).toList();
+    for (int i = 0; i < holding.size(); i++) {
+      Turn each = holding.get(i);
+      List<Turn> ahead = holding.subList(0, i).stream().filter(each::competesWith).toList();
+      if (ahead.size() >= permits) {
+        throw new AssertionError(each + " holds it at the same time as " + ahead);
       }
     }
   }
 
-  private void onChange(KvEvent event) {
-    String key = text(event.item().key());
-    if (!event.deleted()) {
-      places.add(key);
-      return;
+  /// @param events of one revision
+  private void onChanges(List<KvEvent> events) {
+    for (KvEvent event : events) {
+      String key = text(event.item().key());
+      KvItem before = places.remove(key);
+      if (!event.deleted() && !key.startsWith(GUARDS)) {
+        places.put(key, event.item());
+        checkLater(key, event.item(), true);
+      } else if (before != null) {
+        onDeleted(key, before, events.stream().filter(KvEvent::deleted).count() == 1);
+      }
     }
-    places.remove(key);
-    Turn turn = turns.get(key);
-    if (turn != null && turn.lasts()) {
-      violate(turn + (turn.holds() ? " is held" : " waits") + ", and the server let go of it");
+  }
+
+  /// @param alone whether no other key went with it
+  private void onDeleted(String key, KvItem place, boolean alone) {
+    Turn turn = granted.get(place.createRevision());
+    if (turn != null && turn.holds()) {
+      throw new AssertionError(turn + " holds it, and the server let go of it");
     }
+    Sessions owner = sessions.get(text(place.value()));
+    boolean left = alone && site.server.hasLease(place.lease());
+    if (!left && owner != null && owner.lasts(place.lease()) && owner.client.trusted()) {
+      throw new AssertionError(owner.client + " waits, and the server let go of " + key);
+    }
+  }
+
+  /// The last sign of life of a session may be on its way for as long as a connection is cut.
+  ///
+  /// @param lasted whether the place's session lasted at the last check
+  private void checkLater(String key, KvItem place, boolean lasted) {
+    Sessions owner = sessions.get(text(place.value()));
+    site.queue.in(
+        lasted ? site.leaseNanos : 3 * site.leaseNanos + Connection.LATE_NANOS,
+        () -> {
+          if (owner != null && places.containsKey(key)) {
+            boolean lasts = owner.lasts(place.lease());
+            if (!lasts && !lasted) {
+              throw new AssertionError(key + " of " + owner.client + " outlives its session");
+            }
+            checkLater(key, place, lasts);
+          }
+        });
   }
 
   /// When all have left for a while.
   void end() {
-    for (String place : places) {
-      violate(place + " blocks the others for good: its contender has left");
+    if (!places.isEmpty()) {
+      throw new AssertionError(
+          places.firstKey() + " blocks the others for good: its contender has left");
     }
   }
 
-  void violate(String what) {
-    violations.add(simulation.line("", what).strip());
-  }
-
-  private static String text(byte[] key) {
-    return new String(key, StandardCharsets.ISO_8859_1);
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -1,8 +1,8 @@
-/// Programs that contend for locks of one store, under faults: the protocols of
-/// [dev.dcore.kernel.coordinators], held to what they promise. Start with [ContentionScenario].
+/// Production code for locks, resources and the catalogue, on a model of external servers such as
+/// etcd and ZooKeeper. Start with [Site], and with [Connection] for what the servers do.
 ///
-/// Invariant: this package never looks into a protocol. It judges by what contenders believe and by
-/// what the store has.
+/// Invariant: this package never drives a session, a claim or a duty itself. It calls what users
+/// call, and judges by what they are told and by what the server has.
 @NullMarked
 package dev.dcore.sim.coordinators;
 

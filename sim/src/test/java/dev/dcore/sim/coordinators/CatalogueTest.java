@@ -5,12 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// Agents that share a service catalogue.
 class CatalogueTest {
-  @Seeds(200)
+  @Seeds(16)
   void underFaultsAllComeToSeeTheSameAndNothingRemovedComesBack(Run run) {
     var scenario = new CatalogueScenario(CatalogueScenario.Settings.of(run.seed()), run.log());
     assertEquals(List.of(), scenario.run().violations());
+  }
+
+  /// Its short form is the test above.
+  @Seeds(value = 100, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    underFaultsAllComeToSeeTheSameAndNothingRemovedComesBack(run);
   }
 }

@@ -1,19 +1,19 @@
 package dev.dcore.sim.coordinators;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.KeyState;
-import dev.dcore.kernel.configuration.Proposal;
-import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.configuration.Verdict;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.store.KvWatch;
-import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
-import dev.dcore.sim.runtime.Simulation;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,90 +27,78 @@ import java.util.TreeSet;
 ///   told that it is not and never will be.
 /// - In the end all programs have the same values, and nothing is half done.
 final class ConfigurationChecker {
-  private final Simulation simulation;
-  private final List<String> violations = new ArrayList<>();
-  private final List<ConfigurationMember> members = new ArrayList<>();
-  private final SortedMap<Long, Proposal> proposals = new TreeMap<>();
-  private final SortedMap<String, KeyState> states = new TreeMap<>();
-  private final SortedMap<String, SortedMap<Long, Change>> past = new TreeMap<>();
-  private final TreeSet<String> values = new TreeSet<>();
+  /// One call that changes a key. Its number is its value, and its author in the history.
+  static final class Attempt {
+    final int number;
+    private final Set<String> acceptedBy = new TreeSet<>();
+    private boolean inEffect;
+    private String failure = "";
 
-  private final TreeSet<Long> inEffect = new TreeSet<>();
-  private final TreeSet<Long> over = new TreeSet<>();
-  private long ids;
-  private boolean ends;
+    private Attempt(int number) {
+      this.number = number;
+    }
 
-  ConfigurationChecker(Simulation simulation, StoreServer server) {
-    this.simulation = simulation;
-    long _ = server.watch(new KvWatch(ConfigurationKeys.ALL, 0), this::onNotices);
+    void succeeded() {
+      assertTrue(inEffect, () -> "change " + number + " has succeeded, and is not in effect");
+    }
+
+    /// Its caller was told that it never takes effect.
+    void failed(String why) {
+      failure = why;
+      check();
+    }
+
+    private void check() {
+      assertTrue(
+          !inEffect || failure.isEmpty(),
+          () -> "change " + number + " took effect, though it failed: " + failure);
+    }
   }
 
-  List<String> violations() {
-    return violations;
+  private final List<Attempt> attempts = new ArrayList<>();
+  private final SortedMap<String, KeyState> states = new TreeMap<>();
+  private final SortedMap<String, SortedMap<Long, Change>> past = new TreeMap<>();
+
+  /// By the key and the number of the change.
+  private final SortedMap<String, String> values = new TreeMap<>();
+
+  /// The programs that have a live session and use a key, by that key and the session's lease.
+  private final SortedMap<String, String> judges = new TreeMap<>();
+
+  ConfigurationChecker(StoreServer server) {
+    // States come first in the order of keys, and are judged with what was there before.
+    server.follow(ConfigurationKeys.ALL, events -> events.forEach(event -> onChange(event.item())));
   }
 
   /// Changes that took effect.
-  int changes() {
-    return inEffect.size();
+  long changes() {
+    return attempts.stream().filter(each -> each.inEffect).count();
   }
 
-  void add(ConfigurationMember member) {
-    members.add(member);
-  }
-
-  void remove(ConfigurationMember member) {
-    members.remove(member);
-  }
-
-  long nextId() {
-    return ++ids;
-  }
-
-  boolean isOver() {
-    return ends;
-  }
-
-  void stop() {
-    ends = true;
+  /// The value of a key, or 0.
+  int value(String key) {
+    Change current = states.getOrDefault(key, KeyState.NONE).current();
+    return current.hasValue() ? Integer.parseInt(current.by()) : 0;
   }
 
   // ---------------------------------------------------------------------------- what programs hear
 
-  void proposed(Proposal proposal) {
-    proposals.put(proposal.id(), proposal);
+  Attempt attempt() {
+    attempts.add(new Attempt(attempts.size() + 1));
+    return attempts.getLast();
   }
 
-  void decided(Proposal proposal, Change change) {
-    if (change.id() != proposal.id() || change.isRefused()) {
-      over.add(proposal.id());
-    } else if (!inEffect.contains(change.id())) {
-      violate(proposal.by() + " was told that a change is in effect which is not: " + change);
-    }
+  void accepted(Client client, int value) {
+    attempts.get(value - 1).acceptedBy.add(client.toString());
   }
 
-  void failed(Proposal proposal) {
-    over.add(proposal.id());
-  }
-
-  void told(ConfigurationMember member, Change change, byte[] value) {
-    if (change.number() != 0 && !inEffect.contains(change.id())) {
-      violate(member.program().name() + " has what never took effect: " + change);
-    }
-    if (change.hasValue() && !Arrays.equals(value, proposals.get(change.id()).value())) {
-      violate(member.program().name() + " has another value than that of " + change);
-    }
+  void told(Client client, int value) {
+    assertTrue(
+        value == 0 || attempts.get(value - 1).inEffect,
+        () -> client + " uses " + value + ", which never took effect");
   }
 
   // ---------------------------------------------------------------------------- what the store has
-
-  private void onNotices(List<WatchNotice> notices) {
-    for (WatchNotice notice : notices) {
-      if (notice instanceof WatchNotice.Events(long _, List<KvEvent> events)) {
-        // States come first in the order of keys, and are judged with what was there before.
-        events.forEach(event -> onChange(event.item()));
-      }
-    }
-  }
 
   private void onChange(KvItem item) {
     ConfigurationKeys key = ConfigurationKeys.parse(item.key());
@@ -129,8 +117,12 @@ final class ConfigurationChecker {
       } else {
         all.put(key.number(), read(Change.CODEC, item));
       }
+    } else if (gone) {
+      (key.isValue() ? values : judges).remove(id(key));
     } else if (key.isValue()) {
-      boolean _ = gone ? values.remove(id(key)) : values.add(id(key));
+      values.put(id(key), new String(item.value(), UTF_8));
+    } else {
+      judges.put(id(key), read(Verdict.CODEC, item).member());
     }
   }
 
@@ -148,50 +140,36 @@ final class ConfigurationChecker {
 
   private void onState(String key, KeyState before, KeyState next) {
     if (next.decided() != before.decided() && next.decided() != before.decided() + 1) {
-      violate(key + " has change " + next.decided() + " after " + before.decided());
+      fail(key + " has change " + next.decided() + " after " + before.decided());
     }
     Change current = next.current();
     if (current.equals(before.current())) {
       return;
     }
-    inEffect.add(current.id());
-    for (ConfigurationMember each : members) {
-      boolean asked = before.judges().contains(new KeyState.Judge(each.lease()));
-      if (asked && !current.deletes() && !each.accepted.contains(current.id())) {
-        violate(
-            each.program().name()
-                + (each.refused.contains(current.id()) ? " refused " : " did not judge ")
-                + current);
+    Attempt attempt = attempts.get(Integer.parseInt(current.by()) - 1);
+    attempt.inEffect = true;
+    attempt.check();
+    checkPast(key, current, current.number());
+    for (KeyState.Judge each : before.judges()) {
+      String judge = judges.get(key + " " + each.lease());
+      if (judge != null && !current.deletes() && !attempt.acceptedBy.contains(judge)) {
+        fail(judge + " has not accepted " + current);
       }
     }
   }
 
   // ------------------------------------------------------------------------------------ at the end
 
-  private List<String> unsettled() {
-    List<String> open = new ArrayList<>();
-    states.forEach(
-        (key, state) -> {
-          if (state.proposed().number() != 0) {
-            open.add(key + " is half changed: " + state);
-          }
-          for (ConfigurationMember member : members) {
-            Change known = member.values().get(key);
-            if (member.usesKeys() && (known == null || known.id() != state.current().id())) {
-              open.add(member.program().name() + " has " + known + ", not " + state.current());
-            }
-          }
-        });
-    return open;
+  /// A key that is half changed, in words, or empty.
+  String undecided() {
+    return states.entrySet().stream()
+        .filter(each -> each.getValue().proposed().number() != 0)
+        .map(each -> each.getKey() + " is half changed: " + each.getValue())
+        .findFirst()
+        .orElse("");
   }
 
   void end() {
-    unsettled().forEach(this::violate);
-    for (long id : over) {
-      if (inEffect.contains(id)) {
-        violate("a change took effect after its program was told that it never will: " + id);
-      }
-    }
     states.forEach(this::checkHistory);
   }
 
@@ -204,17 +182,14 @@ final class ConfigurationChecker {
       checkPast(key, changes.get(state.current().number()), state.current().number());
     }
     if (changes.size() > 21) {
-      violate(key + " keeps " + changes.size() + " changes");
+      fail(key + " keeps " + changes.size() + " changes");
     }
   }
 
   private void checkPast(String key, Change change, long number) {
-    if (change == null || (change.hasValue() && !values.contains(key + " " + number))) {
-      violate("change " + number + " of " + key + " is not in the history: " + change);
+    if (change == null
+        || (change.hasValue() && !change.by().equals(values.get(key + " " + number)))) {
+      fail("change " + number + " of " + key + " is not in the history with its value: " + change);
     }
-  }
-
-  private void violate(String what) {
-    violations.add(simulation.line("", what).strip());
   }
 }

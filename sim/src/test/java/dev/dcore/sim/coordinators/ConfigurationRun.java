@@ -1,104 +1,144 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.base.Invariant;
-import dev.dcore.sim.runtime.RunChoices;
-import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.time.EventQueue;
-import java.time.Duration;
-import java.util.List;
-import java.util.function.LongFunction;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-/// Programs that share a configuration and change it, while they crash and pause and lose their
-/// connections. [ConfigurationChecker] says what always holds.
-public final class ConfigurationRun implements LongFunction<List<String>> {
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.node.Configuration;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.Setting;
+import dev.dcore.sim.coordinators.ConfigurationChecker.Attempt;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Programs that share a [Configuration], refuse some of its values and change it, while they crash
+/// and pause and lose their connections. [ConfigurationChecker] says what always holds.
+public final class ConfigurationRun {
+  /// The figure that says how many changes took effect.
+  static final String CHANGES = "changes";
+
+  private static final List<String> KEYS = List.of("limits", "a name/with % and spaces");
   private static final int PROGRAMS = 4;
   private static final long FAULT_NANOS = Duration.ofSeconds(40).toNanos();
 
   /// Time for changes without faults, some of which have to take effect.
   private static final long QUIET_NANOS = Duration.ofSeconds(20).toNanos();
 
-  private static final long COMPACT_NANOS = Duration.ofSeconds(1).toNanos();
-
   /// Time for the last changes to be decided, beside that of leases and late messages.
   private static final long SETTLE_NANOS = Duration.ofSeconds(40).toNanos();
 
-  /// Public for the loader.
-  public ConfigurationRun() {}
+  private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long JUDGE_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// @return the violations
-  @Override
-  public List<String> apply(long seed) {
-    try {
-      return run(seed, RunChoices.plain()).violations();
-    } catch (Invariant.Violation broken) {
-      return List.of(String.valueOf(broken.getMessage()));
-    }
+  /// Longer than others wait for a verdict.
+  private static final long HANG_NANOS = Duration.ofSeconds(18).toNanos();
+
+  /// A program refuses one in so many values.
+  private static final int REFUSES = 6;
+
+  private final Site site = new Site(FAULT_NANOS);
+  private final ConfigurationChecker checker = new ConfigurationChecker(site.server);
+  private final Map<Client, Map<String, Setting<Integer>>> settings = new LinkedHashMap<>();
+
+  private ConfigurationRun() throws IOException {}
+
+  public static ScenarioResult run(long seed, RunChoices log) {
+    Map<String, Object> figures = new LinkedHashMap<>();
+    return Site.run(
+        "configuration", seed, PROGRAMS, log, figures, () -> new ConfigurationRun().run(figures));
   }
 
-  static ConfigurationChecker run(long seed, RunChoices log) {
-    Simulation simulation = new Simulation(seed, log, false);
-    EventQueue queue = simulation.queue();
-    Choices choices = simulation.choices("configuration");
-    ContentionScenario.Rules rules = rules(choices.choice("rules"));
-    StoreServer server = new StoreServer(queue, ContentionScenario.clockRate(choices));
-    ConfigurationChecker checker = new ConfigurationChecker(simulation, server);
-    TurnChecker none = new TurnChecker(simulation, server, rules);
-    Strikes strikes =
-        new Strikes(
-            queue, rules, choices.choice("fault"), choices.choice("lasts"), Strikes.MEAN_NANOS);
-    for (int i = 0; i < PROGRAMS; i++) {
-      String name = "program " + i;
-      start(
-          starts -> new Program(simulation, server, none, name + "." + starts, rules),
-          0,
-          strikes,
-          checker,
-          simulation);
-    }
-    for (long at = COMPACT_NANOS; at < FAULT_NANOS; at += COMPACT_NANOS) {
-      queue.at(at, server::compact);
-    }
-    queue.runUntil(FAULT_NANOS + QUIET_NANOS);
-    checker.stop();
-    long settled = queue.nowNanos() + Connection.LATE_NANOS + 2 * rules.leaseNanos() + SETTLE_NANOS;
-    queue.runUntil(settled);
+  private void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {
+    site.start(PROGRAMS, this::launch);
+    site.awaitCalm();
+    Site.sleep(QUIET_NANOS);
+    site.awaitLeases();
+    site.await(SETTLE_NANOS, this::pending);
     checker.end();
-    return checker;
+    figures.put(CHANGES, checker.changes());
   }
 
-  private static void start(
-      LongFunction<Program> programs,
-      int starts,
-      Strikes strikes,
-      ConfigurationChecker checker,
-      Simulation simulation) {
-    Program program = programs.apply(starts);
-    ConfigurationMember member =
-        new ConfigurationMember(program, checker, simulation.choices(program.name()).of("member"));
-    checker.add(member);
-    member.begin();
-    strikes.later(
-        program,
-        () -> {
-          checker.remove(member);
-          start(programs, starts + 1, strikes, checker, simulation);
-        });
+  private void launch(Client client) throws InterruptedException {
+    Configuration configuration =
+        client.start(keys -> new Configuration(keys, client.toString()), Configuration::close);
+    Choice draw = client.choices.choice("member");
+    // One in three only changes keys, as an agent does.
+    if (draw.below(3) != 0) {
+      settings.put(client, new TreeMap<>());
+      KEYS.forEach(key -> client.spawn(() -> use(client, configuration, key, draw)));
+    }
+    var _ =
+        client.spawn(
+            () -> {
+              Site.sleep(draw.exponential(REST_NANOS));
+              while (site.queue.nowNanos() < FAULT_NANOS + QUIET_NANOS) {
+                var _ = client.spawn(() -> change(configuration, draw));
+                Site.sleep(draw.exponential(REST_NANOS));
+              }
+            });
   }
 
-  private static ContentionScenario.Rules rules(Choice draw) {
-    return new ContentionScenario.Rules(
-        List.of(),
-        false,
-        draw.chance(0.5),
-        Duration.ofSeconds(draw.between(2, 10)).toNanos(),
-        0,
-        new Connection.Troubles(
-            FAULT_NANOS,
-            draw.below(4) * 0.05,
-            draw.below(4) * 0.03,
-            draw.below(3) * 0.1,
-            draw.below(3) * 0.03));
+  private void use(Client client, Configuration configuration, String key, Choice draw) {
+    int refuses = draw.below(REFUSES);
+    Setting<Integer> setting =
+        configuration.setting(
+            key, Integer.class, 0, value -> value == 0 ? "" : judge(client, value, refuses, draw));
+    var _ = setting.onChange(value -> checker.told(client, value));
+    settings.get(client).put(key, setting);
+  }
+
+  private String judge(Client client, int value, int refuses, Choice draw) {
+    try {
+      Site.sleep(
+          site.hasFaults() && draw.chance(0.03) ? HANG_NANOS : draw.exponential(JUDGE_NANOS));
+    } catch (InterruptedException _) {
+      return "it stops";
+    }
+    if (value % REFUSES == refuses) {
+      return "no " + value;
+    }
+    checker.accepted(client, value);
+    return "";
+  }
+
+  private void change(Configuration configuration, Choice draw) throws InterruptedException {
+    String key = KEYS.get(draw.below(KEYS.size()));
+    Attempt attempt = checker.attempt();
+    String number = String.valueOf(attempt.number);
+    try {
+      if (draw.below(8) != 0) {
+        var _ = configuration.set(key, number.getBytes(UTF_8), number);
+        attempt.succeeded();
+      } else if (configuration.delete(key, number).isPresent()) {
+        attempt.succeeded();
+      }
+    } catch (KvStoreFailed e) {
+      if (!e.indeterminate()) {
+        attempt.failed(e.getMessage());
+      }
+    }
+  }
+
+  /// What is not yet as it has to be in the end, or empty.
+  private String pending() {
+    for (Client client : site.clients()) {
+      for (String key : settings.containsKey(client) ? KEYS : List.<String>of()) {
+        Setting<Integer> setting = settings.get(client).get(key);
+        int value = checker.value(key);
+        // A value that it refuses may have taken effect while it had no session.
+        if (setting == null
+            || !setting.known()
+            || (setting.get() != value && !setting.problem().equals("no " + value))) {
+          return client + " does not follow " + key + ", whose value is " + value;
+        }
+      }
+    }
+    return checker.undecided();
   }
 }

@@ -6,13 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /// Programs that share a configuration.
 class ConfigurationTest {
-  @Seeds(80)
+  @Seeds(16)
   void underFaultsAllHaveTheSameAndNothingThatOneRefused(Run run) {
-    ConfigurationChecker checker = ConfigurationRun.run(run.seed(), run.log());
-    assertEquals(List.of(), checker.violations());
-    assertTrue(checker.changes() > 0, "some changes took effect");
+    var result = ConfigurationRun.run(run.seed(), run.log());
+    assertEquals(List.of(), result.violations());
+    assertTrue(
+        (long) result.figures().get(ConfigurationRun.CHANGES) > 0, "some changes took effect");
+  }
+
+  /// Its short form is the test above.
+  @Seeds(value = 60, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    underFaultsAllHaveTheSameAndNothingThatOneRefused(run);
   }
 }

@@ -1,14 +1,24 @@
 package dev.dcore.sim.coordinators;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvItem;
 import dev.dcore.sim.coordinators.ContentionScenario.Settings;
 import dev.dcore.sim.junit.Run;
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,10 +27,40 @@ class ContentionTest {
   /// To enter, look, watch, look again and leave; and some of those that still wait at the end.
   private static final long REQUESTS_MAX = 9;
 
-  @Seeds(100)
+  @Seeds(24)
   void underFaultsEachGetsItsTurnAndNoMoreAtOnceThanMay(Run run) {
     var result = new ContentionScenario(Settings.of(run.seed()), run.log()).run();
     assertEquals(List.of(), result.violations());
+  }
+
+  /// Its short form is the test above.
+  @Seeds(value = 100, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    underFaultsEachGetsItsTurnAndNoMoreAtOnceThanMay(run);
+  }
+
+  @Test
+  void aStepOfASessionThatThrowsIsReported() {
+    Duty broken =
+        new Duty() {
+          @Override
+          public void onKey(KvItem item) {}
+
+          @Override
+          public void review(long nowNanos, Writes writes) {
+            throw new ArithmeticException("a mistake");
+          }
+        };
+    Simulated.Program main =
+        () -> {
+          var _ = new LinearizableStore(new MemoryStore(), "one").control(KeyRange.ALL, broken);
+          Thread.sleep(Duration.ofSeconds(1));
+        };
+
+    AssertionError failure = assertThrows(AssertionError.class, () -> Simulated.run(1, main));
+
+    assertTrue(failure.getMessage().contains("a mistake"), failure.getMessage());
   }
 
   @ParameterizedTest

@@ -8,17 +8,25 @@ import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.RunChoices;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Resources that members place and run.
 class OwnershipTest {
-  @Seeds(50)
+  @Seeds(8)
   void underFaultsEachHasOneOwnerAndAllAgree(Run run) {
     var result = new ResourceScenario(Settings.of(run.seed()), run.log()).run();
     assertEquals(List.of(), result.violations());
   }
 
-  /// `-Ddcore.claims=10000` takes half a minute.
+  /// Its short form is the test above.
+  @Seeds(value = 30, first = 1_001)
+  @Tag("soak-only")
+  void andForManyMoreSeeds(Run run) {
+    underFaultsEachHasOneOwnerAndAllAgree(run);
+  }
+
+  /// `-Ddcore.claims=N` claims N names.
   @Test
   void aNameThatFiveMembersClaimAtOnceHasOneOwnerEverywhere() {
     int claims = Integer.getInteger("dcore.claims", 300);

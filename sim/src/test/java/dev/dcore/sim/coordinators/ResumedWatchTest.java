@@ -28,21 +28,18 @@ class ResumedWatchTest {
     Simulation simulation = new Simulation(run.seed(), run.log(), false);
     EventQueue queue = simulation.queue();
     StoreServer server = new StoreServer(queue, 1);
-    var troubles = new Connection.Troubles(30 * SECOND, 0.1, 0.1, 0, 0);
-    var rules = new ContentionScenario.Rules(List.of(), true, true, SECOND, SECOND, troubles);
-    TurnChecker checker = new TurnChecker(simulation, server, rules);
-    Program program = new Program(simulation, server, checker, "watcher", rules);
+    var troubles = new Connection.Troubles(30 * SECOND, SECOND, 0.1, 0.1, 0, 0);
+    Connection connection = new Connection(queue, server, troubles, simulation.choices("watcher"));
     List<WatchNotice> happened = new ArrayList<>();
     List<WatchNotice> heard = new ArrayList<>();
     long _ = server.watch(ALL, happened::addAll);
-    new ResumedWatch(program, ALL, heard::addAll).begin();
+    new ResumedWatch(queue, connection, ALL, heard::addAll).begin();
     Choice choice = run.choices().choice("step");
     while (queue.nowNanos() < 30 * SECOND) {
       queue.runFor(choice.exponential(SECOND / 10));
       switch (choice.below(20)) {
-        case 0 -> program.connection().breakOff();
-        case 1 -> program.connection().cut(choice.between(0, 3 * SECOND));
-        case 2 -> program.pause(choice.between(0, SECOND), false);
+        case 0 -> connection.breakOff();
+        case 1, 2 -> connection.cut(choice.between(0, 3 * SECOND));
         case 3 -> server.compact();
         default -> write(server, choice);
       }

@@ -1,6 +1,5 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.sim.coordinators.ConfigurationRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ class ConfigurationMutantsTest {
               KEY,
               "listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);",
               "listener.failed(each, code, reason);",
-              30));
+              49));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);
@@ -42,7 +41,7 @@ class ConfigurationMutantsTest {
   @ParameterizedTest
   @MethodSource("tried")
   void isFound(Mutant mutant) {
-    System.out.println(Zoo.kill(mutant, ConfigurationRun.class));
+    System.out.println(Zoo.kill(mutant, SettingsRun.class));
   }
 
   @Test

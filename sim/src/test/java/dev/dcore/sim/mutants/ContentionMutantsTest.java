@@ -21,20 +21,20 @@ class ContentionMutantsTest {
               SESSION,
               "extend(asked + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              21),
+              28),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
               "extend(asked + ttl - ttl / PERIODS, effects);",
               "extend(asked + ttl, effects);",
-              13),
+              1),
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
               "uncertain ? new KvMutation.Txn(List.of(), List.of(forbid, delete), List.of()) :"
                   + " delete,",
               "delete,",
-              2),
+              1),
           new Mutant(
               "enters-when-the-one-before-has-left-though-others-hold-it",
               CLAIM,
@@ -60,7 +60,7 @@ class ContentionMutantsTest {
             "kernel/src/main/java/dev/dcore/kernel/catalogue/CatalogueDuty.java",
             "KvCompare.revisionIs(at, known.registered),",
             "KvCompare.revisionIs(health, known.healthRevision),",
-            3);
+            13);
     System.out.println(Zoo.kill(mutant, CatalogueRun.class));
   }
 

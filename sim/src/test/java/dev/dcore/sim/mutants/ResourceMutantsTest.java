@@ -20,13 +20,13 @@ class ResourceMutantsTest {
               "if (leaves || !tenancy.givenUp.isEmpty() || tenancy.token != kept.fencingToken()) {",
               "if (leaves) { tenancy.stage = Stage.STOPPED; yield false; }"
                   + " if (tenancy.token != kept.fencingToken()) {",
-              1),
+              2),
           new Mutant(
               "begins-to-count-owners-anew-after-a-deletion",
               PACKAGE + "Inventory.java",
               "return created + resource.epoch();",
               "return resource.epoch();",
-              9));
+              2));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);

@@ -1,0 +1,222 @@
+package dev.dcore.sim.coordinators;
+
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.identity.Tag;
+import dev.dcore.kernel.resources.Host;
+import dev.dcore.kernel.resources.Inventory.Kept;
+import dev.dcore.kernel.resources.Resource;
+import dev.dcore.kernel.resources.ResourceKeys;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.resources.ResourceType;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.ResourceView;
+import dev.dcore.node.Resources;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The `main` of a [ResourceScenario]: nodes that run resources, and give orders for them.
+final class ResourceUsers {
+  private static final String TYPE = "room";
+
+  /// Resources that no program runs: the first member that asks is the owner.
+  private static final String CLAIMED = "name";
+
+  private static final int RESOURCES = 12;
+  private static final long CAPACITY = 24;
+  private static final List<String> ZONES = List.of("a", "b");
+  private static final long ORDER_MEAN_NANOS = Duration.ofMillis(300).toNanos();
+  private static final long CLAIM_NANOS = Duration.ofMillis(4).toNanos();
+  private static final long WORK_NANOS = Duration.ofMillis(20).toNanos();
+
+  /// Time after which all is where it belongs, beside the time of leases and late messages: members
+  /// that failed to start something are asked again after 30 seconds.
+  private static final long SETTLE_NANOS = Duration.ofSeconds(100).toNanos();
+
+  private final ResourceScenario.Settings settings;
+  private final Site site;
+  private final OwnerChecker checker;
+  private final Choice order;
+
+  /// The probability that a resource does not start.
+  private final double failing;
+
+  /// The member whose claim has succeeded, by the claimed name.
+  private final Map<String, Client> winners = new TreeMap<>();
+
+  ResourceUsers(ResourceScenario.Settings settings) throws IOException {
+    this.settings = settings;
+    this.site = new Site(settings.faultNanos());
+    this.checker = new OwnerChecker(site.server);
+    this.order = site.choices.choice("order");
+    this.failing = order.below(3) * 0.05;
+  }
+
+  void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {
+    byte[] local = ResourceKeys.TYPES.encode(new ResourceType(false, "local", 0));
+    KvAnswer _ = site.server.execute(new KvOp.Put(ResourceKeys.type(CLAIMED), local));
+    site.start(settings.members(), this::launch);
+    for (int i = 0; i < RESOURCES; i++) {
+      order();
+    }
+    site.repeat("orders", ORDER_MEAN_NANOS, this::order);
+    for (int i = 0; i < settings.claims(); i++) {
+      String name = "claimed " + i;
+      Site.sleep(CLAIM_NANOS);
+      site.clients().forEach(client -> client.spawn(() -> claim(client, name)));
+    }
+    site.awaitCalm();
+    site.awaitLeases();
+    site.await(SETTLE_NANOS, this::pending);
+    figures.put("starts", checker.starts());
+  }
+
+  private static String zone(int index) {
+    return ZONES.get(index % ZONES.size());
+  }
+
+  private void launch(Client client) throws NodeFailed, InterruptedException {
+    Resources resources =
+        client
+            .startNode(Node.builder().tags(Collections.singletonMap("zone", zone(client.index))))
+            .resources();
+    resources.type(TYPE, new Handler(client), CAPACITY);
+    resources.takeAny();
+  }
+
+  private final class Handler implements ResourceHandler {
+    private final Client client;
+    private final Choice work;
+
+    Handler(Client client) {
+      this.client = client;
+      this.work = client.choices.choice("work");
+    }
+
+    @Override
+    public void prepare(OwnedResource resource) throws IOException, InterruptedException {
+      Site.sleep(work.exponential(WORK_NANOS));
+      if (work.chance(failing)) {
+        throw new IOException("no luck");
+      }
+    }
+
+    @Override
+    public void start(OwnedResource resource, byte[] state)
+        throws IOException, InterruptedException {
+      prepare(resource);
+      checker.started(client, resource);
+    }
+
+    @Override
+    public byte @Nullable [] stop(OwnedResource resource) throws InterruptedException {
+      try {
+        Site.sleep(work.exponential(WORK_NANOS));
+      } finally {
+        checker.stopped(client, resource);
+      }
+      return null;
+    }
+  }
+
+  // ---------------------------------------------------------------------------------------- orders
+
+  private void order() {
+    List<Client> clients = site.clients();
+    if (!clients.isEmpty()) {
+      Client client = clients.get(order.below(clients.size()));
+      var _ = client.spawn(() -> order(client.node().resources()));
+    }
+  }
+
+  private void order(Resources resources) throws KvStoreFailed, InterruptedException {
+    String name = "room " + order.below(RESOURCES);
+    if (resources.find(name).isEmpty()) {
+      Metadata needs =
+          order.below(4) == 0
+              ? new Metadata(List.of(new Tag("zone", zone(order.below(ZONES.size())))))
+              : Metadata.EMPTY;
+      String spread = order.chance(0.3) ? "zone" : "";
+      var _ =
+          resources.create(
+              name,
+              new ResourceSpec(
+                  TYPE, order.between(1, 3), spread, needs, Metadata.EMPTY, "", "", ""));
+    } else if (order.chance(0.5)) {
+      resources.rebalance();
+    } else {
+      try {
+        resources.delete(name);
+      } catch (NoSuchElementException _) {
+        // Another member was faster.
+      }
+    }
+  }
+
+  private void claim(Client client, String name) throws KvStoreFailed, InterruptedException {
+    var _ = client.node().resources().create(name, ResourceSpec.of(CLAIMED));
+    Client other = winners.put(name, client);
+    if (other != null) {
+      throw new AssertionError(other + " and " + client + " have both created " + name);
+    }
+  }
+
+  // ------------------------------------------------------------------------------------------- end
+
+  /// What is not yet as it has to be in the end, or empty.
+  private String pending() {
+    for (Client client : site.clients()) {
+      Map<String, ResourceView> views = new TreeMap<>();
+      try {
+        client.node().resources().list().forEach(view -> views.put(view.name(), view));
+      } catch (KvStoreFailed | InterruptedException e) {
+        return client + " cannot list the resources: " + e.getMessage();
+      }
+      Map<String, Kept> stored = checker.inventory().resources();
+      if (!views.keySet().equals(stored.keySet())) {
+        return client + " lists " + views.keySet() + ", and there are " + stored.keySet();
+      }
+      for (ResourceView view : views.values()) {
+        String wrong = pending(client, view, Objects.requireNonNull(stored.get(view.name())));
+        if (!wrong.isEmpty()) {
+          return view.name() + " " + wrong + ": " + stored.get(view.name());
+        }
+      }
+    }
+    return "";
+  }
+
+  private String pending(Client client, ResourceView view, Kept kept) {
+    Resource resource = kept.resource();
+    String type = resource.spec().type();
+    if (resource.owner().isEmpty() || !resource.target().isEmpty() || resource.ending()) {
+      return "is unsettled";
+    }
+    if (checker.inventory().hosts(type).stream()
+        .noneMatch(it -> it.id().equals(resource.owner()))) {
+      return "has no living owner";
+    }
+    String owner = Host.nameOf(resource.owner());
+    long token = kept.fencingToken();
+    if (!view.equals(
+        new ResourceView(view.name(), resource.spec(), owner, "", token, resource.reason()))) {
+      return "is known to " + client + " as " + view;
+    }
+    long runs = checker.token(client, view.name());
+    boolean hosts = type.equals(TYPE) && owner.equals(client.name());
+    return runs == (hosts ? token : 0) ? "" : "runs with the token " + runs + " on " + client;
+  }
+}

@@ -1,0 +1,173 @@
+package dev.dcore.sim.coordinators;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.platform.Platform;
+import dev.dcore.io.transport.Loop;
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.sim.time.EventQueue;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A [Connection] as the adapter of one process. Futures complete on a thread of that process, so a
+/// paused program hears nothing.
+final class SimKvStore implements KvStore {
+  /// Runs when the server executes a command that this thread has sent.
+  static final ThreadLocal<Runnable> ON_EXECUTION = ThreadLocal.withInitial(() -> () -> {});
+
+  private final Loop loop = Platform.current().loop("connection");
+  private final EventQueue queue;
+  private final Connection connection;
+  private final boolean readsInWrites;
+  private final boolean resumes;
+  private final Set<Watching> watches = new LinkedHashSet<>();
+  private boolean closed;
+
+  /// @param resumes whether a watch continues after its stream has broken
+  SimKvStore(EventQueue queue, Connection connection, boolean readsInWrites, boolean resumes) {
+    this.queue = queue;
+    this.connection = connection;
+    this.readsInWrites = readsInWrites;
+    this.resumes = resumes;
+  }
+
+  @Override
+  public Guarantees guarantees() {
+    return new Guarantees(
+        Guarantees.Reads.LINEARIZABLE,
+        StoreLimits.DEFAULT.operationsMax(),
+        readsInWrites,
+        Guarantees.Watches.EVERY_CHANGE,
+        Guarantees.Leases.SHARED,
+        Guarantees.Durability.MAJORITY);
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> execute(KvMutation command) {
+    Runnable executed = ON_EXECUTION.get();
+    return call(
+        server -> {
+          executed.run();
+          return server.execute(command);
+        });
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
+    return call(server -> server.ask(query));
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> keepAlive(long lease) {
+    return call(server -> server.keepAlive(lease));
+  }
+
+  @Override
+  public CompletableFuture<Notices> watch(KvWatch watch) {
+    return call(StoreServer::position).thenApply(position -> new Watching(watch, position));
+  }
+
+  /// Requests that were sent may still be executed.
+  @Override
+  public void close() {
+    closed = true;
+    List.copyOf(watches).forEach(Watching::end);
+    connection.breakOff();
+  }
+
+  private <T> CompletableFuture<T> call(Function<StoreServer, T> work) {
+    return closed
+        ? CompletableFuture.failedFuture(new IllegalStateException("the store is closed"))
+        : inProcess(connection.call(work));
+  }
+
+  private <T> CompletableFuture<T> inProcess(CompletableFuture<T> call) {
+    CompletableFuture<T> heard = new CompletableFuture<>();
+    var _ =
+        call.handle(
+            (answer, failure) ->
+                loop.later(
+                    failure == null
+                        ? () -> heard.complete(answer)
+                        : () -> heard.completeExceptionally(failure)));
+    return heard;
+  }
+
+  private final class Watching implements Notices {
+    private final long position;
+    private final Runnable endStream;
+    private final List<WatchNotice> waiting = new ArrayList<>();
+    private @Nullable CompletableFuture<List<WatchNotice>> asked;
+    private @Nullable Throwable failure;
+
+    Watching(KvWatch wanted, long position) {
+      this.position = position;
+      KvWatch watch = wanted.from() == 0 ? new KvWatch(wanted.range(), position + 1) : wanted;
+      if (resumes) {
+        ResumedWatch resumed = new ResumedWatch(queue, connection, watch, this::onNotices);
+        resumed.begin();
+        endStream = resumed::end;
+      } else {
+        endStream = connection.watch(watch, this::onNotices, this::onFailure)::end;
+      }
+      watches.add(this);
+      if (closed) {
+        end();
+      }
+    }
+
+    @Override
+    public long position() {
+      return position;
+    }
+
+    @Override
+    public CompletableFuture<List<WatchNotice>> next() {
+      CompletableFuture<List<WatchNotice>> next = new CompletableFuture<>();
+      asked = next;
+      offer();
+      return inProcess(next);
+    }
+
+    @Override
+    public void end() {
+      watches.remove(this);
+      endStream.run();
+      waiting.clear();
+      onFailure(new IllegalStateException("the watch has ended"));
+    }
+
+    private void onNotices(List<WatchNotice> notices) {
+      waiting.addAll(notices);
+      offer();
+    }
+
+    private void onFailure(Throwable why) {
+      failure = why;
+      offer();
+    }
+
+    private void offer() {
+      if (asked == null || asked.isDone()) {
+        return;
+      }
+      if (!waiting.isEmpty()) {
+        asked.complete(List.copyOf(waiting));
+        waiting.clear();
+      } else if (failure != null) {
+        asked.completeExceptionally(failure);
+      }
+    }
+  }
+}
