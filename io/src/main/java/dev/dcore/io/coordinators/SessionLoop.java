@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,20 @@ final class SessionLoop implements AutoCloseable {
   private final long leaseNanos;
   private final ScheduledThreadPoolExecutor loop =
       new ScheduledThreadPoolExecutor(
-          1, Thread.ofPlatform().daemon().name("dcore-coordination").factory());
+          1, Thread.ofPlatform().daemon().name("dcore-coordination").factory()) {
+        // The executor would keep a step's exception in a future that nothing reads. Thrown here,
+        // it is reported as uncaught, and a new thread takes the next step.
+        @Override
+        protected void afterExecute(Runnable step, @Nullable Throwable thrown) {
+          if (thrown == null
+              && step instanceof Future<?> done
+              && done.state() == Future.State.FAILED
+              && !isClosed()) {
+            throw new IllegalStateException(
+                "a step of a session has failed: " + done.exceptionNow(), done.exceptionNow());
+          }
+        }
+      };
 
   // The fields below are confined to the loop.
   private final Set<ProtocolRunner> holders = new LinkedHashSet<>();
