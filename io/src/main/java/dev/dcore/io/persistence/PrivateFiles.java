@@ -62,9 +62,20 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /// Makes a directory, and those above it that are missing.
+  /// Makes a directory, and those above it that are missing, durably.
   public static void createDirectories(Path directory) throws IOException {
+    List<Path> parents = new ArrayList<>();
+    Path each = directory.toAbsolutePath();
+    while (each.getParent() != null && Files.notExists(each)) {
+      each = each.getParent();
+      parents.add(each);
+    }
     Files.createDirectories(directory, attributes(directory, DIRECTORY));
+    for (Path parent : parents) {
+      if (Files.isReadable(parent)) {
+        FileDisk.syncDirectory(parent);
+      }
+    }
   }
 
   /// Opens a file, and closes it to others if this makes it.
@@ -72,8 +83,8 @@ public final class PrivateFiles {
     return FileChannel.open(file, Set.of(how), attributes(file, FILE));
   }
 
-  /// Replaces a file in one step: readers see the old or the new one, also after a power loss. A
-  /// link of that name is replaced, not followed.
+  /// Replaces a file in one step: readers see the old or the new one, and after this call also a
+  /// power loss leaves the new one. A link of that name is replaced, not followed.
   public static void replace(Path file, String text) throws IOException {
     Path absolute = file.toAbsolutePath();
     // Of a random name, not there before, and closed to others.
@@ -85,6 +96,7 @@ public final class PrivateFiles {
       }
       Files.move(
           fresh, absolute, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      FileDisk.syncDirectory(Objects.requireNonNull(absolute.getParent()));
     } finally {
       Files.deleteIfExists(fresh);
     }

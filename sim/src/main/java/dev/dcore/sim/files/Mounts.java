@@ -66,6 +66,7 @@ final class Mounts {
   }
 
   void createDirectory(String key) {
+    place(key).disk.createDirectory(place(key).name);
     directories.add(key);
   }
 

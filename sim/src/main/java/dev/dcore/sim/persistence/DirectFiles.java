@@ -34,6 +34,11 @@ public final class DirectFiles {
     disk.names().load(name, content);
   }
 
+  /// It survives a power loss when the data directory is synced.
+  public void createDirectory(String directory) {
+    disk.names().makeDirectory(SimDirectory.directory(directory + "/"));
+  }
+
   public void rename(String from, String to) {
     boolean _ = disk.names().rename(from, to);
   }

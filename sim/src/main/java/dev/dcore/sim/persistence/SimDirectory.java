@@ -146,7 +146,7 @@ final class SimDirectory {
     return change.serial() <= upTo && change.directory().equals(directory);
   }
 
-  private void makeDirectory(String directory) {
+  void makeDirectory(String directory) {
     if (directories.add(directory)) {
       change(Disk.ROOT, new Kind.DirectoryMade(), directory, new SimFile());
     }
