@@ -4,13 +4,15 @@ import static dev.dcore.sim.product.Workload.check;
 
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.Subscription;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The workers or subscribers of one node, of which each replaces the one before. No handler is
 /// called after `close()` of its subscription.
 final class Consumers {
-  private static final int LIFETIME_MILLIS_MAX = 15_000;
+  /// Some are replaced often, and some outlive their leases.
+  private static final List<Integer> LIFETIMES_MILLIS_MAX = List.of(15_000, 200_000);
 
   private final Life life;
   private final Function<Runnable, Subscription> open;
@@ -27,7 +29,7 @@ final class Consumers {
   static ApplicationRun keep(Load load, String what, Function<Runnable, Subscription> open) {
     Consumers consumers = new Consumers(load.life, open);
     boolean _ = consumers.replace();
-    load.repeat(what, LIFETIME_MILLIS_MAX, consumers::replace);
+    load.repeat(what, load.oneOf(LIFETIMES_MILLIS_MAX), consumers::replace);
     return consumers::close;
   }
 

@@ -14,7 +14,10 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.context.Handles;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.SimProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +99,12 @@ final class Fleet {
 
   Life life(String name) {
     return Objects.requireNonNull(lives.get(name), name);
+  }
+
+  /// The machine of a node that has been started.
+  SimProcess process(String name) {
+    List<SimProcess> all = World.current().simulation().processes();
+    return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
   Path file(String name) {
@@ -182,6 +191,7 @@ final class Fleet {
   /// Gives a node that does not run an empty disk, and with that a new id.
   void wipe(String name) throws InterruptedException {
     delete(name, "");
+    process(name).disk().wipe();
     ids.put(name, Patience.retry(name + " gets no id", () -> prepare(name)));
   }
 
@@ -199,6 +209,8 @@ final class Fleet {
           }
           return name;
         });
+    SimDisk disk = process(name).disk();
+    disk.load(disk.image()); // As `sync` does: a power loss brings none of them back.
     course.loseFiles(name);
   }
 

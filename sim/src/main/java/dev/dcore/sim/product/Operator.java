@@ -12,7 +12,6 @@ import dev.dcore.node.Security;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Fault;
-import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -271,9 +270,8 @@ final class Operator {
   private void cutOff(String name, Duration time) throws InterruptedException {
     String words = name + " is cut off from the others";
     simulation.observer().struck(new Fault(name, "partition", words, time.toNanos()));
-    List<SimProcess> all = simulation.processes();
     BitSet side = new BitSet();
-    all.stream().filter(each -> each.name().equals(name)).forEach(each -> side.set(each.index()));
+    side.set(fleet.process(name).index());
     // Repeated, since the end of the other faults heals all links.
     for (Duration left = time; left.isPositive(); left = left.minus(TICK)) {
       simulation.network().split(side);

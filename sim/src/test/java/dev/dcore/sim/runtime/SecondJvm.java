@@ -1,7 +1,10 @@
 package dev.dcore.sim.runtime;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;
+import dev.dcore.sim.product.ProductScenario;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,7 +26,14 @@ final class SecondJvm {
   static List<String> lines(long seed) {
     return List.of(
         line(seed, MembershipScenario.run(MembershipScenario.Settings.of(seed, MEMBERS))),
-        line(seed, RaftScenario.run(RaftScenario.Settings.swarm(seed, REPLICAS))));
+        line(seed, RaftScenario.run(RaftScenario.Settings.swarm(seed, REPLICAS))),
+        line(seed, new ProductScenario(product(seed), RunChoices.plain()).run()));
+  }
+
+  private static ProductScenario.Settings product(long seed) {
+    return Soak.ON
+        ? ProductScenario.Settings.swarm(seed, 3)
+        : new ProductScenario.Settings(seed, 3, Duration.ofSeconds(6).toNanos(), 0, true);
   }
 
   private static String line(long seed, ScenarioResult result) {

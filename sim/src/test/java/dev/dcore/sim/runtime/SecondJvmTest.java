@@ -2,6 +2,7 @@ package dev.dcore.sim.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.testing.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ final class SecondJvmTest {
                 "-XX:+UseSerialGC",
                 "-XX:+UnlockExperimentalVMOptions",
                 "-XX:hashCode=2",
+                "-XX:+EnableDynamicAgentLoading",
+                "-Djdk.attach.allowAttachSelf=true",
+                "-Ddcore.soak=" + Soak.ON,
                 "-cp",
                 System.getProperty("java.class.path"),
                 SecondJvm.class.getName()));

@@ -1,0 +1,105 @@
+package dev.dcore.sim.mutants;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Faults that release 0.2 had, put back. The scenario `cluster` has to find each of them.
+@Tag("slow")
+@Tag("soak")
+class ProductMutantsTest {
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+  private static final String NODE = "node/src/main/java/dev/dcore/node/";
+
+  static final List<Mutant> MUTANTS =
+      List.of(
+          new Mutant(
+              "numbers-reliable-messages-from-one-again",
+              KERNEL + "delivery/OutboxKeys.java",
+              "epoch = Math.min(boot - 1, BOOTS_MAX) * NUMBERS_PER_BOOT;",
+              "epoch = 0;",
+              754),
+          new Mutant(
+              "takes-a-resources-token-back-by-a-restore",
+              KERNEL + "resources/Inventory.java",
+              "return resource.ownedBy(next, run, why, Math.max(resource.epoch(), reached -"
+                  + " created) + 1);",
+              "return resource.ownedBy(next, run, why, resource.epoch() + 1);",
+              678),
+          new Mutant(
+              "numbers-a-topics-messages-again-after-a-restore",
+              KERNEL + "topic/TopicState.java",
+              "long first = Math.max(topic.next(), era() + 1);",
+              "long first = topic.next();",
+              814),
+          new Mutant(
+              "numbers-changes-of-a-setting-again-after-a-restore",
+              NODE + "Configuration.java",
+              "boolean leaps = steady && found.revision() - state.decided() >= RESTORE_LEAP;",
+              "boolean leaps = false;",
+              814),
+          new Mutant(
+              "closes-without-waiting-for-a-resources-state",
+              NODE + "resources/ResourceHost.java",
+              "while (directory.query(ResourceDuty::held) > 0) {",
+              "for (int i = 0; i < 100 && directory.query(ResourceDuty::held) > 0; i++) {",
+              425),
+          new Mutant(
+              "lets-a-reader-go-on-after-its-lease",
+              NODE + "topics/TopicFollower.java",
+              "return reader == 0 || (!dismissed && !hasLapsed());",
+              "return reader == 0 || !dismissed;",
+              1),
+          new Mutant(
+              "stops-a-resource-beside-its-request",
+              NODE + "resources/Ownership.java",
+              "if (!awaitWhileHeld(scheduler, handle, this, times.timeoutNanos(),"
+                  + " requests::isEmpty)) {",
+              "if (!awaitWhileHeld(scheduler, handle, this, times.timeoutNanos() / 2,"
+                  + " requests::isEmpty) && !ran) {",
+              34),
+          new Mutant(
+              "reports-a-failed-request-as-not-handled",
+              NODE + "resources/ResourceCalls.java",
+              "answer.unhandled() ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE,",
+              "ErrorCode.UNAVAILABLE,",
+              34),
+          new Mutant(
+              "gives-old-tokens-after-a-second-restore",
+              KERNEL + "replica/NewEra.java",
+              "boolean clockLeads = clockMicros > known && clockMicros <= POSITION_MAX;",
+              "boolean clockLeads = false;",
+              814),
+          new Mutant(
+              "lets-a-closed-worker-take-the-next-job",
+              NODE + "queue/HandlerWorker.java",
+              "return worker::close;",
+              "return () -> scheduler.execute(() -> { try { Thread.sleep(10_000); }"
+                  + " catch (InterruptedException _) {} worker.close(); });",
+              169),
+          new Mutant(
+              "lets-an-attempt-go-on-when-its-job-is-free",
+              NODE + "queue/HandlerWorker.java",
+              "handling.interrupt();",
+              "",
+              1));
+
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
+  /// Its short form is the test below.
+  @ParameterizedTest
+  @MethodSource("tried")
+  @Tag("soak-only")
+  void isFound(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, ProductSwarmRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.dcore.sim.product;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.sim.Campaign;
+import dev.dcore.sim.product.ProductScenario.Settings;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The whole product keeps the manual's promises.
+@Tag("slow")
+@Tag("soak")
+class ProductScenarioTest {
+  private static ScenarioResult run(Settings settings) {
+    return new ProductScenario(settings, RunChoices.plain()).run();
+  }
+
+  @Test
+  void withEverythingOnEachActivitySucceeds() {
+    ScenarioResult result = run(new Settings(1, 3, Duration.ofSeconds(8).toNanos(), 0, false));
+
+    assertEquals(List.of(), result.violations());
+    Map<?, ?> work = assertInstanceOf(Map.class, result.figures().get("work"));
+    assertEquals(17, work.size(), work.toString());
+    assertFalse(work.containsValue(0), work.toString());
+  }
+
+  /// Its short form is the test above.
+  @Test
+  @Tag("soak-only")
+  void swarmsOfWorkloadsProceduresAndFaultsPass() {
+    new Campaign()
+        .scenario(
+            Soak.size("dcore.clusterSeeds", 2, 100),
+            "./dcore sim cluster --swarm --seed ",
+            seed -> run(Settings.swarm(seed, 3)))
+        .assertEveryFaultHappened();
+  }
+}
