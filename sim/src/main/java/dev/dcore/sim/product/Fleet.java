@@ -16,7 +16,6 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.context.Handles;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.persistence.SimDisk;
-import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.SimProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -173,12 +172,15 @@ final class Fleet {
 
   /// Stops a node in order. It stays down.
   void close(String name) {
-    long begun = Simulated.nanos();
     Life life = life(name);
+    Runnable overdue =
+        () -> {
+          if (life.runs()) {
+            course.disturb(); // From now on the stop may cut a hand-over short.
+          }
+        };
+    World.current().simulation().queue().in(STOP_TIMEOUT.toNanos(), overdue);
     life.node().close();
-    if (life != life(name) || Simulated.nanos() - begun >= STOP_TIMEOUT.toNanos()) {
-      course.disturb(); // Its work was cut short.
-    }
     platformOf(life(name).node()).crash();
   }
 
