@@ -137,6 +137,9 @@ final class Connection {
         () -> {
           if (!stream.ended.isDone()) {
             stream.watch = server.watch(watch, stream::send);
+            if (stream.watch == 0) {
+              queue.at(arrivalNanos(), () -> fail(stream.ended, "the server has too many watches"));
+            }
           }
         });
     return stream;

@@ -15,7 +15,8 @@ public final class ContentionScenario {
   /// The figure that says how many requests one grant took, without those that keep sessions alive.
   public static final String REQUESTS = "requestsPerGrant";
 
-  /// @param programs 1 to 1,000, each with two contenders
+  /// @param programs 1 to 1,000, each with two contenders. Above 500 the server refuses some of
+  ///   their watches, so they poll, and a run takes minutes
   /// @param faultNanos how long faults go on; 0 for a quiet run
   public record Settings(long seed, int programs, long faultNanos) {
     /// With faults.

@@ -72,12 +72,13 @@ final class StoreServer {
 
   /// Begins a watch.
   ///
-  /// @return its number
+  /// @return its number, or 0 when the server has too many
   long watch(KvWatch watch, Consumer<List<WatchNotice>> watcher) {
     requests++;
     long id = ++watchesBegun;
-    String refusal = keys.watch(id, watch);
-    Invariant.check(refusal.isEmpty(), refusal);
+    if (!keys.watch(id, watch).isEmpty()) {
+      return 0;
+    }
     watches.put(id, watcher);
     settle();
     return id;
@@ -85,7 +86,7 @@ final class StoreServer {
 
   /// Tells a checker of the changes of each revision, at once.
   void follow(KeyRange range, Consumer<List<KvEvent>> checker) {
-    long _ =
+    long id =
         watch(
             new KvWatch(range, 0),
             notices -> {
@@ -94,6 +95,7 @@ final class StoreServer {
                 checker.accept(((WatchNotice.Events) notice).events());
               }
             });
+    Invariant.check(id != 0, "a checker gets its watch");
   }
 
   void endWatch(long id) {

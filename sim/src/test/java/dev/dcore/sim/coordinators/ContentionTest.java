@@ -63,6 +63,15 @@ class ContentionTest {
     assertTrue(failure.getMessage().contains("a mistake"), failure.getMessage());
   }
 
+  /// Its short form is the test below.
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void moreContendersThanTheServerHasWatchesAllGetTheirTurn() {
+    var scenario = new ContentionScenario(new Settings(1, 530, 0), RunChoices.plain());
+    assertEquals(List.of(), scenario.run().violations());
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {5, 500})
   void aHandoverCostsTheSameHoweverManyWait(int programs) {
