@@ -113,6 +113,17 @@ public final class FaultSchedule {
     Choice target = choices.choice("target");
     SimProcess victim = processes.get(target.below(processes.size()));
     SimProcess other = processes.get(target.below(processes.size()));
+    strike(kind, victim, other, duration, choices);
+  }
+
+  /// Begins one fault now, beside those of the slots.
+  public void strike(FaultKind kind, SimProcess victim, long nanos, Choices choices) {
+    List<SimProcess> processes = simulation.processes();
+    strike(kind, victim, processes.get((victim.index() + 1) % processes.size()), nanos, choices);
+  }
+
+  private void strike(
+      FaultKind kind, SimProcess victim, SimProcess other, long duration, Choices choices) {
     switch (kind) {
       case CRASH -> stop(kind, victim, "is killed", duration, choices, victim::kill);
       case POWER_LOSS -> {

@@ -81,6 +81,7 @@ final class Processor extends Event {
     lastTurnNanos = queue.nowNanos();
     world.onTurn(next);
     carrier.step(next);
+    world.troubles().afterTurn(next);
     wake();
   }
 }

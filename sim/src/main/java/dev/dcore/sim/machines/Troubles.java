@@ -8,6 +8,7 @@ import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.SimThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +35,11 @@ public final class Troubles implements Observer {
   /// Longer than the usual leases.
   private static final long FAULT_NANOS = Duration.ofSeconds(15).toNanos();
 
+  private static final double AMBUSH_SHARE = 0.4;
+
+  /// How long an ambush waits for the program.
+  private static final long AMBUSH_NANOS = Duration.ofSeconds(10).toNanos();
+
   private static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Simulation simulation;
@@ -41,6 +47,7 @@ public final class Troubles implements Observer {
   private final Collection<Machine> machines;
   private final List<FaultSchedule> schedules = new ArrayList<>();
   private @Nullable FaultSchedule current;
+  private @Nullable Ambush ambush;
   private long endNanos;
   private long struckUntilNanos;
   private boolean mending;
@@ -51,9 +58,21 @@ public final class Troubles implements Observer {
     this.machines = machines;
   }
 
-  /// At a pace that the seed draws.
+  /// At a pace that the seed draws. Some seeds have an [Ambush] instead.
   void begin() {
-    begin(PACES.get(draws().choice("pace").below(PACES.size())));
+    Pace pace = PACES.get(draws().choice("pace").below(PACES.size()));
+    List<FaultKind> kinds =
+        Ambush.KINDS.stream()
+            .filter(kind -> faults.kinds().isEmpty() || faults.kinds().contains(kind))
+            .toList();
+    Choices lone = simulation.choices("ambush");
+    if (faults.strength() == FaultChoice.Strength.MIXED
+        && !kinds.isEmpty()
+        && lone.choice("happens").chance(AMBUSH_SHARE)) {
+      lieInWait(pace, kinds, lone);
+    } else {
+      begin(pace);
+    }
   }
 
   /// For a program that works this long.
@@ -62,25 +81,58 @@ public final class Troubles implements Observer {
   }
 
   private void begin(Pace pace) {
-    end();
-    long now = simulation.queue().nowNanos();
     long slot = pace.slot.toNanos();
-    long first = now + slot / 2;
-    long last = first + pace.slots * slot;
-    endNanos = last + 2 * FAULT_NANOS;
+    long first = simulation.queue().nowNanos() + slot / 2;
+    open(first, slot, first + pace.slots * slot, 2 * FAULT_NANOS).arm(pace.slots);
+  }
+
+  private void lieInWait(Pace pace, List<FaultKind> kinds, Choices choices) {
+    long slot = pace.slot.toNanos();
+    long first =
+        simulation.queue().nowNanos() + choices.choice("after").between(0, pace.slots * slot);
+    FaultSchedule schedule = open(first, slot, first + AMBUSH_NANOS, Ambush.LASTS_MAX.toNanos());
+    whileOn(schedule, first, () -> ambush = new Ambush(schedule, kinds, choices));
+  }
+
+  /// Makes the schedule for faults that begin between these times, and ends it after the last.
+  private FaultSchedule open(long first, long slot, long last, long lastsNanosMax) {
+    end();
+    endNanos = last + lastsNanosMax;
     List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
     FaultPlan usual = new FaultPlan(first, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
     FaultSchedule schedule = new FaultSchedule(simulation, faults.plan(usual, List.of(), draws()));
     schedules.add(schedule);
     current = schedule;
-    schedule.arm(pace.slots);
-    Runnable end =
+    whileOn(
+        schedule,
+        last,
         () -> {
-          if (schedule.equals(current)) {
-            end();
-          }
-        };
-    simulation.queue().at(last, () -> simulation.queue().at(Math.max(last, struckUntilNanos), end));
+          ambush = null;
+          whileOn(schedule, Math.max(last, struckUntilNanos), this::end);
+        });
+    return schedule;
+  }
+
+  private void whileOn(FaultSchedule schedule, long atNanos, Runnable action) {
+    simulation
+        .queue()
+        .at(
+            atNanos,
+            () -> {
+              if (schedule.equals(current)) {
+                action.run();
+              }
+            });
+  }
+
+  void afterTurn(SimThread thread) {
+    if (ambush != null
+        && thread.home() instanceof Life life
+        && life.isAlive()
+        && life.machine != null
+        && ambush.tryAt(life.machine.process, thread)) {
+      ambush = null;
+    }
   }
 
   private Choices draws() {
@@ -97,6 +149,7 @@ public final class Troubles implements Observer {
     FaultSchedule schedule = current;
     if (schedule != null) {
       current = null;
+      ambush = null;
       schedule.heal();
       mend();
     }

@@ -88,6 +88,11 @@ public final class SimThread implements Executor {
     return stack.length == 0 && !ofProduct;
   }
 
+  /// Whether the program itself has called the JDK where it waits.
+  public boolean isBlockedByUser() {
+    return Stacks.beginsWithUser(stack());
+  }
+
   /// It never takes another step of this run.
   public void freeze() {
     frozen = true;

@@ -93,6 +93,14 @@ public final class Stacks {
     return !isLibrary(frame) && !isAmong(PRODUCT, frame.getClassName());
   }
 
+  /// Whether the innermost frame outside the libraries is the program's.
+  static boolean beginsWithUser(StackTraceElement... stack) {
+    return Stream.of(stack)
+        .filter(frame -> !isLibrary(frame) && !frame.getClassName().startsWith(OWN))
+        .limit(1)
+        .anyMatch(Stacks::isUsers);
+  }
+
   /// Each thread with its name and its stack.
   public static String of(List<SimThread> threads) {
     return threads.stream()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
@@ -12,8 +13,10 @@ import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
+import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.service.Trial;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,6 +137,34 @@ final class WholeNodesTest {
 
     assertEquals("", outcome.why());
     assertTrue(longestGap[0] >= Duration.ofSeconds(1).toNanos(), longestGap[0] + " ns");
+  }
+
+  /// A fault at a random time would hit one such window in a thousand.
+  @Test
+  void someSeedsPauseANodeBetweenTwoOfItsCalls() {
+    long[] longestGap = {0};
+    Application hasty =
+        application(
+            context -> {
+              context.thread(
+                  () -> {
+                    while (!context.node().cluster().await(_ -> false, Duration.ofSeconds(1))) {
+                      long before = Simulated.nanos();
+                      Thread.sleep(1);
+                      longestGap[0] = Math.max(longestGap[0], Simulated.nanos() - before);
+                    }
+                  });
+              return () -> {};
+            });
+    FaultChoice pauses = new FaultChoice(List.of(FaultKind.PAUSE), FaultChoice.Strength.MIXED);
+    long lease = LinearizableStore.LEASE.toNanos();
+
+    for (int seed = 1; seed <= 10 && longestGap[0] < lease; seed++) {
+      Trial trial = new Trial(seed, 3, pauses, _ -> {});
+      assertEquals("", Simulated.attempt(trial, () -> sitOutFaults(hasty)).why());
+    }
+
+    assertTrue(longestGap[0] >= lease, longestGap[0] + " ns");
   }
 
   @Test
