@@ -87,7 +87,8 @@ public final class Campaign {
     assertEquals(List.of(), result.violations());
     Map<String, Integer> counts = new TreeMap<>();
     for (String figure : List.of("faults", "buggify")) {
-      Map<?, ?> fired = assertInstanceOf(Map.class, result.figures().get(figure));
+      Map<?, ?> fired =
+          assertInstanceOf(Map.class, result.figures().getOrDefault(figure, Map.of()));
       fired.forEach((what, times) -> counts.merge(what.toString(), (Integer) times, Integer::sum));
     }
     if (result.figures().get(MembershipScenario.MUST_AGREE) instanceof Boolean must) {

@@ -181,6 +181,8 @@ record SimCampaign(SimPlan plan, List<ScenarioResult> results, double wallSecond
             SimReport.speed(virtualSeconds(), wallSeconds)));
     if (!faults().isEmpty()) {
       text.append("  faults: ").append(SimReport.counts(faults())).append('\n');
+    }
+    if (!faults().isEmpty() && !buggify().isEmpty()) {
       text.append("  buggify points: ").append(SimReport.counts(buggify())).append('\n');
     }
     for (String kind : neverFired()) {

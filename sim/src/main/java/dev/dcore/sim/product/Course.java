@@ -37,6 +37,7 @@ final class Course implements Observer {
   private long restoredNanos = NEVER;
   private long hurriedNanos = NEVER;
   private int era;
+  private String dawdler = "";
 
   /// @param slowShare of the handlers and holders that take very long
   Course(EventQueue time, double slowShare) {
@@ -46,6 +47,15 @@ final class Course implements Observer {
 
   double slowShare() {
     return slowShare;
+  }
+
+  void dawdles(Life life) {
+    dawdler = life.name;
+  }
+
+  /// The node that last began to take very long, or empty. Its leases are the ones worth ending.
+  String dawdler() {
+    return dawdler;
   }
 
   Stage stage() {

@@ -55,7 +55,11 @@ final class Load {
 
   /// Whether to take very long this time.
   boolean dawdles() {
-    return sometimes(course.slowShare());
+    boolean dawdles = sometimes(course.slowShare());
+    if (dawdles) {
+      course.dawdles(life);
+    }
+    return dawdles;
   }
 
   /// Repeats an activity on a thread of the application. It may fail while faults last, and must

@@ -38,9 +38,10 @@ final class Operator {
 
   /// Longer than the lease of a session, and than that of a topic's reader.
   private static final List<Duration> OUTAGES =
-      List.of(Duration.ofSeconds(13), Duration.ofSeconds(36));
+      List.of(Duration.ofSeconds(13), Duration.ofSeconds(44));
 
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final int AIM_TICKS = 20;
   private static final int FILLER_BYTES_MAX = 64 << 10;
 
   enum Procedure {
@@ -122,7 +123,7 @@ final class Operator {
       case RESTORE -> restore(draw, away);
       case FILL_STORE -> fill(replica, away);
       case ROTATE_KEYS -> rotateKeys(any);
-      case LONG_OUTAGE -> cutOff(any, OUTAGES.get(draw.below(OUTAGES.size())));
+      case LONG_OUTAGE -> outage(any, draw);
     }
   }
 
@@ -265,6 +266,16 @@ final class Operator {
           }
           return "";
         });
+  }
+
+  /// Prefers a node that is in the middle of long work, and waits a little for one.
+  private void outage(String any, Choice draw) throws InterruptedException {
+    Duration time = OUTAGES.get(draw.below(OUTAGES.size()));
+    boolean aims = course.slowShare() > 0 && draw.chance(0.7);
+    for (int i = 0; aims && i < AIM_TICKS && course.dawdler().isEmpty(); i++) {
+      Thread.sleep(TICK);
+    }
+    cutOff(aims && !course.dawdler().isEmpty() ? course.dawdler() : any, time);
   }
 
   private void cutOff(String name, Duration time) throws InterruptedException {

@@ -78,7 +78,6 @@ public final class ProductScenario {
       figures.put("work", run.work());
     }
     figures.put("faults", faults);
-    figures.put("buggify", new LinkedHashMap<>(log.buggified()));
     return new ScenarioResult(
         NAME,
         settings.seed,
@@ -87,11 +86,6 @@ public final class ProductScenario {
         outcome.nanos() / 1e9,
         outcome.events(),
         figures,
-        outcome.why().isEmpty() ? List.of() : List.of(sentence(outcome.why())));
-  }
-
-  /// All promises are checked in one line, which tells nothing.
-  private static String sentence(String why) {
-    return why.replaceFirst(" \\(Workload\\.java:\\d+\\)$", "");
+        outcome.why().isEmpty() ? List.of() : List.of(outcome.why()));
   }
 }

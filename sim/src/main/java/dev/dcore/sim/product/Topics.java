@@ -24,6 +24,9 @@ final class Topics implements Workload {
   /// After which another reader replaces one that has died.
   private static final Duration LEASE = Duration.ofSeconds(30);
 
+  /// Longer than a stop waits, and longer than a lease.
+  private static final List<Duration> SLOW = List.of(Duration.ofSeconds(8), LEASE.multipliedBy(2));
+
   private final Course course;
   private final Turns readers;
   private final List<Write> published = new ArrayList<>();
@@ -73,7 +76,7 @@ final class Topics implements Workload {
     checkOrder(handled, index, message);
     Turns.Turn turn = readers.begin(load.life);
     turn.step();
-    turn.work(load.dawdles() ? load.millis(1_000, 60_000) : load.millis(0, 200), load::isBusy);
+    turn.work(load.dawdles() ? load.oneOf(SLOW) : load.millis(0, 200), load::isBusy);
     handled.set(index);
   }
 

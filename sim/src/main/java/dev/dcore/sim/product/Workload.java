@@ -3,6 +3,7 @@ package dev.dcore.sim.product;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationRun;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -27,7 +28,10 @@ interface Workload {
   @SuppressWarnings("AnnotateFormatMethod") // Its annotation would be a dependency of users.
   static void check(boolean holds, String format, Object... arguments) {
     if (!holds) {
-      throw new AssertionError(String.format(Locale.ROOT, format, arguments));
+      AssertionError broken = new AssertionError(String.format(Locale.ROOT, format, arguments));
+      StackTraceElement[] stack = broken.getStackTrace();
+      broken.setStackTrace(Arrays.copyOfRange(stack, 1, stack.length)); // It names the checker.
+      throw broken;
     }
   }
 }

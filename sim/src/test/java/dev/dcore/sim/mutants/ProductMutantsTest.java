@@ -45,7 +45,7 @@ class ProductMutantsTest {
               NODE + "resources/ResourceHost.java",
               "while (directory.query(ResourceDuty::held) > 0) {",
               "for (int i = 0; i < 100 && directory.query(ResourceDuty::held) > 0; i++) {",
-              425),
+              566),
           new Mutant(
               "lets-a-reader-go-on-after-its-lease",
               NODE + "topics/TopicFollower.java",
@@ -84,7 +84,7 @@ class ProductMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handling.interrupt();",
               "",
-              1));
+              727));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);
