@@ -4,9 +4,12 @@ import dev.dcore.kernel.transport.Address;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data directories of the agents of [AdminClient]s. Thread-safe.
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// directory is attached to the client's own [Address] object, which derived clients share, and is
 /// forgotten with it. An equal address of another client has no directory.
 final class AgentHomes {
-  private static final Map<Key, Path> HOMES = new ConcurrentHashMap<>();
+  private static final Map<Key, Supplier<@Nullable Path>> HOMES = new ConcurrentHashMap<>();
   private static final ReferenceQueue<Address> UNUSED = new ReferenceQueue<>();
 
   /// Compares addresses by identity.
@@ -48,13 +51,28 @@ final class AgentHomes {
       HOMES.remove(unused);
     }
     Address copy = new Address(address.host(), address.port());
-    HOMES.put(new Key(copy, UNUSED), home);
+    HOMES.put(new Key(copy, UNUSED), held(home));
     return copy;
+  }
+
+  /// A simulated file system leads to its whole run, and so to the address: held strongly, neither
+  /// would ever be forgotten.
+  private static Supplier<@Nullable Path> held(Path home) {
+    if (home.getFileSystem().equals(FileSystems.getDefault())) {
+      return () -> home;
+    }
+    WeakReference<FileSystem> weak = new WeakReference<>(home.getFileSystem());
+    String name = home.toString();
+    return () -> {
+      FileSystem files = weak.get();
+      return files == null ? null : files.getPath(name);
+    };
   }
 
   static @Nullable Path of(Address address) {
     try {
-      return HOMES.get(new Key(address, null));
+      Supplier<@Nullable Path> home = HOMES.get(new Key(address, null));
+      return home == null ? null : home.get();
     } finally {
       Reference.reachabilityFence(address);
     }
