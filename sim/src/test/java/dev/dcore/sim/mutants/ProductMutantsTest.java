@@ -51,7 +51,7 @@ class ProductMutantsTest {
               NODE + "topics/TopicFollower.java",
               "return reader == 0 || (!dismissed && !hasLapsed());",
               "return reader == 0 || !dismissed;",
-              1),
+              797),
           new Mutant(
               "stops-a-resource-beside-its-request",
               NODE + "resources/Ownership.java",
@@ -90,12 +90,19 @@ class ProductMutantsTest {
     return Zoo.share(MUTANTS);
   }
 
-  /// Its short form is the test below.
+  /// Its short form is [#allHaveTheirLinesInTheCode].
   @ParameterizedTest
   @MethodSource("tried")
   @Tag("soak-only")
   void isFound(Mutant mutant) {
     System.out.println(Zoo.kill(mutant, ProductSwarmRun.class));
+  }
+
+  /// Its short form is `ProductScenarioTest`.
+  @Test
+  @Tag("soak-only")
+  void theirSeedsPassWithoutThem() {
+    Zoo.passes(MUTANTS, ProductSwarmRun.class);
   }
 
   @Test
