@@ -1,13 +1,12 @@
 package dev.dcore.node.resources;
 
-import java.util.LinkedHashSet;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;

@@ -1,10 +1,10 @@
 package dev.dcore.node.resources;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.resources.Inventory.Kept;
 import dev.dcore.kernel.resources.Resource;
