@@ -8,6 +8,7 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.lang.invoke.MethodHandles;
 import java.security.ProtectionDomain;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -99,9 +100,25 @@ final class Installation implements ClassFileTransformer {
     }
     boolean _ = needsRedirects(java.util.Timer.class); // Loads what the transformer needs.
     jvm.addTransformer(this, true);
-    jvm.retransformClasses(affected(jvm));
+    retransform(jvm, affected(jvm));
     if (!patches.missing().isEmpty()) {
       throw new NoSuchMethodException(String.join(", ", patches.missing()));
+    }
+  }
+
+  /// The JVM refuses all classes if one of them has failed to link or to initialize. Such a class
+  /// never runs, so it needs no change.
+  static void retransform(Instrumentation jvm, Class<?>... types)
+      throws UnmodifiableClassException {
+    try {
+      jvm.retransformClasses(types);
+    } catch (LinkageError | InternalError e) {
+      if (types.length > 1) {
+        retransform(jvm, Arrays.copyOfRange(types, 0, types.length / 2));
+        retransform(jvm, Arrays.copyOfRange(types, types.length / 2, types.length));
+      } else if (types[0].getClassLoader() == null) {
+        throw new LinkageError(e.toString(), e);
+      }
     }
   }
 
