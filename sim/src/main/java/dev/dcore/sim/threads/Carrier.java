@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -40,6 +41,12 @@ public final class Carrier extends Thread {
   /// By the platform threads that they stand in for.
   private final Map<Thread, SimThread> standIns = new LinkedHashMap<>();
 
+  /// The processes that made pools, by the JDK's containers of their workers.
+  private final Map<Object, Home> pools = new WeakHashMap<>();
+
+  /// The process of the first thread.
+  private @Nullable Home main;
+
   private volatile @Nullable SimThread running;
   private final AtomicLong steps = new AtomicLong();
   private volatile boolean over;
@@ -50,6 +57,7 @@ public final class Carrier extends Thread {
   private @Nullable Throwable crash;
   private int started;
   private int unwinds;
+  private boolean unwindsWait;
   int clockReads;
 
   /// @param events runs the simulation to its end
@@ -122,7 +130,8 @@ public final class Carrier extends Thread {
 
   /// Starts a thread of that process.
   public SimThread spawn(Home home, String name, Runnable task) {
-    SimThread thread = visit(home, () -> new SimThread(this, null, name, 0, task));
+    main = main == null ? home : main;
+    SimThread thread = visit(home, () -> new SimThread(this, null, null, name, 0, task));
     thread.virtual.start();
     return thread;
   }
@@ -259,11 +268,28 @@ public final class Carrier extends Thread {
     return standIns.get(platform);
   }
 
-  void startStandIn(Thread platform) {
+  void notePool(Object pool) {
+    pools.put(pool, owner(null));
+  }
+
+  /// The process of a thread that the program makes now. A worker is of the process that made its
+  /// pool, whoever gives it work. What a static initializer made, or was there before, is `main`'s.
+  Home owner(@Nullable Object pool) {
+    Home shared = Objects.requireNonNull(main);
+    if (pool != null) {
+      return pools.getOrDefault(pool, shared);
+    }
+    return SharedState.initializesClass() ? shared : home();
+  }
+
+  void startStandIn(Thread platform, @Nullable Object pool) {
     if (standIns.containsKey(platform)) {
       throw new IllegalThreadStateException();
     }
-    SimThread thread = new SimThread(this, platform, platform.getName(), 0, platform);
+    SimThread thread = new SimThread(this, platform, pool, platform.getName(), 0, platform);
+    if (platform.isInterrupted()) {
+      thread.virtual.interrupt();
+    }
     standIns.put(platform, thread);
     thread.virtual.start();
   }
@@ -274,10 +300,19 @@ public final class Carrier extends Thread {
     return new RunOver();
   }
 
-  /// Called where a thread would block.
+  /// Called where a thread would block, and where it continues.
   void unwindIfOver() {
     if (over && unwinds++ < UNWINDS_MAX) {
       throw new RunOver();
+    }
+  }
+
+  /// A thread that ignored the interrupt would wait again, and the monitor would keep the whole run
+  /// in memory.
+  void unwindIfWaitIsOver() {
+    if (unwindsWait) {
+      unwindsWait = false;
+      unwindIfOver();
     }
   }
 
@@ -328,7 +363,8 @@ public final class Carrier extends Thread {
 
   private void unwind(SimThread thread) {
     int state = Internals.state(thread.virtual);
-    if (state == Internals.WAIT || state == Internals.TIMED_WAIT) {
+    unwindsWait = state == Internals.WAIT || state == Internals.TIMED_WAIT;
+    if (unwindsWait) {
       thread.virtual.interrupt();
     } else if (state == Internals.BLOCKED) {
       Internals.unblock(thread.virtual);

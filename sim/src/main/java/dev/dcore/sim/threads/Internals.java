@@ -7,6 +7,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class Internals {
   private static final MethodHandle PARK;
   private static final MethodHandle CONTAINER;
   private static final MethodHandle REMOVE;
+  private static final MethodHandle WORKERS;
   private static final MethodHandle OWNER;
   private static final MethodHandle EXECUTE;
   private static final MethodHandle PERIOD;
@@ -67,6 +69,12 @@ final class Internals {
       CONTAINER = virtual.findVirtual(Thread.class, "threadContainer", methodType(container));
       REMOVE = own.findVirtual(container, "remove", methodType(void.class, Thread.class));
 
+      WORKERS =
+          in(ThreadPoolExecutor.class)
+              .findGetter(
+                  ThreadPoolExecutor.class,
+                  "container",
+                  type("jdk.internal.vm.SharedThreadContainer"));
       OWNER =
           in(ReentrantLock.class)
               .findVirtual(ReentrantLock.class, "getOwner", methodType(Thread.class));
@@ -147,6 +155,15 @@ final class Internals {
   static void unlist(Thread virtual) {
     try {
       REMOVE.invoke(CONTAINER.invoke(virtual), virtual);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
+  }
+
+  /// The JDK's container of the pool's workers.
+  static Object workers(ThreadPoolExecutor pool) {
+    try {
+      return WORKERS.invoke(pool);
     } catch (Throwable e) {
       throw unchecked(e);
     }

@@ -13,6 +13,7 @@ import java.lang.classfile.MethodTransform;
 import java.lang.classfile.TypeKind;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodType;
@@ -119,10 +120,14 @@ final class JdkPatches {
 
     @Override
     public void accept(CodeBuilder code, CodeElement element) {
-      code.with(element);
       if (hook != null) {
+        if (element instanceof ReturnInstruction && hook.getAnnotation(Patch.class).alsoAtEnd()) {
+          atStart(code);
+        }
+        code.with(element);
         return;
       }
+      code.with(element);
       if (element instanceof FieldInstruction field
           && (field.name().equalsString("SALT32L") || field.name().equalsString("REVERSE"))) {
         ClassDesc type = field.typeSymbol();

@@ -15,4 +15,7 @@ import java.lang.annotation.Target;
 @interface Patch {
   /// Each as `java/lang/Thread.join(J)`: a class, a method and its parameters' descriptor.
   String[] value();
+
+  /// Whether the hook runs again before the method returns. It has no result and no arguments.
+  boolean alsoAtEnd() default false;
 }

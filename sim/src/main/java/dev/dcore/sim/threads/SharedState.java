@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /// Keeps a run apart from the state that it shares with later runs.
 ///
@@ -19,15 +20,21 @@ final class SharedState {
     if (!carrier.hasHome()) {
       return false;
     }
-    return Thread.currentThread() == carrier || !Internals.isPinned() || !initializesSharedClass();
+    return Thread.currentThread() == carrier
+        || !Internals.isPinned()
+        || !initializes(SharedState::isShared);
   }
 
-  private static boolean initializesSharedClass() {
+  static boolean initializesClass() {
+    return initializes(_ -> true);
+  }
+
+  private static boolean initializes(Predicate<Class<?>> wanted) {
     return STACK.walk(
         frames ->
             frames
                 .filter(frame -> frame.getMethodName().equals("<clinit>"))
-                .anyMatch(frame -> isShared(frame.getDeclaringClass())));
+                .anyMatch(frame -> wanted.test(frame.getDeclaringClass())));
   }
 
   private static boolean isShared(Class<?> type) {

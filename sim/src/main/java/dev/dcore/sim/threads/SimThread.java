@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
 /// One thread of a simulation: a virtual thread, whose scheduler this is.
@@ -25,15 +26,20 @@ public final class SimThread implements Executor {
 
   boolean frozen;
 
+  /// The pool whose task it runs.
+  @Nullable ForkJoinPool forkJoinPool;
+
+  /// @param pool the JDK's container of a pool's workers
   SimThread(
       Carrier carrier,
       @Nullable Thread platform,
+      @Nullable Object pool,
       @Nullable String name,
       int characteristics,
       Runnable task) {
     this.carrier = carrier;
-    this.home = carrier.home();
     this.ofProduct = carrier.isVisiting() || !Stacks.isCalledByUser();
+    this.home = ofProduct ? carrier.home() : carrier.owner(pool);
     this.virtual = Internals.newThread(this, name, characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
   }
@@ -77,7 +83,8 @@ public final class SimThread implements Executor {
     return virtual.getStackTrace();
   }
 
-  /// Whether it is inside the program's code, or is the program's own and has not begun.
+  /// Whether it is inside the program's code, or is the program's own and has not begun or is idle
+  /// in a pool.
   public boolean isUsers() {
     StackTraceElement[] stack = stack();
     for (StackTraceElement frame : stack) {
@@ -85,7 +92,7 @@ public final class SimThread implements Executor {
         return true;
       }
     }
-    return stack.length == 0 && !ofProduct;
+    return !ofProduct && Stacks.isOnlyOfLibraries(stack);
   }
 
   /// Whether the program itself has called the JDK where it waits.

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /// Hooks that give a run its clocks and random numbers. See [Patch].
@@ -31,6 +32,18 @@ final class SourceHooks {
   @Patch("java/time/Clock.currentInstant()")
   static @Nullable Instant now(Carrier carrier) {
     return carrier.hasHome() ? clockOf(carrier).now() : null;
+  }
+
+  /// A deadline counts by the clock of the pool's workers, whichever process sets it.
+  @Patch("java/util/concurrent/ScheduledThreadPoolExecutor.triggerTime(J)")
+  static @Nullable Long deadline(Carrier carrier, ScheduledThreadPoolExecutor pool, long delay) {
+    if (!carrier.hasHome()) {
+      return null;
+    }
+    Home owner = carrier.owner(Internals.workers(pool));
+    return owner.equals(carrier.home()) || !Stacks.isCalledByUser()
+        ? null
+        : owner.nanoTime() + Math.min(delay, Long.MAX_VALUE / 4);
   }
 
   private static Home clockOf(Carrier carrier) {

@@ -101,6 +101,11 @@ public final class Stacks {
         .anyMatch(Stacks::isUsers);
   }
 
+  static boolean isOnlyOfLibraries(StackTraceElement... stack) {
+    return Stream.of(stack)
+        .allMatch(frame -> isLibrary(frame) || frame.getClassName().startsWith(OWN));
+  }
+
   /// Each thread with its name and its stack.
   public static String of(List<SimThread> threads) {
     return threads.stream()

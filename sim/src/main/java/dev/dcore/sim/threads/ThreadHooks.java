@@ -1,5 +1,8 @@
 package dev.dcore.sim.threads;
 
+import java.lang.ref.Cleaner;
+import java.time.Duration;
+import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
@@ -36,7 +39,7 @@ final class ThreadHooks {
       int characteristics,
       Runnable task) {
     return SharedState.isSimulated(carrier)
-        ? new SimThread(carrier, null, name, characteristics, task).virtual
+        ? new SimThread(carrier, null, null, name, characteristics, task).virtual
         : Internals.newThread(Internals.DEFAULT_SCHEDULER, name, characteristics, task);
   }
 
@@ -52,13 +55,30 @@ final class ThreadHooks {
         : own.home.schedule(unit.toNanos(delay), action);
   }
 
-  @Patch({
-    "java/lang/VirtualThread.park()",
-    "java/lang/VirtualThread.parkNanos(J)",
-    "java/lang/VirtualThread.tryYield()"
-  })
+  @Patch(
+      value = {
+        "java/lang/VirtualThread.park()",
+        "java/lang/VirtualThread.parkNanos(J)",
+        "java/lang/VirtualThread.tryYield()"
+      },
+      alsoAtEnd = true)
   static void block(Carrier carrier) {
     carrier.unwindIfOver();
+  }
+
+  /// `Object.wait` comes here when it is interrupted.
+  @Patch("java/lang/VirtualThread.getAndClearInterrupt()")
+  static void interrupted(Carrier carrier) {
+    carrier.unwindIfWaitIsOver();
+  }
+
+  /// The cleaner would stop a timer or a pool from outside the run, at a real time, and would keep
+  /// its tasks in memory after the run.
+  @Patch("java/lang/ref/Cleaner.register(Ljava/lang/Object;Ljava/lang/Runnable;)")
+  static Cleaner.@Nullable Cleanable register(
+      Carrier carrier, Cleaner cleaner, Object watched, Runnable action) {
+    boolean hasThreads = watched instanceof Timer || watched instanceof Executor;
+    return hasThreads && SharedState.isSimulated(carrier) ? action::run : null;
   }
 
   @Patch("java/lang/VirtualThread.parkOnCarrierThread(ZJ)")
@@ -133,11 +153,23 @@ final class ThreadHooks {
 
   @Patch({"java/lang/Thread.start()", "java/lang/Thread.start(Ljdk/internal/vm/ThreadContainer;)"})
   static @Nullable Object start(Carrier carrier, Thread thread) {
+    return startInPool(carrier, null, thread);
+  }
+
+  @Patch("jdk/internal/vm/ThreadContainers.registerContainer(Ljdk/internal/vm/ThreadContainer;)")
+  static void newPool(Carrier carrier, Object pool) {
+    if (carrier.hasHome()) {
+      carrier.notePool(pool);
+    }
+  }
+
+  @Patch("jdk/internal/vm/SharedThreadContainer.start(Ljava/lang/Thread;)")
+  static @Nullable Object startInPool(Carrier carrier, @Nullable Object pool, Thread thread) {
     // The JDK's own, such as those of cleaners, serve the whole JVM.
     if (thread.getClass().getName().startsWith("jdk.") || !SharedState.isSimulated(carrier)) {
       return null;
     }
-    carrier.startStandIn(thread);
+    carrier.startStandIn(thread, pool);
     return DONE;
   }
 
@@ -213,15 +245,22 @@ final class ThreadHooks {
   @Patch("java/util/concurrent/ForkJoinPool.externalSubmit(Ljava/util/concurrent/ForkJoinTask;)")
   static @Nullable Object submitFromOutside(
       Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
-    return pool.equals(Internals.DEFAULT_SCHEDULER) ? null : fork(carrier, task);
+    return pool.equals(Internals.DEFAULT_SCHEDULER) ? null : startTask(carrier, pool, task);
   }
 
   @Patch("java/util/concurrent/ForkJoinTask.fork()")
   static @Nullable Object fork(Carrier carrier, ForkJoinTask<?> task) {
+    SimThread running = carrier.running();
+    ForkJoinPool pool = running == null ? null : running.forkJoinPool;
+    return startTask(carrier, pool == null ? ForkJoinPool.commonPool() : pool, task);
+  }
+
+  private static @Nullable Object startTask(
+      Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    threadFor(carrier, task).start();
+    threadFor(carrier, pool, task).start();
     return task;
   }
 
@@ -237,7 +276,7 @@ final class ThreadHooks {
           "repeats a task on a ForkJoinPool, which the simulator cannot: use"
               + " Executors.newScheduledThreadPool");
     }
-    Thread thread = threadFor(carrier, task);
+    Thread thread = threadFor(carrier, pool, task);
     Runnable start =
         () -> {
           if (!task.isDone()) {
@@ -248,7 +287,56 @@ final class ThreadHooks {
     return task;
   }
 
-  private static Thread threadFor(Carrier carrier, ForkJoinTask<?> task) {
-    return new SimThread(carrier, null, "fork-join", 0, () -> Internals.execute(task)).virtual;
+  private static Thread threadFor(Carrier carrier, ForkJoinPool pool, ForkJoinTask<?> task) {
+    SimThread thread =
+        new SimThread(carrier, null, null, "fork-join", 0, () -> Internals.execute(task));
+    thread.forkJoinPool = pool;
+    return thread.virtual;
+  }
+
+  /// The pool itself has never seen the tasks, and would not wait for them.
+  @Patch("java/util/concurrent/ForkJoinPool.awaitQuiescence(JLjava/util/concurrent/TimeUnit;)")
+  static @Nullable Boolean awaitQuiescence(
+      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) {
+    if (!SharedState.isSimulated(carrier)) {
+      return null;
+    }
+    long end = carrier.home().nanoTime() + unit.toNanos(timeout);
+    try {
+      for (Thread task = taskOf(carrier, pool); task != null; task = taskOf(carrier, pool)) {
+        if (!task.join(Duration.ofNanos(end - carrier.home().nanoTime()))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Patch("java/util/concurrent/ForkJoinPool.awaitTermination(JLjava/util/concurrent/TimeUnit;)")
+  static @Nullable Boolean awaitTermination(
+      Carrier carrier, ForkJoinPool pool, long timeout, TimeUnit unit) throws InterruptedException {
+    Boolean quiet = awaitQuiescence(carrier, pool, timeout, unit);
+    if (quiet != null && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return quiet == null ? null : Boolean.valueOf(quiet && pool.isShutdown());
+  }
+
+  @Patch("java/util/concurrent/ForkJoinPool.close()")
+  static void close(Carrier carrier, ForkJoinPool pool) {
+    if (pool != ForkJoinPool.commonPool()) {
+      var _ = awaitQuiescence(carrier, pool, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private static @Nullable Thread taskOf(Carrier carrier, ForkJoinPool pool) {
+    return carrier.threads().stream()
+        .filter(each -> each.forkJoinPool == pool && !each.frozen && each != carrier.running())
+        .map(SimThread::thread)
+        .findFirst()
+        .orElse(null);
   }
 }
