@@ -15,8 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An open simulated file, or a directory that is opened to be synced. Its locks exclude nobody:
-/// all simulated processes share one JVM.
+/// An open simulated file, or a directory that is opened to be synced.
 final class SimChannel extends FileChannel {
   private static final int TRANSFER_BYTES_MAX = 1 << 20;
 
@@ -26,6 +25,7 @@ final class SimChannel extends FileChannel {
   private final boolean appends;
   private final boolean writes;
   private final boolean syncs;
+  private final boolean deletes;
   private long position;
 
   SimChannel(
@@ -38,6 +38,7 @@ final class SimChannel extends FileChannel {
     this.file = file;
     this.appends = options.contains(StandardOpenOption.APPEND);
     this.writes = appends || options.contains(StandardOpenOption.WRITE);
+    this.deletes = options.contains(StandardOpenOption.DELETE_ON_CLOSE);
     this.syncs =
         options.contains(StandardOpenOption.SYNC) || options.contains(StandardOpenOption.DSYNC);
   }
@@ -198,5 +199,10 @@ final class SimChannel extends FileChannel {
   }
 
   @Override
-  protected void implCloseChannel() {}
+  protected void implCloseChannel() throws IOException {
+    if (deletes) {
+      files.requireWritable();
+      place.disk().delete(place.name());
+    }
+  }
 }

@@ -41,8 +41,12 @@ public final class World {
   /// Hours of an idle cluster.
   private static final long TURNS_MAX = 20_000_000;
 
-  /// As `Object.toString` prints it. It differs between runs that are otherwise the same.
-  private static final Pattern IDENTITY = Pattern.compile("(?:/0x\\p{XDigit}+)?@[0-9a-f]{1,8}\\b");
+  /// The hash that `Object.toString` prints, and the numbers that the JVM gives to threads, timers
+  /// and pools. They differ between runs that are otherwise the same.
+  private static final Pattern IDENTITY =
+      Pattern.compile(
+          "(?:/0x\\p{XDigit}+)?@[0-9a-f]{1,8}\\b"
+              + "|(?<=\\bThread-|\\bTimer-|Thread\\[#)\\d+|(?<=\\bpool-)\\d+(?=-thread-)");
 
   /// Hears of all that decides whether two runs are the same.
   public interface Diary {
@@ -123,12 +127,19 @@ public final class World {
     while (!carrier.isOver() && carrier.failure() == null) {
       boolean _ = queue.runNext(queue.nowNanos() + STUCK.toNanos());
       if (main.processor.idleNanos() >= STUCK.toNanos() && main.timers.isEmpty()) {
-        giveUp(first, " waits for ever: the program is deadlocked", stuck);
+        giveUp(first, " waits for ever: the program is deadlocked" + orSlow(), stuck);
       } else if (carrier.steps() >= TURNS_MAX) {
         long minutes = Duration.ofNanos(queue.nowNanos()).toMinutes();
         giveUp(first, " has not ended after " + minutes + " virtual minutes", stuck);
       }
     }
+  }
+
+  /// Nodes never rest, so nothing tells whether they would still wake `main`.
+  private String orSlow() {
+    return machines.isEmpty()
+        ? ""
+        : ". If its nodes need more than " + STUCK.toMinutes() + " minutes, wait with a timeout";
   }
 
   private void runMain(Callable<?> program) {

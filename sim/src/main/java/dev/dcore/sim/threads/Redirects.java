@@ -31,7 +31,8 @@ final class Redirects {
           "java/util/GregorianCalendar",
           "java/util/Random",
           "java/time/Clock",
-          "java/lang/VirtualThread");
+          "java/lang/VirtualThread",
+          "sun/util/locale/provider/CalendarProviderImpl");
 
   /// Libraries that keep the real time, because they outlive a run.
   private static final List<String> UNTOUCHED =

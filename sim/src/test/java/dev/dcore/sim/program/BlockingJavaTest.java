@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -181,6 +183,37 @@ final class BlockingJavaTest {
   }
 
   @Test
+  void seedRepeatsThoughTheJvmNumbersItsThreads() {
+    Runnable print = () -> IO.println(Thread.currentThread());
+    Simulated.Program main =
+        () -> {
+          print.run();
+          Thread.ofPlatform().start(print).join();
+          Executors.newCachedThreadPool().submit(print).get();
+        };
+
+    assertEquals("", Simulated.verify(() -> Runs.calm(1), () -> main));
+  }
+
+  @Test
+  @SuppressWarnings("JavaUtilDate")
+  void calendarShowsVirtualTime() {
+    Runs.calmly(
+        () -> assertEquals(Instant.now().toEpochMilli(), Calendar.getInstance().getTimeInMillis()));
+  }
+
+  @Test
+  void interruptBeforeTheStartCounts() {
+    Runs.calmly(
+        () -> {
+          Thread thread = new Thread(() -> assertTrue(Thread.interrupted()));
+          thread.interrupt();
+          thread.start();
+          thread.join();
+        });
+  }
+
+  @Test
   void parallelStreamGivesItsResult() {
     Simulated.run(1, () -> assertEquals(499_500, IntStream.range(0, 1_000).parallel().sum()));
   }
@@ -196,6 +229,8 @@ final class BlockingJavaTest {
           Files.writeString(file, "one");
           assertEquals("one", Files.readString(file));
           made.add(file.toString());
+          Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE).close();
+          assertFalse(Files.exists(file));
         });
 
     assertFalse(Files.exists(Path.of(made.getFirst())));
