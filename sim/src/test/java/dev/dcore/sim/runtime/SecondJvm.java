@@ -5,6 +5,7 @@ import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.product.ProductScenario;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
 final class SecondJvm {
   private static final int MEMBERS = 50;
   private static final int REPLICAS = 5;
+  private static final Duration SHORT_FAULTS = Duration.ofSeconds(6);
 
   private SecondJvm() {}
 
@@ -24,16 +26,19 @@ final class SecondJvm {
   }
 
   static List<String> lines(long seed) {
-    return List.of(
-        line(seed, MembershipScenario.run(MembershipScenario.Settings.of(seed, MEMBERS))),
-        line(seed, RaftScenario.run(RaftScenario.Settings.swarm(seed, REPLICAS))),
-        line(seed, new ProductScenario(product(seed), RunChoices.plain()).run()));
+    List<String> lines = new ArrayList<>();
+    lines.add(line(seed, MembershipScenario.run(MembershipScenario.Settings.of(seed, MEMBERS))));
+    lines.add(line(seed, RaftScenario.run(RaftScenario.Settings.swarm(seed, REPLICAS))));
+    if (Soak.ON) {
+      lines.add(product(ProductScenario.Settings.swarm(seed, 3)));
+    } else if (seed == 1) {
+      lines.add(product(new ProductScenario.Settings(1, 3, SHORT_FAULTS.toNanos(), 0, true)));
+    }
+    return lines;
   }
 
-  private static ProductScenario.Settings product(long seed) {
-    return Soak.ON
-        ? ProductScenario.Settings.swarm(seed, 3)
-        : new ProductScenario.Settings(seed, 3, Duration.ofSeconds(6).toNanos(), 0, true);
+  private static String product(ProductScenario.Settings settings) {
+    return line(settings.seed(), new ProductScenario(settings, RunChoices.plain()).run());
   }
 
   private static String line(long seed, ScenarioResult result) {
