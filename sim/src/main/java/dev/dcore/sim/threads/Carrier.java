@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -42,7 +41,7 @@ public final class Carrier extends Thread {
   private final Map<Thread, SimThread> standIns = new LinkedHashMap<>();
 
   /// The processes that made pools, by the JDK's containers of their workers.
-  private final Map<Object, Home> pools = new WeakHashMap<>();
+  private final Map<Object, Home> pools = new LinkedHashMap<>();
 
   /// The process of the first thread.
   private @Nullable Home main;
