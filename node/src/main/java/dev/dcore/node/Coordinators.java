@@ -1,5 +1,6 @@
 package dev.dcore.node;
 
+import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.coordinators.KvConnector;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
@@ -24,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// | [#raft] | the nodes | |
 /// | [#etcd], [#zookeeper] | servers that are there already | with the module `adapters` |
 public final class Coordinators {
-  private static final Map<String, MemoryStore> IN_MEMORY = new ConcurrentHashMap<>();
+  private static final PerProgram<Map<String, MemoryStore>> IN_MEMORY = new PerProgram<>(ConcurrentHashMap::new);
 
   private Coordinators() {}
 
@@ -48,7 +49,7 @@ public final class Coordinators {
         "memory",
         "",
         node ->
-            IN_MEMORY.computeIfAbsent(node.cluster().label(), _ -> new MemoryStore()).connect());
+            IN_MEMORY.get().computeIfAbsent(node.cluster().label(), _ -> new MemoryStore()).connect());
   }
 
   /// The coordinator that a configuration names; [Coordinator#require] says what a program needs.

@@ -65,6 +65,13 @@ public class Platform {
     return work.get();
   }
 
+  /// See [PerProgram].
+  ///
+  /// @param real the value on a real machine; its identity names the value
+  protected <T> T shared(T real, Supplier<T> maker) {
+    return real;
+  }
+
   /// The heap's limit, in bytes.
   public long memoryMax() {
     return Runtime.getRuntime().maxMemory();

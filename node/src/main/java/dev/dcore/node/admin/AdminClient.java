@@ -1,5 +1,6 @@
 package dev.dcore.node.admin;
 
+import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.base.TypedText;
@@ -68,7 +69,7 @@ public record AdminClient(
   private static final int UNAVAILABLE = 503;
 
   /// When agents of other machines were last found to run without credentials.
-  private static final Map<Address, Long> INSECURE = new ConcurrentHashMap<>();
+  private static final PerProgram<Map<Address, Long>> INSECURE = new PerProgram<>(ConcurrentHashMap::new);
 
   /// How long that counts: less than an agent takes to restart with credentials.
   private static final long INSECURE_NANOS = Duration.ofMillis(500).toNanos();
@@ -462,8 +463,8 @@ public record AdminClient(
       throw needsAuthority();
     }
     long now = System.nanoTime();
-    INSECURE.values().removeIf(since -> now - since > INSECURE_NANOS);
-    if (INSECURE.containsKey(address)) {
+    INSECURE.get().values().removeIf(since -> now - since > INSECURE_NANOS);
+    if (INSECURE.get().containsKey(address)) {
       return;
     }
     try (Socket probe = open(Platform.current().tcp().socket())) {
@@ -473,7 +474,7 @@ public record AdminClient(
         throw needsAuthority();
       }
     }
-    INSECURE.put(address, now);
+    INSECURE.get().put(address, now);
   }
 
   private static Refused needsAuthority() {

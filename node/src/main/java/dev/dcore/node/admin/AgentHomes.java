@@ -1,15 +1,13 @@
 package dev.dcore.node.admin;
 
+import dev.dcore.io.platform.PerProgram;
 import dev.dcore.kernel.transport.Address;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data directories of the agents of [AdminClient]s. Thread-safe.
@@ -18,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// directory is attached to the client's own [Address] object, which derived clients share, and is
 /// forgotten with it. An equal address of another client has no directory.
 final class AgentHomes {
-  private static final Map<Key, Supplier<@Nullable Path>> HOMES = new ConcurrentHashMap<>();
-  private static final ReferenceQueue<Address> UNUSED = new ReferenceQueue<>();
+  private static final PerProgram<AgentHomes> KNOWN = new PerProgram<>(AgentHomes::new);
+
+  private final Map<Key, Path> homes = new ConcurrentHashMap<>();
+  private final ReferenceQueue<Address> unused = new ReferenceQueue<>();
 
   /// Compares addresses by identity.
   private static final class Key extends WeakReference<Address> {
@@ -47,32 +47,18 @@ final class AgentHomes {
 
   /// @return a copy of the address that has this directory
   static Address attach(Address address, Path home) {
-    for (Reference<?> unused = UNUSED.poll(); unused != null; unused = UNUSED.poll()) {
-      HOMES.remove(unused);
+    AgentHomes known = KNOWN.get();
+    for (Reference<?> gone = known.unused.poll(); gone != null; gone = known.unused.poll()) {
+      known.homes.remove(gone);
     }
     Address copy = new Address(address.host(), address.port());
-    HOMES.put(new Key(copy, UNUSED), held(home));
+    known.homes.put(new Key(copy, known.unused), home);
     return copy;
-  }
-
-  /// A simulated file system leads to its whole run, and so to the address: held strongly, neither
-  /// would ever be forgotten.
-  private static Supplier<@Nullable Path> held(Path home) {
-    if (home.getFileSystem().equals(FileSystems.getDefault())) {
-      return () -> home;
-    }
-    WeakReference<FileSystem> weak = new WeakReference<>(home.getFileSystem());
-    String name = home.toString();
-    return () -> {
-      FileSystem files = weak.get();
-      return files == null ? null : files.getPath(name);
-    };
   }
 
   static @Nullable Path of(Address address) {
     try {
-      Supplier<@Nullable Path> home = HOMES.get(new Key(address, null));
-      return home == null ? null : home.get();
+      return KNOWN.get().homes.get(new Key(address, null));
     } finally {
       Reference.reachabilityFence(address);
     }

@@ -1,5 +1,6 @@
 package dev.dcore.node.applications;
 
+import dev.dcore.io.platform.PerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 /// A file that cannot be read counts as none.
 record DurablePorts(Path file) {
   /// Applications start concurrently.
-  private static final Object LOCK = new Object();
+  private static final PerProgram<Object> LOCK = new PerProgram<>(Object::new);
 
   private Map<String, Integer> read() {
     Map<String, Integer> ports = new TreeMap<>();
@@ -32,7 +33,7 @@ record DurablePorts(Path file) {
   /// @param owner of the port: the application, and the first port that it asks for
   /// @return the ports to try, the likeliest first
   List<Integer> candidates(String owner, int first, int count) {
-    synchronized (LOCK) {
+    synchronized (LOCK.get()) {
       Map<String, Integer> kept = read();
       Integer own = kept.remove(owner);
       List<Integer> ports = new ArrayList<>();
@@ -48,7 +49,7 @@ record DurablePorts(Path file) {
   }
 
   void keep(String owner, int port) throws IOException {
-    synchronized (LOCK) {
+    synchronized (LOCK.get()) {
       Map<String, Integer> kept = read();
       if (!Integer.valueOf(port).equals(kept.put(owner, port))) {
         StringBuilder lines = new StringBuilder();

@@ -70,6 +70,11 @@ final class SimPlatform extends Platform {
   }
 
   @Override
+  protected <T> T shared(T real, Supplier<T> maker) {
+    return world.shared(real, maker);
+  }
+
+  @Override
   public long memoryMax() {
     return world.memoryBytes();
   }

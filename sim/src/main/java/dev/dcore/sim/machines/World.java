@@ -1,5 +1,7 @@
 package dev.dcore.sim.machines;
 
+import java.util.function.Supplier;
+import java.util.ArrayList;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.monitoring.Remark;
@@ -65,6 +67,7 @@ public final class World {
   private final Map<Path, Machine> machines = new LinkedHashMap<>();
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
   private final TcpNetwork tcp;
+  private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final Troubles troubles;
   private final Life main;
   private long memoryBytes = 256L << 20;
@@ -172,6 +175,19 @@ public final class World {
 
   long memoryBytes() {
     return memoryBytes;
+  }
+
+  /// This run's own of a value that real nodes share within their JVM.
+  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // An entry has two values of one type.
+  <T> T shared(T real, Supplier<T> maker) {
+    for (Map.Entry<Object, Object> each : shared) {
+      if (each.getKey() == real) {
+        return (T) each.getValue();
+      }
+    }
+    T own = maker.get();
+    shared.add(Map.entry(real, own));
+    return own;
   }
 
   /// A disk of no machine.

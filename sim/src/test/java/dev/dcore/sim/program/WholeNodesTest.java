@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.Coordinators;
+import java.lang.ref.WeakReference;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.node.Application;
@@ -213,6 +217,39 @@ final class WholeNodesTest {
 
     assertEquals("", outcome.why());
     assertTrue(outcome.faults().getOrDefault(FaultKind.POWER_LOSS_OF_ALL, 0) > 0);
+  }
+
+  @Test
+  void runsShareNoStoreInMemory() {
+    for (int seed = 1; seed <= 2; seed++) {
+      Simulated.run(
+          seed,
+          () -> {
+            Node node = Node.builder().name("one").coordinator(Coordinators.memory()).start();
+            assertEquals(Optional.empty(), node.keyValues().get("color"));
+            node.keyValues().put("color", "red");
+          });
+    }
+  }
+
+  @Test
+  void runLeavesNothingInMemory() throws Exception {
+    List<WeakReference<Node>> nodes = new ArrayList<>();
+    Runs.calmly(
+        () -> {
+          LocalCluster cluster = LocalCluster.start(1, NodeBuilder::admin);
+          nodes.add(new WeakReference<>(cluster.node(1)));
+          DcoreClient.connect(cluster.node(1).dataDirectory().getParent())
+              .keyValues()
+              .put("color", "red");
+        });
+
+    for (int tries = 0; tries < 5 && !nodes.getFirst().refersTo(null); tries++) {
+      System.gc();
+      Thread.sleep(100); // The carrier may not have ended yet.
+    }
+
+    assertTrue(nodes.getFirst().refersTo(null));
   }
 
   @Test
