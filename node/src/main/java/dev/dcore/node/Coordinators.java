@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.coordinators.KvConnector;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
@@ -8,6 +7,7 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.MemoryStore;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.io.platform.PerProgram;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.coordination.GossipRegistry;
 import java.util.List;
@@ -25,7 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// | [#raft] | the nodes | |
 /// | [#etcd], [#zookeeper] | servers that are there already | with the module `adapters` |
 public final class Coordinators {
-  private static final PerProgram<Map<String, MemoryStore>> IN_MEMORY = new PerProgram<>(ConcurrentHashMap::new);
+  private static final PerProgram<Map<String, MemoryStore>> IN_MEMORY =
+      new PerProgram<>(ConcurrentHashMap::new);
 
   private Coordinators() {}
 
@@ -49,7 +50,10 @@ public final class Coordinators {
         "memory",
         "",
         node ->
-            IN_MEMORY.get().computeIfAbsent(node.cluster().label(), _ -> new MemoryStore()).connect());
+            IN_MEMORY
+                .get()
+                .computeIfAbsent(node.cluster().label(), _ -> new MemoryStore())
+                .connect());
   }
 
   /// The coordinator that a configuration names; [Coordinator#require] says what a program needs.

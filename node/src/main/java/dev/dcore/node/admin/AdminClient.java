@@ -1,7 +1,7 @@
 package dev.dcore.node.admin;
 
-import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.Coded;
@@ -69,7 +69,8 @@ public record AdminClient(
   private static final int UNAVAILABLE = 503;
 
   /// When agents of other machines were last found to run without credentials.
-  private static final PerProgram<Map<Address, Long>> INSECURE = new PerProgram<>(ConcurrentHashMap::new);
+  private static final PerProgram<Map<Address, Long>> INSECURE =
+      new PerProgram<>(ConcurrentHashMap::new);
 
   /// How long that counts: less than an agent takes to restart with credentials.
   private static final long INSECURE_NANOS = Duration.ofMillis(500).toNanos();

@@ -1,7 +1,5 @@
 package dev.dcore.sim.machines;
 
-import java.util.function.Supplier;
-import java.util.ArrayList;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.monitoring.Remark;
@@ -22,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
