@@ -31,7 +31,7 @@ final class OutsideHooks {
     "sun/nio/ch/Net.serverSocket(Ljava/net/ProtocolFamily;)"
   })
   static void socket(Carrier carrier) {
-    throw carrier.refuse("opens a real socket, which cannot be simulated: replace it in this run");
+    refuse(carrier, "opens a real socket, which cannot be simulated: replace it in this run");
   }
 
   @Patch("java/net/Socket.createImpl()")
@@ -40,16 +40,25 @@ final class OutsideHooks {
   }
 
   @Patch("java/net/InetAddress.getAddressesFromNameService(Ljava/lang/String;)")
-  static InetAddress[] resolve(Carrier carrier, String host) {
+  static InetAddress @Nullable [] resolve(Carrier carrier, String host) {
     if (!host.equalsIgnoreCase("localhost")) {
-      throw carrier.refuse("looks up the host " + host + ", which cannot be simulated");
+      refuse(carrier, "looks up the host " + host + ", which cannot be simulated");
+      return null;
     }
     return new InetAddress[] {InetAddress.getLoopbackAddress()};
   }
 
   @Patch("java/lang/ProcessBuilder.start([Ljava/lang/ProcessBuilder$Redirect;)")
   static void process(Carrier carrier) {
-    throw carrier.refuse("starts a real process, which cannot be simulated");
+    refuse(carrier, "starts a real process, which cannot be simulated");
+  }
+
+  /// The initializer of a shared class may do it: if that failed, no later test could use the
+  /// class.
+  private static void refuse(Carrier carrier, String what) {
+    if (!carrier.hasHome() || SharedState.isSimulated(carrier)) {
+      throw carrier.refuse(what);
+    }
   }
 
   @Patch({"java/lang/Runtime.exit(I)", "java/lang/Runtime.halt(I)"})

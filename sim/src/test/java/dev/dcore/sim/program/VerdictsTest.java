@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -25,6 +27,23 @@ final class VerdictsTest {
     String why = Runs.why(() -> new ServerSocket(0, 1, InetAddress.getLoopbackAddress()).close());
 
     assertMatches(LINE + " opens a real socket.*", why);
+  }
+
+  private static final class Library {
+    static final int PORT = freePort();
+
+    private static int freePort() {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Test
+  void initializerOfASharedClassMayUseTheRealMachine() {
+    assertEquals("", Runs.why(() -> assertTrue(Library.PORT > 0)));
   }
 
   @Test
