@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -39,6 +40,15 @@ final class Installation implements ClassFileTransformer {
     if (failure != null) {
       throw new IllegalStateException(failure.getMessage(), failure.getCause());
     }
+    System.setOut(patched(System.out));
+    System.setErr(patched(System.err));
+  }
+
+  /// Test runners capture output with a subclass, which never calls the patched methods.
+  private static PrintStream patched(PrintStream stream) {
+    return stream.getClass() == PrintStream.class
+        ? stream
+        : new PrintStream(stream, true, stream.charset());
   }
 
   static boolean isDone() {
