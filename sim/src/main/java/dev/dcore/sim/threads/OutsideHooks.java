@@ -56,7 +56,7 @@ final class OutsideHooks {
   /// The initializer of a shared class may do it: if that failed, no later test could use the
   /// class.
   private static void refuse(Carrier carrier, String what) {
-    if (!carrier.hasHome() || SharedState.isSimulated(carrier)) {
+    if (!SharedState.initializesSharedClass()) {
       throw carrier.refuse(what);
     }
   }

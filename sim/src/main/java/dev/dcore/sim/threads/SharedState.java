@@ -25,6 +25,10 @@ final class SharedState {
         || !initializes(SharedState::isShared);
   }
 
+  static boolean initializesSharedClass() {
+    return initializes(SharedState::isShared);
+  }
+
   static boolean initializesClass() {
     return initializes(_ -> true);
   }
