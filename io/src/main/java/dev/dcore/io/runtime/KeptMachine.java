@@ -1,6 +1,5 @@
 package dev.dcore.io.runtime;
 
-import dev.dcore.io.persistence.FileDisk;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.replica.GroupRestore;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -41,7 +40,6 @@ final class KeptMachine {
       }
     } else if (GroupRestore.BALLOTS.stream().map(directory::resolve).noneMatch(Files::exists)) {
       PrivateFiles.replace(file, name + "\n");
-      FileDisk.syncDirectory(directory);
     }
   }
 }

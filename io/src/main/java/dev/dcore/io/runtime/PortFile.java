@@ -1,6 +1,5 @@
 package dev.dcore.io.runtime;
 
-import dev.dcore.io.persistence.FileDisk;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.transport.Loop;
@@ -57,7 +56,6 @@ final class PortFile {
   private static void write(Path directory, int port) {
     try {
       PrivateFiles.replace(directory.resolve(FILE), port + "\n");
-      FileDisk.syncDirectory(directory);
     } catch (IOException e) {
       LOG.warn("The port {} could not be saved for the next start: {}", port, e.toString());
     }
