@@ -1,6 +1,7 @@
 package dev.dcore.cli.applications;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.node.Application;
@@ -17,7 +18,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -276,11 +276,7 @@ public final class ApplicationFiles {
     try (Stream<Path> copies = Files.list(folder)) {
       for (Path copy :
           copies.filter(each -> !kept.contains(each.getFileName().toString())).toList()) {
-        try (Stream<Path> parts = Files.walk(copy)) {
-          for (Path part : parts.sorted(Comparator.reverseOrder()).toList()) {
-            Files.delete(part);
-          }
-        }
+        PrivateFiles.deleteTree(copy);
       }
     } catch (IOException e) {
       throw new CommandFailed("the copies in " + folder + " cannot be deleted: " + e, e);

@@ -1,5 +1,6 @@
 package dev.dcore.cli.script;
 
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
 import dev.dcore.io.runtime.StartFailed;
@@ -27,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A script's world on real sockets and files: each node has its loop in this JVM, on loopback. A
@@ -137,10 +136,8 @@ public final class RealWorld implements World {
   }
 
   private static void delete(Path directory) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      PrivateFiles.deleteTree(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,6 +2,7 @@ package dev.dcore.cli.sim;
 
 import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
@@ -42,7 +43,7 @@ final class CompiledSource {
         String text = TypedText.decode(Files.readAllBytes(source));
         return new CompiledSource(String.valueOf(source.getFileName()), text, read(classes));
       } finally {
-        delete(classes);
+        PrivateFiles.deleteTree(classes);
       }
     } catch (IOException e) {
       throw new CommandFailed(source + " cannot be read: " + e, e);
@@ -58,14 +59,6 @@ final class CompiledSource {
       }
     }
     return all;
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
   }
 
   /// The file's name, without its directory.
