@@ -1,6 +1,5 @@
 package dev.dcore.node.messaging;
 
-import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.Messages;
 import dev.dcore.node.NotReady;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A text of the reliable channel [Messages#INBOX] on its way to the watchers of that topic. Its
 /// sender keeps it until one of them has confirmed it.
@@ -20,8 +20,8 @@ final class InboxText {
   private static final Duration LOOK = Duration.ofMillis(20);
 
   private volatile boolean confirmed;
-  private final Set<TopicBuffer<?>> takers = new OrderedSet<>();
-  private final Set<TopicBuffer<?>> losers = new OrderedSet<>();
+  private final Set<TopicBuffer<?>> takers = ConcurrentHashMap.newKeySet();
+  private final Set<TopicBuffer<?>> losers = ConcurrentHashMap.newKeySet();
 
   /// Returns when a watcher has confirmed the text.
   ///
