@@ -28,7 +28,6 @@ final class Internals {
   private static final MethodHandle STATE;
   private static final MethodHandle UNBLOCK;
   private static final MethodHandle CARRIER;
-  private static final MethodHandle PINNED;
   private static final MethodHandle PARK;
   private static final MethodHandle CONTAINER;
   private static final MethodHandle REMOVE;
@@ -53,14 +52,7 @@ final class Internals {
           (Executor)
               virtual.findStatic(VIRTUAL, "defaultScheduler", methodType(Executor.class)).invoke();
 
-      Class<?> scope = type("jdk.internal.vm.ContinuationScope");
       MethodHandles.Lookup own = MethodHandles.lookup();
-      PINNED =
-          own.findStatic(
-                  type("jdk.internal.vm.Continuation"),
-                  "isPinned",
-                  methodType(boolean.class, scope))
-              .bindTo(virtual.findStatic(VIRTUAL, "continuationScope", methodType(scope)).invoke());
       Class<?> unsafe = type("jdk.internal.misc.Unsafe");
       PARK =
           own.findVirtual(unsafe, "park", methodType(void.class, boolean.class, long.class))
@@ -128,15 +120,6 @@ final class Internals {
   static Thread carrier() {
     try {
       return (Thread) CARRIER.invokeExact();
-    } catch (Throwable e) {
-      throw unchecked(e);
-    }
-  }
-
-  /// Whether the calling thread has a native frame, as it does in a class's initializer.
-  static boolean isPinned() {
-    try {
-      return (boolean) PINNED.invokeExact();
     } catch (Throwable e) {
       throw unchecked(e);
     }

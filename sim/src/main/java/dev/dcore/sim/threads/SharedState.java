@@ -20,9 +20,7 @@ final class SharedState {
     if (!carrier.hasHome()) {
       return false;
     }
-    return Thread.currentThread() == carrier
-        || !Internals.isPinned()
-        || !initializes(SharedState::isShared);
+    return Thread.currentThread() == carrier || !initializesSharedClass();
   }
 
   static boolean initializesSharedClass() {
