@@ -70,8 +70,11 @@ final class ProgramRun {
 
   private String why() {
     Carrier.Failure failure = carrier.failure();
-    if (failure == null || !failure.why().isEmpty()) {
-      return failure == null ? "" : failure.why();
+    if (failure == null) {
+      return "";
+    }
+    if (!failure.why().isEmpty()) {
+      return failure.why();
     }
     return switch (failure.thrown()) {
       case null -> "";

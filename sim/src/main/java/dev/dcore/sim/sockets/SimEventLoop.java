@@ -14,7 +14,6 @@ import io.netty.util.concurrent.Ticker;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// Netty's view of a simulated process's [Loop]: tasks and one-shot timers on that process's clock.
 /// Only its [SimListener] stops it.
@@ -27,10 +26,10 @@ final class SimEventLoop extends AbstractScheduledEventExecutor implements Event
 
   private boolean stopped;
 
-  private record Clock(LongSupplier process, long initialNanoTime) implements Ticker {
+  private record Clock(Loop loop, long initialNanoTime) implements Ticker {
     @Override
     public long nanoTime() {
-      return process.getAsLong() - initialNanoTime;
+      return loop.nanoTime() - initialNanoTime;
     }
 
     @Override
@@ -39,9 +38,9 @@ final class SimEventLoop extends AbstractScheduledEventExecutor implements Event
     }
   }
 
-  SimEventLoop(Loop loop, LongSupplier clock) {
+  SimEventLoop(Loop loop) {
     this.loop = loop;
-    this.ticker = new Clock(clock, clock.getAsLong());
+    this.ticker = new Clock(loop, loop.nanoTime());
   }
 
   /// Runs a task, unless the loop has ended.

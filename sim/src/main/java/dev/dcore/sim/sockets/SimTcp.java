@@ -84,7 +84,7 @@ public final class SimTcp implements Tcp {
       throws IOException {
     requireRunning();
     InetSocketAddress address = network.free(bind);
-    var loop = new SimEventLoop(platform.loop(name), platform::nanoTime);
+    var loop = new SimEventLoop(platform.loop(name));
     SimListener listener = new SimListener(this, address, loop, allocator, accepted);
     network.bind(listener);
     listeners.add(listener);
