@@ -23,6 +23,7 @@
     <module>node</module>
     <module>sim</module>
     <module>adapters</module>
+    <module>doors/etcd</module>
     <module>cli</module>
     <module>testbed</module>
     <module>bench</module>
@@ -38,6 +39,9 @@
     <!-- What main code uses. -->
     <jackson-jr.version>2.23.0</jackson-jr.version>
     <bouncycastle.version>1.84</bouncycastle.version>
+    <!-- That of jetcd. -->
+    <grpc.version>1.70.0</grpc.version>
+    <gson.version>2.13.2</gson.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jetcd.version>0.8.5</jetcd.version>
     <logback.version>1.5.38</logback.version>
@@ -142,6 +146,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

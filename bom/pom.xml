@@ -41,6 +41,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -30,6 +30,10 @@
       <artifactId>dcore-adapters</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-etcd</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

@@ -64,7 +64,7 @@ lock() {
 
 # -------------------------------------------------------------------------------------------- build
 
-cli_modules=(kernel io sim adapters node cli)
+cli_modules=(kernel io sim adapters node doors/etcd cli)
 
 # Sets roots to what the build of these modules reads.
 find_roots() {

@@ -1,6 +1,6 @@
 # Sourced by ./dcore: what leaves the checkout, libraries and an archive.
 
-libraries=(kernel io sim adapters node)
+libraries=(kernel io sim adapters node doors/etcd)
 
 # Puts the libraries into the local Maven repository, with sources and documentation.
 release_install() {
@@ -29,7 +29,7 @@ dcore $version is in the local Maven repository. To use it, paste into a pom.xml
   <version>$version</version>
 </dependency>
 
-or, where several of its libraries (${libraries[*]}) are used, once for their versions:
+or, where several of its libraries (${libraries[*]##*/}) are used, once for their versions:
 
 <dependencyManagement>
   <dependencies>
