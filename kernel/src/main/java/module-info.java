@@ -3,6 +3,7 @@ import org.jspecify.annotations.NullMarked;
 /// Protocols, the runtime that composes them, and the ports they reach the world through. All of it
 /// is deterministic: no thread, no clock, no file, no socket.
 @NullMarked
+@SuppressWarnings("module") // The modules of its qualified exports are compiled after it.
 module dev.dcore.kernel {
   requires static transitive org.jspecify;
   requires com.google.protobuf;
@@ -47,4 +48,9 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.store;
   exports dev.dcore.kernel.topic;
   exports dev.dcore.kernel.transport;
+  exports dev.dcore.kernel.etcd to
+      dev.dcore.cli,
+      dev.dcore.etcd,
+      dev.dcore.node,
+      dev.dcore.sim;
 }

@@ -220,7 +220,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 3;
+    return 4;
   }
 
   /// Does not require [KvAddition]: without it, counters fall back to compare-and-set.

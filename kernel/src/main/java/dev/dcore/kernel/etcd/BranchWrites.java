@@ -1,0 +1,75 @@
+package dev.dcore.kernel.etcd;
+
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The keys that a branch of a transaction may put and delete, to find a key that it writes twice.
+///
+/// It refuses exactly what etcd refuses. So deletions may overlap, a deletion without an upper
+/// bound conflicts with nothing, and a nested put does not conflict with a deletion in a later
+/// nested transaction.
+final class BranchWrites {
+  private final TreeSet<byte[]> puts = new TreeSet<>(Arrays::compareUnsigned);
+
+  /// Disjoint ranges: the exclusive end of each by its start.
+  private final TreeMap<byte[], byte[]> deletions = new TreeMap<>(Arrays::compareUnsigned);
+
+  private BranchWrites() {}
+
+  /// @throws EtcdFailed if a key is written twice
+  static BranchWrites of(List<Op> branch) throws EtcdFailed {
+    BranchWrites writes = new BranchWrites();
+    for (Op op : branch) {
+      if (op instanceof EtcdRequest.DeleteRange(byte[] key, byte[] end, boolean _)) {
+        writes.delete(key, end.length == 0 ? Arrays.copyOf(key, key.length + 1) : end);
+      }
+    }
+    for (Op op : branch) {
+      if (op instanceof EtcdRequest.Txn nested) {
+        writes.addEither(of(nested.success()), of(nested.failure()));
+      }
+    }
+    for (Op op : branch) {
+      if (op instanceof EtcdRequest.Put put) {
+        writes.put(put.key());
+      }
+    }
+    return writes;
+  }
+
+  /// Only one of two branches runs, so they may put the same key.
+  private void addEither(BranchWrites success, BranchWrites failure) throws EtcdFailed {
+    success.puts.addAll(failure.puts);
+    for (byte[] key : success.puts) {
+      put(key);
+    }
+    success.deletions.forEach(this::delete);
+    failure.deletions.forEach(this::delete);
+  }
+
+  private void put(byte[] key) throws EtcdFailed {
+    Map.Entry<byte[], byte[]> before = deletions.floorEntry(key);
+    boolean deleted = before != null && Arrays.compareUnsigned(key, before.getValue()) < 0;
+    EtcdRules.require(!deleted && puts.add(key), EtcdError.DUPLICATE_KEY);
+  }
+
+  private void delete(byte[] from, byte[] to) {
+    if (Arrays.compareUnsigned(from, to) >= 0) {
+      return;
+    }
+    byte[] start = from;
+    byte[] end = to;
+    Map.Entry<byte[], byte[]> touched = deletions.floorEntry(end);
+    while (touched != null && Arrays.compareUnsigned(touched.getValue(), start) >= 0) {
+      deletions.remove(touched.getKey());
+      start = Arrays.compareUnsigned(touched.getKey(), start) < 0 ? touched.getKey() : start;
+      end = Arrays.compareUnsigned(touched.getValue(), end) > 0 ? touched.getValue() : end;
+      touched = deletions.floorEntry(end);
+    }
+    deletions.put(start, end);
+  }
+}

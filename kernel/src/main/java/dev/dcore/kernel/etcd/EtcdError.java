@@ -1,0 +1,91 @@
+package dev.dcore.kernel.etcd;
+
+/// The errors of etcd's API. Clients match on both the text and the gRPC status code, so a text
+/// that etcd has must not change. Responses store a constant by its place, so add new ones last.
+public enum EtcdError {
+  EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
+  KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
+  VALUE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: value is provided"),
+  LEASE_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: lease is provided"),
+  TOO_MANY_OPS(Code.INVALID_ARGUMENT, "etcdserver: too many operations in txn request"),
+  DUPLICATE_KEY(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
+  INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
+  COMPACTED(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
+  FUTURE_REVISION(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
+  NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
+  LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
+  LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
+  LEASE_TTL_TOO_LARGE(Code.OUT_OF_RANGE, "etcdserver: too large lease TTL"),
+  REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
+  TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
+
+  /// The request had no effect.
+  NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
+
+  /// A write may have taken effect, or may still take effect.
+  TIMEOUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
+
+  /// The request had no effect.
+  STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),
+
+  SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
+  ELECTION_NOT_LEADER(Code.UNKNOWN, "election: not leader"),
+  ELECTION_NO_LEADER(Code.UNKNOWN, "election: no leader"),
+  MISSING_LEADER_KEY(Code.UNKNOWN, "\"leader\" field must be provided"),
+
+  // etcd has none of the following.
+  RESERVED_KEY(
+      Code.PERMISSION_DENIED, "dcore: keys that begin with dcore/ are reserved; use another key"),
+  KEY_TOO_LONG(Code.INVALID_ARGUMENT, "dcore: a key can have at most 65536 bytes"),
+  LEASE_FULL(
+      Code.FAILED_PRECONDITION, "dcore: a lease can have at most 10000 keys; use another lease"),
+  TOO_MANY_KEYS(
+      Code.INVALID_ARGUMENT,
+      "dcore: the request reads or deletes too many keys for one write; split its ranges"),
+  RESPONSE_TOO_LARGE(
+      Code.INVALID_ARGUMENT, "dcore: the response would be too large; read the keys in pages"),
+  NOT_UPGRADED(
+      Code.FAILED_PRECONDITION,
+      "dcore: not all replicas of the store support etcd's API yet; upgrade all agents"),
+
+  /// The store refused the request, which had no effect. [EtcdFailed] adds the reason.
+  REFUSED(Code.FAILED_PRECONDITION, "dcore: the store refused the request");
+
+  /// The gRPC status codes that these errors use, under gRPC's names.
+  public enum Code {
+    UNKNOWN(2),
+    INVALID_ARGUMENT(3),
+    NOT_FOUND(5),
+    PERMISSION_DENIED(7),
+    RESOURCE_EXHAUSTED(8),
+    FAILED_PRECONDITION(9),
+    OUT_OF_RANGE(11),
+    UNAVAILABLE(14);
+
+    private final int number;
+
+    Code(int number) {
+      this.number = number;
+    }
+
+    public int number() {
+      return number;
+    }
+  }
+
+  private final Code code;
+  private final String text;
+
+  EtcdError(Code code, String text) {
+    this.code = code;
+    this.text = text;
+  }
+
+  public Code code() {
+    return code;
+  }
+
+  public String text() {
+    return text;
+  }
+}

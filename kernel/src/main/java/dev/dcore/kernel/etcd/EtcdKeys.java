@@ -1,0 +1,51 @@
+package dev.dcore.kernel.etcd;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// etcd's conventions for ranges, and the keys that its clients cannot see.
+public final class EtcdKeys {
+  /// The product's own keys.
+  private static final KeyRange RESERVED = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+
+  private static final byte[] AFTER_RESERVED = Bytes.utf8("dcore0");
+
+  private EtcdKeys() {}
+
+  /// Returns the keys that a request names. A range that ends before it begins is empty.
+  ///
+  /// @param rangeEnd exclusive; empty for the key alone, and one zero byte for no upper bound
+  public static KeyRange range(byte[] key, byte[] rangeEnd) {
+    if (rangeEnd.length == 0) {
+      return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
+    }
+    if (rangeEnd.length == 1 && rangeEnd[0] == 0) {
+      return new KeyRange(key, null);
+    }
+    return new KeyRange(key, Arrays.compareUnsigned(key, rangeEnd) < 0 ? rangeEnd : key);
+  }
+
+  /// Returns whether the key is one of the product's own, which begin with `dcore/`.
+  public static boolean isReserved(byte[] key) {
+    return RESERVED.contains(key);
+  }
+
+  /// Returns the parts of a range around the product's keys: at most two, in key order.
+  public static List<KeyRange> visible(KeyRange range) {
+    List<KeyRange> parts = new ArrayList<>(2);
+    byte[] from = range.from();
+    byte[] to = range.to();
+    if (Arrays.compareUnsigned(from, RESERVED.from()) < 0) {
+      boolean endsBefore = to != null && Arrays.compareUnsigned(to, RESERVED.from()) < 0;
+      parts.add(endsBefore ? range : new KeyRange(from, RESERVED.from()));
+    }
+    if (to == null || Arrays.compareUnsigned(to, AFTER_RESERVED) > 0) {
+      boolean beginsAfter = Arrays.compareUnsigned(from, AFTER_RESERVED) > 0;
+      parts.add(beginsAfter ? range : new KeyRange(AFTER_RESERVED, to));
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,260 @@
+package dev.dcore.kernel.etcd;
+
+import dev.dcore.kernel.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.etcd.EtcdRequest.DeleteRange;
+import dev.dcore.kernel.etcd.EtcdRequest.Filter;
+import dev.dcore.kernel.etcd.EtcdRequest.Put;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdRequest.SortOrder;
+import dev.dcore.kernel.etcd.EtcdRequest.SortTarget;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.transport.EnumCodes;
+import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The encoding of [EtcdRequest] and [EtcdResponse].
+///
+/// Types and field numbers are append-only: commands are kept in logs, and responses in the state,
+/// as results of sessions. Requests have the types 32 to 63, which no other message of the
+/// key-value store has. A transaction is a flat list ([FlatTxn]), so no schema contains itself.
+public final class EtcdMessages {
+  private static final int TYPE_FIRST = 32;
+  private static final int TYPE_LAST = 63;
+
+  // -------------------------------------------------------------------------------------- requests
+
+  private static final EnumCodes<SortOrder> ORDERS = EnumCodes.of(SortOrder.values());
+  private static final EnumCodes<SortTarget> SORT_TARGETS = EnumCodes.of(SortTarget.values());
+  private static final EnumCodes<Compare.Target> TARGETS = EnumCodes.of(Compare.Target.values());
+  private static final EnumCodes<Compare.Result> RESULTS = EnumCodes.of(Compare.Result.values());
+
+  private static final RecordCodec<Range> RANGE =
+      RecordCodec.<Range>of("range")
+          .bytes(1, Range::key)
+          .bytes(2, Range::rangeEnd)
+          .number(3, Range::limit)
+          .number(4, Range::revision)
+          .constant(5, ORDERS, Range::sortOrder)
+          .constant(6, SORT_TARGETS, Range::sortTarget)
+          .flag(7, Range::serializable)
+          .flag(8, Range::keysOnly)
+          .flag(9, Range::countOnly)
+          .number(10, range -> range.filter().minModRevision())
+          .number(11, range -> range.filter().maxModRevision())
+          .number(12, range -> range.filter().minCreateRevision())
+          .number(13, range -> range.filter().maxCreateRevision())
+          .build(
+              in ->
+                  new Range(
+                      in.bytes(1),
+                      in.bytes(2),
+                      in.number(3),
+                      in.number(4),
+                      in.constant(5, ORDERS),
+                      in.constant(6, SORT_TARGETS),
+                      in.flag(7),
+                      in.flag(8),
+                      in.flag(9),
+                      new Filter(in.number(10), in.number(11), in.number(12), in.number(13))));
+
+  private static final RecordCodec<Put> PUT =
+      RecordCodec.<Put>of("put")
+          .bytes(1, Put::key)
+          .bytes(2, Put::value)
+          .number(3, Put::lease)
+          .flag(4, Put::prevKv)
+          .flag(5, Put::ignoreValue)
+          .flag(6, Put::ignoreLease)
+          .build(
+              in ->
+                  new Put(
+                      in.bytes(1), in.bytes(2), in.number(3), in.flag(4), in.flag(5), in.flag(6)));
+
+  private static final RecordCodec<DeleteRange> DELETE =
+      RecordCodec.<DeleteRange>of("delete")
+          .bytes(1, DeleteRange::key)
+          .bytes(2, DeleteRange::rangeEnd)
+          .flag(3, DeleteRange::prevKv)
+          .build(in -> new DeleteRange(in.bytes(1), in.bytes(2), in.flag(3)));
+
+  private static final RecordCodec<Compare> COMPARE =
+      RecordCodec.<Compare>of("comparison")
+          .bytes(1, Compare::key)
+          .bytes(2, Compare::rangeEnd)
+          .constant(3, TARGETS, Compare::target)
+          .constant(4, RESULTS, Compare::result)
+          .number(5, Compare::number)
+          .bytes(6, Compare::value)
+          .build(
+              in ->
+                  new Compare(
+                      in.bytes(1),
+                      in.bytes(2),
+                      in.constant(3, TARGETS),
+                      in.constant(4, RESULTS),
+                      in.number(5),
+                      in.bytes(6)));
+
+  private static final RecordCodec<FlatTxn.Head> HEAD =
+      RecordCodec.<FlatTxn.Head>of("head of a transaction")
+          .list(1, COMPARE, FlatTxn.Head::compares)
+          .number(2, FlatTxn.Head::success)
+          .number(3, FlatTxn.Head::failure)
+          .build(in -> new FlatTxn.Head(in.list(1, COMPARE), in.integer(2), in.integer(3)));
+
+  private static final RecordCodec<Txn> TXN =
+      flat(
+          new MessageTable.Builder<>()
+              .add(1, Range.class, RANGE)
+              .add(2, Put.class, PUT)
+              .add(3, DeleteRange.class, DELETE)
+              .add(4, FlatTxn.Head.class, HEAD)
+              .build(),
+          FlatTxn::of,
+          FlatTxn::request);
+
+  public static final MessageTable.Typed<EtcdRequest.Command> COMMANDS =
+      new MessageTable.Builder<EtcdRequest.Command>()
+          .add(32, Put.class, PUT)
+          .add(33, DeleteRange.class, DELETE)
+          .add(34, Txn.class, TXN)
+          .plain(35, "compact", EtcdRequest.Compact.class)
+          .plain(36, "grant", EtcdRequest.LeaseGrant.class)
+          .plain(37, "revoke", EtcdRequest.LeaseRevoke.class)
+          .plain(38, "expire", EtcdRequest.LeaseExpire.class)
+          .typed();
+
+  public static final MessageTable.Typed<EtcdRequest.Query> QUERIES =
+      new MessageTable.Builder<EtcdRequest.Query>()
+          .add(32, Range.class, RANGE)
+          .add(33, Txn.class, TXN)
+          .plain(34, "keys of a lease", EtcdRequest.LeaseKeys.class)
+          .plain(35, "leases", EtcdRequest.LeaseList.class)
+          .typed();
+
+  public static final MessageTable.Typed<EtcdRequest.LeaderQuery> LEADER_QUERIES =
+      new MessageTable.Builder<EtcdRequest.LeaderQuery>()
+          .plain(32, "keep alive", EtcdRequest.LeaseKeepAlive.class)
+          .plain(33, "time to live", EtcdRequest.LeaseTimeToLive.class)
+          .typed();
+
+  // ------------------------------------------------------------------------------------- responses
+
+  public static final RecordCodec<KeyValue> KEY_VALUE =
+      RecordCodec.<KeyValue>of("key and value")
+          .bytes(1, KeyValue::key)
+          .bytes(2, KeyValue::value)
+          .number(3, KeyValue::createRevision)
+          .number(4, KeyValue::modRevision)
+          .number(5, KeyValue::version)
+          .number(6, KeyValue::lease)
+          .build(
+              in ->
+                  new KeyValue(
+                      in.bytes(1),
+                      in.bytes(2),
+                      in.number(3),
+                      in.number(4),
+                      in.number(5),
+                      in.number(6)));
+
+  private static final RecordCodec<EtcdResponse.Range> FOUND =
+      RecordCodec.<EtcdResponse.Range>of("found")
+          .number(1, EtcdResponse.Range::revision)
+          .list(2, KEY_VALUE, EtcdResponse.Range::kvs)
+          .flag(3, EtcdResponse.Range::more)
+          .number(4, EtcdResponse.Range::count)
+          .build(
+              in ->
+                  new EtcdResponse.Range(
+                      in.number(1), in.list(2, KEY_VALUE), in.flag(3), in.number(4)));
+
+  private static final RecordCodec<EtcdResponse.Put> STORED =
+      RecordCodec.<EtcdResponse.Put>of("stored")
+          .number(1, EtcdResponse.Put::revision)
+          .list(2, KEY_VALUE, put -> listOf(put.prevKv()))
+          .build(
+              in ->
+                  new EtcdResponse.Put(
+                      in.number(1), in.has(2) ? in.list(2, KEY_VALUE).getFirst() : null));
+
+  private static final RecordCodec<EtcdResponse.DeleteRange> DELETED =
+      RecordCodec.<EtcdResponse.DeleteRange>of("deleted")
+          .number(1, EtcdResponse.DeleteRange::revision)
+          .number(2, EtcdResponse.DeleteRange::deleted)
+          .list(3, KEY_VALUE, EtcdResponse.DeleteRange::prevKvs)
+          .build(
+              in ->
+                  new EtcdResponse.DeleteRange(in.number(1), in.number(2), in.list(3, KEY_VALUE)));
+
+  private static final RecordCodec<FlatTxn.Outcome> OUTCOME =
+      RecordCodec.<FlatTxn.Outcome>of("outcome of a transaction")
+          .number(1, FlatTxn.Outcome::revision)
+          .flag(2, FlatTxn.Outcome::succeeded)
+          .number(3, FlatTxn.Outcome::responses)
+          .build(in -> new FlatTxn.Outcome(in.number(1), in.flag(2), in.integer(3)));
+
+  private static final RecordCodec<EtcdResponse.Txn> DECIDED =
+      flat(
+          new MessageTable.Builder<>()
+              .add(1, EtcdResponse.Range.class, FOUND)
+              .add(2, EtcdResponse.Put.class, STORED)
+              .add(3, EtcdResponse.DeleteRange.class, DELETED)
+              .add(4, FlatTxn.Outcome.class, OUTCOME)
+              .build(),
+          FlatTxn::of,
+          FlatTxn::response);
+
+  private static final RecordCodec<byte[]> KEY =
+      RecordCodec.<byte[]>of("key").bytes(1, key -> key).build(in -> in.bytes(1));
+
+  private static final RecordCodec<Long> ID =
+      RecordCodec.<Long>of("id").number(1, id -> id).build(in -> in.number(1));
+
+  private static final EnumCodes<EtcdError> ERRORS = EnumCodes.of(EtcdError.values());
+
+  private static final RecordCodec<EtcdResponse.Failed> FAILED =
+      RecordCodec.<EtcdResponse.Failed>of("failed")
+          .number(1, EtcdResponse.Failed::revision)
+          .constant(2, ERRORS, EtcdResponse.Failed::error)
+          .build(in -> new EtcdResponse.Failed(in.number(1), in.constant(2, ERRORS)));
+
+  public static final MessageTable.Typed<EtcdResponse> RESPONSES =
+      new MessageTable.Builder<EtcdResponse>()
+          .add(32, EtcdResponse.Range.class, FOUND)
+          .add(33, EtcdResponse.Put.class, STORED)
+          .add(34, EtcdResponse.DeleteRange.class, DELETED)
+          .add(35, EtcdResponse.Txn.class, DECIDED)
+          .plain(36, "done", EtcdResponse.Done.class)
+          .plain(37, "lease", EtcdResponse.Lease.class)
+          .plain(38, "time to live", EtcdResponse.TimeToLive.class, KEY)
+          .plain(39, "keys of a lease", EtcdResponse.LeaseKeys.class, KEY)
+          .plain(40, "leases", EtcdResponse.Leases.class, ID)
+          .add(41, EtcdResponse.Failed.class, FAILED)
+          .typed();
+
+  private EtcdMessages() {}
+
+  /// Returns whether the bytes are tagged as a request of this package.
+  public static boolean isRequest(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] >= TYPE_FIRST && bytes[0] <= TYPE_LAST;
+  }
+
+  private static <T> RecordCodec<T> flat(
+      MessageTable<Object> kinds,
+      Function<T, List<Object>> flatten,
+      Function<List<Object>, T> nest) {
+    RecordCodec<Object> step =
+        RecordCodec.of("step").oneOf(1, kinds, each -> each).build(in -> in.oneOf(1, kinds));
+    return RecordCodec.<T>of("transaction")
+        .list(1, step, flatten)
+        .build(in -> nest.apply(in.list(1, step)));
+  }
+
+  private static List<KeyValue> listOf(@Nullable KeyValue kv) {
+    return kv == null ? List.of() : List.of(kv);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.dcore.kernel.etcd;
+
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import java.util.List;
+
+/// The limits of a request, and the checks that need no state, in the order in which etcd makes
+/// them.
+public final class EtcdRules {
+  /// The maximum size of an encoded command: etcd's default.
+  public static final int REQUEST_BYTES_MAX = 1_536 << 10;
+
+  /// The maximum size of a key that is put. Such a key still fits in a URL of the HTTP API and in
+  /// an argument of a command.
+  public static final int KEY_BYTES_MAX = 64 << 10;
+
+  /// etcd's default for the longest list of a transaction. A nested transaction may use what its
+  /// parents leave, so this also bounds the depth of nesting.
+  public static final int OPERATIONS_MAX = 128;
+
+  /// etcd's shortest lease with its default election timeout. A shorter one is extended.
+  public static final long TTL_SECONDS_MIN = 2;
+
+  /// etcd's longest lease, whose nanoseconds still fit in a `long`.
+  public static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
+  private EtcdRules() {}
+
+  /// Checks everything that a replica relies on, in time linear in the request's size.
+  public static void check(EtcdRequest request) throws EtcdFailed {
+    if (request instanceof Op op) {
+      check(op, OPERATIONS_MAX);
+    } else if (request instanceof EtcdRequest.LeaseGrant grant) {
+      require(grant.ttlSeconds() <= TTL_SECONDS_MAX, EtcdError.LEASE_TTL_TOO_LARGE);
+    }
+  }
+
+  /// Checks that no branch of a [checked][#check] transaction writes a key twice.
+  public static void checkDuplicates(Txn txn) throws EtcdFailed {
+    for (List<Op> branch : List.of(txn.success(), txn.failure())) {
+      if (branch.size() > 1 || (branch.size() == 1 && branch.getFirst() instanceof Txn)) {
+        var _ = BranchWrites.of(branch);
+      }
+    }
+  }
+
+  private static void check(Op op, int operationsMax) throws EtcdFailed {
+    switch (op) {
+      case EtcdRequest.Range range -> checkKey(range.key());
+      case EtcdRequest.DeleteRange delete -> checkKey(delete.key());
+      case EtcdRequest.Put put -> {
+        checkKey(put.key());
+        require(!put.ignoreValue() || put.value().length == 0, EtcdError.VALUE_PROVIDED);
+        require(!put.ignoreLease() || put.lease() == 0, EtcdError.LEASE_PROVIDED);
+        require(put.key().length <= REQUEST_BYTES_MAX, EtcdError.REQUEST_TOO_LARGE);
+        require(put.key().length <= KEY_BYTES_MAX, EtcdError.KEY_TOO_LONG);
+        require(!EtcdKeys.isReserved(put.key()), EtcdError.RESERVED_KEY);
+      }
+      case Txn(var compares, var success, var failure) -> {
+        int longest = Math.max(compares.size(), Math.max(success.size(), failure.size()));
+        require(longest <= operationsMax, EtcdError.TOO_MANY_OPS);
+        for (EtcdRequest.Compare compare : compares) {
+          checkKey(compare.key());
+        }
+        for (List<Op> branch : List.of(success, failure)) {
+          for (Op step : branch) {
+            check(step, operationsMax - longest);
+          }
+        }
+      }
+    }
+  }
+
+  private static void checkKey(byte[] key) throws EtcdFailed {
+    require(key.length > 0, EtcdError.EMPTY_KEY);
+  }
+
+  /// Throws the error unless the condition holds.
+  public static void require(boolean condition, EtcdError otherwise) throws EtcdFailed {
+    if (!condition) {
+      throw new EtcdFailed(otherwise);
+    }
+  }
+}
