@@ -1,0 +1,58 @@
+package dev.dcore.kernel.etcd;
+
+import java.util.List;
+
+/// What a stream of etcd's Watch service sends, with etcd's fields. A response without flags and
+/// events reports progress: the watch has received all events up to the revision.
+///
+/// @param revision the revision of the response's header
+/// @param watchId [#NO_WATCH] if a watch was refused, or if progress concerns the whole stream
+/// @param compactRevision if not 0, the watch was canceled because its next events are no longer in
+///   the history; a new watch can start at this revision
+/// @param fragment whether the next response continues this one
+/// @param events in revision order; watches that receive the same events share the list
+public record WatchResponse(
+    long revision,
+    long watchId,
+    boolean created,
+    boolean canceled,
+    long compactRevision,
+    String cancelReason,
+    boolean fragment,
+    List<WatchEvent> events) {
+  public static final long NO_WATCH = -1;
+
+  public WatchResponse {
+    events = List.copyOf(events);
+  }
+
+  public static WatchResponse created(long revision, long watchId) {
+    return new WatchResponse(revision, watchId, true, false, 0, "", false, List.of());
+  }
+
+  public static WatchResponse refused(long revision, String reason) {
+    return new WatchResponse(revision, NO_WATCH, true, true, 0, reason, false, List.of());
+  }
+
+  public static WatchResponse canceled(long revision, long watchId) {
+    return new WatchResponse(revision, watchId, false, true, 0, "", false, List.of());
+  }
+
+  /// As in etcd, the header has no revision.
+  public static WatchResponse compacted(long watchId, long compactRevision) {
+    return new WatchResponse(0, watchId, false, true, compactRevision, "", false, List.of());
+  }
+
+  public static WatchResponse progress(long revision, long watchId) {
+    return events(revision, watchId, false, List.of());
+  }
+
+  public static WatchResponse events(
+      long revision, long watchId, boolean fragment, List<WatchEvent> events) {
+    return new WatchResponse(revision, watchId, false, false, 0, "", fragment, events);
+  }
+
+  public boolean isProgress() {
+    return !created && !canceled && events.isEmpty();
+  }
+}
