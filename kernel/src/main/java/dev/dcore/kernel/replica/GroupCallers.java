@@ -73,7 +73,8 @@ final class GroupCallers {
     }
   }
 
-  private record Proposal(Caller caller, Operation operation) {}
+  /// @param own whether the replica itself proposes it, so that it is never refused
+  private record Proposal(Caller caller, Operation operation, boolean own) {}
 
   private record Writer(Consumer<GroupAnswer> answer, long index, long term) {}
 
@@ -99,6 +100,9 @@ final class GroupCallers {
 
   /// Number of times that sessions had been trimmed when a trim was proposed last, or -1.
   private long trimsBefore = -1;
+
+  /// Whether a change to the history is proposed and not answered yet.
+  private boolean historyProposed;
 
   private List<Proposal> gathered = new ArrayList<>();
 
@@ -130,6 +134,7 @@ final class GroupCallers {
     if (leader) {
       disuse.lead();
       trimsBefore = -1;
+      historyProposed = false;
       setClock(nowNanos);
     } else {
       endWriters(new ClientReply.Indeterminate("the leader changed meanwhile"));
@@ -139,7 +144,7 @@ final class GroupCallers {
   // ------------------------------------------------------------------------------------- proposals
 
   void add(Caller caller, Operation operation) {
-    gathered.add(new Proposal(caller, operation));
+    gathered.add(new Proposal(caller, operation, caller.equals(Caller.NONE)));
   }
 
   /// Time at which [#proposeDue] has something next.
@@ -187,6 +192,19 @@ final class GroupCallers {
     if (trim != null && state.trims() != trimsBefore) {
       trimsBefore = state.trims();
       add(Caller.NONE, trim);
+    }
+  }
+
+  /// Proposes what keeps the history within its limits, one command at a time.
+  ///
+  /// @param versionOfAll as for [ReplicatedState#historyDue]
+  void limitHistory(long nowNanos, Abilities all, int versionOfAll) {
+    if (companionLeads && !historyProposed) {
+      Operation due = state.historyDue(all, versionOfAll, nowNanos - appliedNanos);
+      if (due != null) {
+        historyProposed = true;
+        gathered.add(new Proposal(Caller.writer(_ -> historyProposed = false), due, true));
+      }
     }
   }
 
@@ -246,7 +264,7 @@ final class GroupCallers {
   }
 
   private boolean waitsForVersion(Proposal proposal, long bytesInFlight, Abilities all) {
-    if (proposal.caller.equals(Caller.NONE)) {
+    if (proposal.own) {
       return false;
     }
     if (!gathered.isEmpty()) {
@@ -257,7 +275,7 @@ final class GroupCallers {
   }
 
   private boolean refused(Proposal proposal, long bytesInFlight, Abilities all, String obstacle) {
-    if (proposal.caller.equals(Caller.NONE)) {
+    if (proposal.own) {
       return false;
     }
     if (!obstacle.isEmpty() && proposal.operation instanceof Operation.OpenSession) {

@@ -522,7 +522,12 @@ public final class GroupReplica {
           state.replicated().version() < versionRequired
               ? raft.abilitiesOfAll().version()
               : raft.versionOfAllReplicas());
+      limitHistory(nowNanos);
     }
+  }
+
+  private void limitHistory(long nowNanos) {
+    callers.limitHistory(nowNanos, raft.abilitiesOfAll(), raft.versionOfAllReplicas());
   }
 
   private void read(long nowNanos, Caller caller) {
@@ -688,6 +693,7 @@ public final class GroupReplica {
     callers.advanceClock(nowNanos);
     if (raft.leads()) {
       callers.trimSessions();
+      limitHistory(nowNanos);
     }
     callers.onState(state.position());
     callers.serve();

@@ -14,11 +14,13 @@ public final class KvDeletions {
   /// @return 0 if the key exists, was deleted with a lease, or was not deleted since the horizon
   public static long revision(StateView state, byte[] key) {
     byte[] data = KeySpace.MACHINE.in(KvState.data(key));
-    List<Entry> changes = state.changes(KvOp.only(data), state.horizon(), Integer.MAX_VALUE);
-    if (changes == null || changes.isEmpty() || !changes.getLast().tombstone()) {
+    List<Entry> last = state.versions(data, 1);
+    if (last.isEmpty()
+        || !last.getFirst().tombstone()
+        || last.getFirst().position() <= state.horizon(JournalRetention.KEYS)) {
       return 0;
     }
-    long revision = changes.getLast().position();
+    long revision = last.getFirst().position();
     Entry deleted = state.get(data, revision - 1);
     return deleted == null || KvState.leaseOfData(deleted) != 0 ? 0 : revision;
   }

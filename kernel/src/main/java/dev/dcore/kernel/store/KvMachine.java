@@ -45,6 +45,7 @@ public final class KvMachine implements StateMachine {
 
   private final StoreLimits limits;
   private final WatchLimits watchLimits;
+  private final HistoryLimits historyLimits;
 
   /// @param limits the limits on proposals, which may differ between replicas
   public KvMachine(StoreLimits limits) {
@@ -54,8 +55,18 @@ public final class KvMachine implements StateMachine {
   /// @param limits as for [#KvMachine(StoreLimits)]
   /// @param watchLimits this replica's limits on watches, which may also differ between replicas
   public KvMachine(StoreLimits limits, WatchLimits watchLimits) {
+    this(limits, watchLimits, HistoryLimits.DEFAULT);
+  }
+
+  /// @param historyLimits the limits that this replica sets for the group while it leads
+  public KvMachine(StoreLimits limits, WatchLimits watchLimits, HistoryLimits historyLimits) {
     this.limits = limits;
     this.watchLimits = watchLimits;
+    this.historyLimits = historyLimits;
+  }
+
+  HistoryLimits historyLimits() {
+    return historyLimits;
   }
 
   @Override
@@ -65,6 +76,13 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    if (state.version() >= KvRetention.VERSION) {
+      state.journal();
+    }
+    if (KvRetention.isIn(command)) {
+      state.retain(KvRetention.decode(command));
+      return KvMessages.ANSWERS.encode(new KvAnswer.Compacted(state.position()));
+    }
     if (KvAddition.isIn(command)) {
       return KvMessages.ANSWERS.encode(
           add(

@@ -30,7 +30,7 @@ public final class NamedMachines implements StateMachine {
   /// Begins no message of [KvMessages].
   private static final byte NAMED = 0;
 
-  private final StateMachine keyValues;
+  private final KvMachine keyValues;
   private final SortedMap<String, StateMachine> named;
 
   /// @param named the state machines by name; a name has 1 to 127 ASCII characters and no `/`
@@ -230,6 +230,10 @@ public final class NamedMachines implements StateMachine {
   @Override
   public long heldBytesMax() {
     return keyValues.heldBytesMax();
+  }
+
+  HistoryLimits historyLimits() {
+    return keyValues.historyLimits();
   }
 
   @Override

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// ```text
 /// c name                          a record of the replica itself          (system records)
 /// h                               how much was written lately             (Retention)
+/// h j                             the limits and the age of the journal   (JournalRetention)
 /// k key                           the state machine's
 /// s session:16                    when the session was opened             (Sessions)
 /// s session:16 sequence:8         a result of the session
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
   /// The number of positions for which replaced versions are retained. At some hundred writes per
   /// second, a disconnected watcher or reader can resume for half a minute, and memory stays
-  /// bounded.
+  /// bounded. The key-value store retains more: see [HistoryLimits].
   public static final long RETAINED_POSITIONS = 10_000;
 
   /// The bytes of large commands after which replaced versions are dropped, however few positions
@@ -61,6 +62,8 @@ public final class ReplicatedState {
   private final StateMachine machine;
   private final Sessions sessions;
   private final StateHistory.Retention retention;
+  private final JournalRetention journal;
+  private final @Nullable HistoryLimits historyLimits;
   private final int requestBytesMax;
   private int version;
   private long trims;
@@ -93,6 +96,16 @@ public final class ReplicatedState {
     this.machine = machine;
     this.sessions = new Sessions(config.sessions());
     this.retention = new StateHistory.Retention(config.retainedPositions(), config.retainedBytes());
+    // That rule retains up to twice its bytes, so every replica has room for as much.
+    this.journal =
+        new JournalRetention(
+            store, config.retainedPositions(), 2 * Math.min(config.retainedBytes(), 1L << 60));
+    this.historyLimits =
+        switch (machine) {
+          case KvMachine keys -> keys.historyLimits();
+          case NamedMachines all -> all.historyLimits();
+          default -> null;
+        };
     this.requestBytesMax = config.requestBytesMax();
     load();
   }
@@ -153,6 +166,39 @@ public final class ReplicatedState {
     return large || sessions.leastUsed() < unusedSince
         ? new Operation.TrimSessions(unusedSince, large ? SESSION_BYTES_MAX / 2 : SESSION_BYTES_MAX)
         : null;
+  }
+
+  /// Returns the operation that brings the history within this replica's [HistoryLimits], or null.
+  /// Only a leader calls this, and proposes the result.
+  ///
+  /// @param all what the replicas can hold, as far as they have said so
+  /// @param versionOfAll the newest version that voters and learners all support, or 0 if one of
+  ///   them has not told its abilities
+  /// @param idleNanos the time since the last entry was applied
+  public @Nullable Operation historyDue(Abilities all, int versionOfAll, long idleNanos) {
+    HistoryLimits limits = historyLimits;
+    if (limits == null || !journaled()) {
+      return null;
+    }
+    KvRetention due =
+        journal.due(new KvRetention(limits, all.heldBytesMax()), versionOfAll > 0, idleNanos);
+    return due == null ? null : Operation.Execute.once(due.encode());
+  }
+
+  /// Returns the extent of the history, and the limits that this replica sets as a leader.
+  ///
+  /// @param heldBytesMax the capacity of the smallest replica
+  public HistoryUsage historyUsage(long heldBytesMax) {
+    HistoryLimits limits = historyLimits == null ? HistoryLimits.DEFAULT : historyLimits;
+    return new HistoryUsage(
+        reader().horizon(),
+        latest().historyBytes(),
+        journal.bytesMax(new KvRetention(limits, heldBytesMax)),
+        limits.nanos());
+  }
+
+  private boolean journaled() {
+    return store.journalPrefix().length > 0;
   }
 
   /// Applies one entry of the log.
@@ -351,6 +397,7 @@ public final class ReplicatedState {
   private void load() {
     sessions.load(store.latest());
     retention.load(store.latest());
+    journal.load();
     version = version(latest());
   }
 
@@ -383,7 +430,11 @@ public final class ReplicatedState {
     if (retention.counts(execute.command().length)) {
       changes.add(retention.count(position, execute.command().length));
     }
-    write(position, now, writer.horizon(), changes);
+    KvRetention limits = writer.retention();
+    if (limits != null) {
+      journal.set(position, limits);
+    }
+    write(position, now, writer.horizon(), changes, writer.journals() || journaled());
     return new Applied.Executed(position, result, writer.written());
   }
 
@@ -410,8 +461,24 @@ public final class ReplicatedState {
   }
 
   private void write(long position, long now, long horizon, List<Change> changes) {
+    write(position, now, horizon, changes, journaled());
+  }
+
+  private void write(
+      long position, long now, long horizon, List<Change> changes, boolean journaled) {
     long kept = Math.max(horizon, retention.horizon(position));
-    StateStore.Applied _ = store.apply(new StateBatch(position, now, kept, changes));
+    if (!journaled) {
+      StateStore.Applied _ = store.apply(new StateBatch(position, now, kept, changes));
+      return;
+    }
+    List<Change> all = changes;
+    Change marks = journal.advance(position, now);
+    if (marks != null) {
+      all = new ArrayList<>(changes);
+      all.add(marks);
+    }
+    StateStore.Applied _ =
+        store.apply(new StateBatch(position, now, kept, all), journal.rule(position, horizon));
   }
 
   private static byte[] systemKey(String name) {

@@ -3,6 +3,7 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Change;
+import dev.dcore.kernel.persistence.state.ChangePage;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.Forgotten;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -11,6 +12,8 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.ReplicatedState.KeySpace;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -80,7 +83,11 @@ public final class StateHistory implements StateReader {
 
   @Override
   public long heldBytes() {
-    return view.keyAndValueBytes() + view.keys() * StoreLimits.KEY_OVERHEAD_BYTES + bytesBeside;
+    return heldBytes(view) + bytesBeside;
+  }
+
+  static long heldBytes(StateView view) {
+    return view.keyAndValueBytes() + view.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
   }
 
   @Override
@@ -90,7 +97,9 @@ public final class StateHistory implements StateReader {
 
   /// Returns the oldest position that can be read.
   public long horizon() {
-    return view.horizon();
+    // The key-value store keeps no history of its other keys.
+    boolean main = Arrays.equals(space.prefix(), KeySpace.MACHINE.prefix());
+    return view.horizon(main ? JournalRetention.KEYS : space.in(KeyRange.ALL));
   }
 
   @Override
@@ -117,7 +126,17 @@ public final class StateHistory implements StateReader {
 
   /// As [StateView#walkAt].
   void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
-    view.walkAt(space.in(range), order, at, entry -> visitor.test(space.out(entry)));
+    walkAt(range, order, at, Integer.MAX_VALUE, visitor);
+  }
+
+  /// The same, with no more than the first bytes of each value.
+  void walkAt(
+      KeyRange range,
+      OrderedView.Order order,
+      long at,
+      int valueBytesMax,
+      Predicate<Entry> visitor) {
+    view.walkAt(space.in(range), order, at, valueBytesMax, each -> visitor.test(space.out(each)));
   }
 
   /// Returns the key's entry as of a position.
@@ -148,6 +167,21 @@ public final class StateHistory implements StateReader {
     return changes == null ? null : space.out(changes);
   }
 
+  /// Returns a page of the changes in a range after a position, like [StateView#changesAfter].
+  ///
+  /// @throws Forgotten if those changes can no longer be read
+  public ChangePage changesAfter(KeyRange range, long after, int changesMax, long bytesMax) {
+    ChangePage page = view.changesAfter(space.in(range), after, changesMax, bytesMax);
+    List<ChangePage.Changed> changes = new ArrayList<>(page.changes().size());
+    for (ChangePage.Changed each : page.changes()) {
+      Entry entry = space.out(each.entry());
+      Entry previous = each.previous();
+      changes.add(
+          new ChangePage.Changed(entry, previous == null ? null : previous.withKey(entry.key())));
+    }
+    return new ChangePage(changes, page.through());
+  }
+
   /// @deprecated Use [#changes(KeyRange, long, int, long)], which also bounds the result's size.
   @Deprecated(since = "0.2")
   @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
@@ -155,8 +189,9 @@ public final class StateHistory implements StateReader {
     return changes(range, after, scanMax, Long.MAX_VALUE);
   }
 
-  /// Horizon up to which replaced versions are kept: a number of positions, and fewer when much was
-  /// written at them, since these versions take memory that no other limit counts.
+  /// Horizon of the keys that are not journaled ([JournalRetention]): a number of positions, and
+  /// fewer when much was written at them, since these versions take memory that no other limit
+  /// counts.
   ///
   /// Commands of no more bytes than their share are bounded by the number of positions. The excess
   /// of larger ones is summed up, and every [#MARKS]th part of the limit leaves a mark at its

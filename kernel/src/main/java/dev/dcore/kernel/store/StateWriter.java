@@ -25,6 +25,8 @@ public final class StateWriter implements StateReader {
   private final List<Change> changes = new ArrayList<>();
   private final TreeMap<byte[], Entry> written = new TreeMap<>(Arrays::compareUnsigned);
   private long horizon;
+  private boolean journals;
+  private @Nullable KvRetention retention;
 
   /// The key that was read last: a command that writes a key has often read it before.
   private byte @Nullable [] readKey;
@@ -155,6 +157,25 @@ public final class StateWriter implements StateReader {
   public void forget(long upTo) {
     Invariant.check(upTo >= 0 && upTo <= position, "what comes is not forgotten");
     horizon = Math.max(horizon, upTo);
+  }
+
+  /// Starts the journal of the users' keys with this command, unless it exists. [#discard] does not
+  /// undo this, and it has no effect for a named state machine.
+  void journal() {
+    journals = true;
+  }
+
+  boolean journals() {
+    return journals;
+  }
+
+  /// Sets the limits of that journal.
+  void retain(KvRetention limits) {
+    retention = limits;
+  }
+
+  @Nullable KvRetention retention() {
+    return retention;
   }
 
   /// For another state machine that executes this command, and has a part of these keys.

@@ -3,8 +3,10 @@ package dev.dcore.kernel.contracts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.persistence.state.Change;
+import dev.dcore.kernel.persistence.state.ChangePage;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -82,16 +84,68 @@ final class StateModel {
       assertEquals(
           there.reversed().stream().limit(3).toList(),
           keys(view.list(range, 3, Order.DESCENDING, at)));
-      compareChanges(view.changes(KeyRange.ALL, at, Integer.MAX_VALUE), at);
+      compareChanges(view.changes(KeyRange.ALL, at, Integer.MAX_VALUE), KeyRange.ALL, at);
     }
   }
 
-  private void compareChanges(List<Entry> changes, long after) {
+  /// Pages of any size add up to all changes, each with the version before it.
+  void comparePages(StateView view, KeyRange range, long after, int changesMax) {
+    List<Entry> all = new ArrayList<>();
+    for (long through = after; through < position; ) {
+      ChangePage page = view.changesAfter(range, through, changesMax, Long.MAX_VALUE);
+      assertTrue(page.through() > through);
+      long positions =
+          page.changes().stream().map(each -> each.entry().position()).distinct().count();
+      assertTrue(page.changes().size() <= changesMax || positions == 1);
+      for (ChangePage.Changed each : page.changes()) {
+        Entry entry = each.entry();
+        String key = StateStoreContract.text(entry.key());
+        assertTrue(entry.position() > through && entry.position() <= page.through());
+        assertSame(at(key, entry.position()), entry.tombstone() ? null : entry);
+        assertSame(at(key, entry.position() - 1), each.previous());
+        all.add(entry);
+      }
+      through = page.through();
+    }
+    compareChanges(all, range, after);
+  }
+
+  /// Each key of a range at each position since this one, alone and in lists.
+  void compareSince(StateView view, KeyRange range, long oldest) {
+    List<String> keys =
+        versions.keySet().stream()
+            .filter(key -> range.contains(StateStoreContract.key(key)))
+            .toList();
+    for (long at = oldest; at <= position; at++) {
+      long then = at;
+      List<String> there = keys.stream().filter(key -> at(key, then) != null).toList();
+      List<Entry> listed = view.list(range, Integer.MAX_VALUE, Order.ASCENDING, at);
+      assertEquals(there, keys(listed));
+      listed.forEach(each -> assertSame(at(StateStoreContract.text(each.key()), then), each));
+      assertEquals(
+          there.reversed(), keys(view.list(range, Integer.MAX_VALUE, Order.DESCENDING, at)));
+      keys.forEach(key -> assertSame(at(key, then), view.get(StateStoreContract.key(key), then)));
+    }
+    for (String key : keys) {
+      assertEquals(
+          versions.get(key).reversed().stream()
+              .map(Version::position)
+              .filter(each -> each > oldest)
+              .toList(),
+          view.versions(StateStoreContract.key(key), Integer.MAX_VALUE).stream()
+              .map(Entry::position)
+              .filter(each -> each > oldest)
+              .toList());
+    }
+    compareChanges(view.changes(range, oldest, Integer.MAX_VALUE), range, oldest);
+  }
+
+  private void compareChanges(List<Entry> changes, KeyRange range, long after) {
     List<String> expected = new ArrayList<>();
     for (long at = after + 1; at <= position; at++) {
       for (String key : versions.keySet()) {
         for (Version version : versions.get(key)) {
-          if (version.position == at) {
+          if (version.position == at && range.contains(StateStoreContract.key(key))) {
             expected.add(at + key + version.value);
           }
         }

@@ -13,6 +13,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.Forgotten;
+import dev.dcore.kernel.persistence.state.JournalRule;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -296,6 +297,52 @@ public abstract class StateStoreContract extends OrderedBytesContract {
       }
     }
     model.compare(store.latest());
+  }
+
+  /// The journal begins in the middle of a history, covers some of the keys, and is limited by
+  /// position or by size.
+  @ParameterizedTest
+  @ValueSource(longs = {Long.MAX_VALUE, 30_000, 20_000})
+  void aJournalEqualsTheModel(long bytesMax) {
+    Choice draw = Choices.seeded(bytesMax, "journal").choice("batch");
+    StateModel model = new StateModel();
+    KeyRange journaled = KeyRange.ofPrefix(key("aj"));
+    for (int position = 1; position <= 400; position++) {
+      List<Change> changes = new ArrayList<>();
+      for (int i = draw.below(5); i > 0; i--) {
+        // Some keys are hot and never deleted, so that their chains of versions get long.
+        int number = draw.below(1 + draw.below(8));
+        String key = List.of("ai", "aj", "aj", "aj\0", "ak").get(draw.below(5)) + number;
+        changes.add(number > 0 && draw.chance(0.3) ? delete(key) : put(key, position + "-" + i));
+      }
+      StateBatch batch = new StateBatch(position, 0, Math.max(0, position - 45), changes);
+      JournalRule rule = new JournalRule(key("aj"), Math.max(0, position - 150), bytesMax, 0);
+      var _ = position <= 60 ? store.apply(batch) : store.apply(batch, rule);
+      model.apply(batch);
+      if (position % 80 == 0 || position == 62) {
+        StateView view = store.latest();
+        assertTrue(view.historyBytes() <= bytesMax);
+        for (KeyRange range : List.of(journaled, KeyRange.ALL, KeyRange.ofPrefix(key("aj6")))) {
+          long horizon = view.horizon(range);
+          model.compareSince(view, range, horizon);
+          model.comparePages(view, range, horizon, 1 + draw.below(6));
+          model.comparePages(
+              view, range, position - draw.below(30) % (position - horizon + 1), 1_000);
+          assertThrows(Forgotten.class, () -> view.changesAfter(range, horizon - 1, 1, 1));
+        }
+      }
+    }
+    long horizon = store.latest().horizon(journaled);
+    assertTrue(bytesMax == Long.MAX_VALUE ? horizon == 250 : horizon > 250 && horizon < 400);
+
+    apply(401, 0, 401);
+    for (int position = 402; store.journalExceeds(0); position++) {
+      apply(position, 0, position);
+    }
+    assertEquals(0, store.latest().historyBytes());
+    try (var left = store.latest().bytes().cursor(new byte[] {6}, null, Order.ASCENDING)) {
+      assertTrue(!left.next(), "the journal and its index are empty");
+    }
   }
 
   private StateStore.Applied apply(long position, long now, long horizon, Change... changes) {

@@ -21,6 +21,11 @@ final class BriefKeys {
     this.from = from;
   }
 
+  /// Whether the users' keys that begin with this byte are of this kind.
+  boolean includes(byte first) {
+    return Byte.toUnsignedInt(first) >= from;
+  }
+
   /// Whether a key is of this kind, or a range that ends with it may have such keys.
   boolean reach(byte[] key) {
     return from != NONE

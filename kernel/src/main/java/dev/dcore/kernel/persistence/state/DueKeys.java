@@ -10,6 +10,8 @@ final class DueKeys {
   private final byte kind;
   private long lowest = Long.MIN_VALUE;
 
+  record Due(byte[] key, byte[] value) {}
+
   DueKeys(byte kind) {
     this.kind = kind;
   }
@@ -28,11 +30,11 @@ final class DueKeys {
   /// does not hold yet.
   ///
   /// @param max how many at most
-  List<byte[]> due(OrderedView base, long upTo, int max) {
+  List<Due> due(OrderedView base, long upTo, int max) {
     if (upTo < lowest) {
       return List.of();
     }
-    List<byte[]> due = new ArrayList<>();
+    List<Due> due = new ArrayList<>();
     // Not from the first of the kind: a backend on a disk may still hold the deletions before it.
     byte[] from = lowest < 0 ? new byte[] {kind} : StateKeys.from(kind, lowest);
     byte[] end = {(byte) (kind + 1)};
@@ -45,7 +47,7 @@ final class DueKeys {
           lowest = number;
           break;
         }
-        due.add(key);
+        due.add(new Due(key, cursor.value()));
       }
     }
     return due;

@@ -1,51 +1,101 @@
 package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.base.Invariant;
-import java.util.ArrayList;
+import dev.dcore.kernel.persistence.state.ChangePage.Changed;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what was written after a position: the newest versions that are, and of the replaced ones
-/// those that were replaced after it, which the garbage has in that order.
+/// Finds what was written in a range after a position.
+///
+/// The [Journal] has its changes in order, so reading them costs what was written since. Other
+/// changes have no index: they are found by a scan of the range, and of the versions that were
+/// replaced since.
 final class PastChanges {
-  private static final Comparator<Entry> BY_POSITION =
-      Comparator.comparingLong(Entry::position)
-          .thenComparing(Entry::key, (one, other) -> Arrays.compareUnsigned(one, other));
+  /// A range with no more keys and indexed changes than this is checked directly, so that a watcher
+  /// of a quiet key need not read what happened to all others.
+  private static final int QUIET_ENTRIES_MAX = 16;
 
-  private final OrderedView bytes;
+  private final StateView view;
+  private final OrderedView backend;
+  private final JournalMeta journal;
   private final long after;
-  private int scansLeft;
-  private long bytesLeft;
+  private final PageBuilder page;
+  private final boolean withPrevious;
+  private long scansLeft;
 
-  PastChanges(OrderedView bytes, long after, int scanMax, long bytesMax) {
-    this.bytes = bytes;
+  /// @param backend may lack what a store defers, which is never a part of the journal
+  /// @param scanMax how many keys and versions without an index are examined
+  PastChanges(
+      StateView view,
+      OrderedView backend,
+      JournalMeta journal,
+      long after,
+      PageBuilder page,
+      boolean withPrevious,
+      int scanMax) {
+    this.view = view;
+    this.backend = backend;
+    this.journal = journal;
     this.after = after;
+    this.page = page;
+    this.withPrevious = withPrevious;
     this.scansLeft = scanMax;
-    this.bytesLeft = bytesMax;
   }
 
-  /// @return null when too much would have to be looked at or held
-  @Nullable List<Entry> list(KeyRange range) {
-    List<Entry> changes = new ArrayList<>();
-    if (!addNewest(range, changes) || !addReplaced(range, changes)) {
-      return null;
+  /// Fills the page.
+  ///
+  /// @param recordsMax the page ends with the position at which this many records of the journal
+  ///   were examined
+  /// @return false if the scan limit is exceeded
+  boolean find(KeyRange range, long recordsMax) {
+    if (!journal.exists()) {
+      return scan(range, view.position());
     }
-    changes.sort(BY_POSITION);
-    return changes;
+    KeyRange all = KeyRange.ofPrefix(journal.prefix());
+    KeyRange covered = common(range, all);
+    byte[] end = all.to();
+    if (!scan(common(range, new KeyRange(new byte[0], all.from())), view.position())
+        || (end != null && !scan(common(range, new KeyRange(end, null)), view.position()))
+        || !scan(covered, journal.since())) {
+      return false;
+    }
+    long from = Math.max(after, journal.since());
+    if (covered != null && !(view.position() - from > QUIET_ENTRIES_MAX && quiet(covered, from))) {
+      read(covered, from, recordsMax);
+    }
+    return true;
   }
 
-  private boolean addNewest(KeyRange range, List<Entry> changes) {
+  /// @return null if the ranges have no key in common
+  private static @Nullable KeyRange common(KeyRange one, KeyRange other) {
+    byte[] from = Arrays.compareUnsigned(one.from(), other.from()) > 0 ? one.from() : other.from();
+    byte[] to = one.to();
+    byte[] otherTo = other.to();
+    if (to == null || (otherTo != null && Arrays.compareUnsigned(otherTo, to) < 0)) {
+      to = otherTo;
+    }
+    return to != null && Arrays.compareUnsigned(from, to) >= 0 ? null : new KeyRange(from, to);
+  }
+
+  // --------------------------------------------------------------------------------------- journal
+
+  /// Whether a short look shows that nothing in the range has changed after the position.
+  private boolean quiet(KeyRange range, long since) {
+    int left = QUIET_ENTRIES_MAX;
     byte[] from = StateKeys.current(range.from());
-    byte[] to = StateKeys.currentEnd(range.to());
-    try (OrderedView.Cursor cursor = bytes.cursor(from, to, OrderedView.Order.ASCENDING)) {
-      while (cursor.next()) {
-        if (--scansLeft < 0) {
+    try (var keys = backend.cursor(from, StateKeys.currentEnd(range.to()), Order.ASCENDING)) {
+      while (keys.next()) {
+        if (--left < 0 || StateRecord.position(keys.value()) > since) {
           return false;
         }
-        if (StateRecord.position(cursor.value()) > after
-            && !add(StateKeys.keyOfCurrent(cursor.key()), cursor.value(), changes)) {
+      }
+    }
+    from = StateKeys.versionsFrom(StateKeys.JOURNAL_INDEX, range.from());
+    byte[] to = StateKeys.versionsTo(StateKeys.JOURNAL_INDEX, range.to());
+    try (var indexed = backend.cursor(from, to, Order.ASCENDING)) {
+      while (indexed.next()) {
+        if (--left < 0 || StateKeys.positionOfVersion(indexed.key()) > since) {
           return false;
         }
       }
@@ -53,30 +103,75 @@ final class PastChanges {
     return true;
   }
 
-  private boolean addReplaced(KeyRange range, List<Entry> changes) {
+  private void read(KeyRange range, long since, long recordsMax) {
+    byte[] from = StateKeys.upTo(StateKeys.JOURNAL, since);
+    byte[] to = StateKeys.upTo(StateKeys.JOURNAL, Long.MAX_VALUE);
+    try (OrderedView.Cursor cursor = backend.cursor(from, to, Order.ASCENDING)) {
+      long last = 0;
+      for (long records = 0; cursor.next(); records++) {
+        byte[] at = cursor.key();
+        long position = StateKeys.number(at);
+        if (last != 0 && position != last && records >= recordsMax) {
+          page.endBefore(position);
+        }
+        if (position > page.through()) {
+          return;
+        }
+        last = position;
+        byte[] key = StateKeys.keyOfJournal(at);
+        if (range.contains(key)) {
+          byte[] before = withPrevious ? cursor.value() : new byte[0];
+          Entry previous = before.length == 0 ? null : StateRecord.decode(key, before);
+          page.add(new Changed(written(key, position, StateKeys.kindOfJournal(at)), previous));
+        }
+      }
+    }
+  }
+
+  private Entry written(byte[] key, long position, byte kind) {
+    return kind == Journal.DELETE
+        ? StateRecord.decode(key, StateRecord.tombstone(position))
+        : Invariant.present(view.get(key, position), "a journaled put has its version");
+  }
+
+  // ------------------------------------------------------------------------------------------ scan
+
+  /// Adds the changes up to a position: the versions that were the newest then, and the replaced
+  /// ones, which the garbage has in the order of their replacement.
+  private boolean scan(@Nullable KeyRange range, long upTo) {
+    if (range == null || after >= upTo) {
+      return true;
+    }
+    OrderedView whole = view.bytes();
+    view.walkRecords(range, Order.ASCENDING, upTo, (key, version) -> addScanned(key, version));
     byte[] from = StateKeys.upTo(StateKeys.GARBAGE, after);
     byte[] to = StateKeys.upTo(StateKeys.GARBAGE, Long.MAX_VALUE);
-    try (OrderedView.Cursor cursor = bytes.cursor(from, to, OrderedView.Order.ASCENDING)) {
-      while (cursor.next()) {
-        if (--scansLeft < 0) {
-          return false;
-        }
+    try (OrderedView.Cursor cursor = whole.cursor(from, to, Order.ASCENDING)) {
+      while (scansLeft >= 0 && cursor.next()) {
         byte[] garbage = cursor.key();
         byte[] key = StateKeys.keyOfGarbage(garbage);
-        if (StateKeys.positionOfGarbage(garbage) > after && range.contains(key)) {
-          byte[] version = bytes.get(StateKeys.historyOfGarbage(garbage));
-          if (!add(key, Invariant.present(version, "garbage is there"), changes)) {
-            return false;
-          }
+        if (wanted(StateKeys.positionOfGarbage(garbage)) && range.contains(key)) {
+          byte[] version = whole.get(StateKeys.historyOfGarbage(garbage));
+          addScanned(key, Invariant.present(version, "garbage is there"));
+        } else {
+          scansLeft--;
         }
       }
     }
-    return true;
+    return scansLeft >= 0;
   }
 
-  /// @return whether there was room for it
-  private boolean add(byte[] key, byte[] version, List<Entry> changes) {
-    bytesLeft -= key.length + StateRecord.valueBytes(version);
-    return bytesLeft >= 0 && changes.add(StateRecord.decode(key, version));
+  private boolean wanted(long position) {
+    return position > after && position <= page.through();
+  }
+
+  /// @return whether the scan may go on
+  private boolean addScanned(byte[] key, byte[] version) {
+    long position = StateRecord.position(version);
+    if (wanted(position)) {
+      Entry previous = withPrevious ? view.get(key, position - 1) : null;
+      page.add(new Changed(StateRecord.decode(key, version), previous));
+    }
+    return --scansLeft >= 0;
   }
 }

@@ -1,57 +1,82 @@
 package dev.dcore.kernel.persistence.state;
 
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.Arrays;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Walks a range as it was: of the keys that are there now and those of which an old version is
-/// kept, each as it was then.
+/// Walks a range as it was at a position. It merges the keys that exist now with those that have a
+/// history, and looks up only the keys that have changed since.
 final class PastRange {
-  private final StateView view;
+  private final OrderedView backend;
+  private final PastVersions versions;
+  private final KeyRange range;
+  private final Order order;
   private final long at;
+  private final boolean onlyJournal;
 
-  PastRange(StateView view, long at) {
-    this.view = view;
+  /// @param backend has all that is needed for this range and position
+  /// @param onlyJournal whether the journal covers the range and the position
+  PastRange(
+      OrderedView backend,
+      PastVersions versions,
+      KeyRange range,
+      Order order,
+      long at,
+      boolean onlyJournal) {
+    this.backend = backend;
+    this.versions = versions;
+    this.range = range;
+    this.order = order;
     this.at = at;
+    this.onlyJournal = onlyJournal;
   }
 
-  /// @param visitor says whether it wants the next one
-  void walk(KeyRange range, OrderedView.Order order, Predicate<Entry> visitor) {
-    KeyRange rest = range;
-    while (true) {
-      byte[] key = next(rest, order);
-      if (key == null) {
-        return;
+  /// @param visitor gets a key and its [StateRecord], and says whether it wants the next one
+  void walk(BiPredicate<byte[], byte[]> visitor) {
+    try (OrderedView.Cursor cursor =
+        backend.cursor(StateKeys.current(range.from()), StateKeys.currentEnd(range.to()), order)) {
+      byte[] current = next(cursor);
+      byte[] indexed = first(StateKeys.JOURNAL_INDEX, range);
+      byte[] replaced = onlyJournal ? null : first(StateKeys.HISTORY, range);
+      while (true) {
+        byte[] key = earlier(current, earlier(indexed, replaced));
+        if (key == null) {
+          return;
+        }
+        boolean exists = Arrays.equals(key, current);
+        byte[] then = versions.at(key, exists ? cursor.value() : null, at);
+        if (then != null && !visitor.test(key, then)) {
+          return;
+        }
+        current = exists ? next(cursor) : current;
+        indexed = Arrays.equals(key, indexed) ? first(StateKeys.JOURNAL_INDEX, rest(key)) : indexed;
+        replaced = Arrays.equals(key, replaced) ? first(StateKeys.HISTORY, rest(key)) : replaced;
       }
-      Entry then = view.get(key, at);
-      if (then != null && !visitor.test(then)) {
-        return;
-      }
-      rest =
-          switch (order) {
-            case ASCENDING -> rest.after(key);
-            case DESCENDING -> new KeyRange(rest.from(), key);
-          };
     }
   }
 
-  private byte @Nullable [] next(KeyRange rest, OrderedView.Order order) {
-    byte[] current = first(StateKeys.current(rest.from()), StateKeys.currentEnd(rest.to()), order);
-    byte[] past = first(StateKeys.historyFrom(rest.from()), StateKeys.historyTo(rest.to()), order);
-    if (current == null || past == null) {
-      return current != null
-          ? StateKeys.keyOfCurrent(current)
-          : past != null ? StateKeys.keyOfHistory(past) : null;
-    }
-    byte[] one = StateKeys.keyOfCurrent(current);
-    byte[] other = StateKeys.keyOfHistory(past);
-    boolean oneIsFirst = Arrays.compareUnsigned(one, other) <= 0;
-    return oneIsFirst == (order == OrderedView.Order.ASCENDING) ? one : other;
+  private static byte @Nullable [] next(OrderedView.Cursor current) {
+    return current.next() ? StateKeys.keyOfCurrent(current.key()) : null;
   }
 
-  private byte @Nullable [] first(byte[] from, byte[] to, OrderedView.Order order) {
-    try (OrderedView.Cursor cursor = view.bytes().cursor(from, to, order)) {
-      return cursor.next() ? cursor.key() : null;
+  private KeyRange rest(byte[] key) {
+    return order == Order.ASCENDING ? range.after(key) : new KeyRange(range.from(), key);
+  }
+
+  /// Returns the first key that has entries of this kind.
+  private byte @Nullable [] first(byte kind, KeyRange keys) {
+    byte[] from = StateKeys.versionsFrom(kind, keys.from());
+    try (OrderedView.Cursor cursor =
+        backend.cursor(from, StateKeys.versionsTo(kind, keys.to()), order)) {
+      return cursor.next() ? StateKeys.keyOfVersion(cursor.key()) : null;
     }
+  }
+
+  private byte @Nullable [] earlier(byte @Nullable [] one, byte @Nullable [] other) {
+    if (one == null || other == null) {
+      return one == null ? other : one;
+    }
+    return (Arrays.compareUnsigned(one, other) <= 0) == (order == Order.ASCENDING) ? one : other;
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.persistence.state;
 
+import dev.dcore.kernel.base.Bytes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,10 +21,22 @@ final class RecentVersions {
   /// @param at the position that replaced it
   /// @param written its own position
   /// @param record a [StateRecord]
-  record Replaced(long at, long written, byte[] key, byte[] record) {
+  /// @param counted whether it counts towards the limit of the [Journal]
+  record Replaced(long at, long written, byte[] key, byte[] record, boolean counted) {
+    /// Returns the size that it counts for.
+    long bytes() {
+      return counted ? Journal.size(key.length, record.length) + Journal.size(key.length, 0) : 0;
+    }
+
     void writeTo(ByteWrites writes) {
-      writes.put(StateKeys.history(key, written), record);
-      writes.put(StateKeys.garbage(at, written, key), new byte[0]);
+      writes.put(StateKeys.version(StateKeys.HISTORY, key, written), record);
+      writes.put(
+          StateKeys.garbage(at, written, key), counted ? Bytes.ofLong(bytes()) : new byte[0]);
+    }
+
+    /// Returns [#bytes] from the value of an entry of the garbage.
+    static long bytes(byte[] garbage) {
+      return garbage.length == 0 ? 0 : Bytes.getLong(garbage, 0);
     }
   }
 
@@ -37,10 +50,10 @@ final class RecentVersions {
   ///
   /// @param max how many at most
   /// @return how many
-  int forget(long horizon, int max) {
+  int forget(long horizon, int max, Journal journal) {
     int forgotten = 0;
     while (forgotten < max && !inOrder.isEmpty() && inOrder.getFirst().at() <= horizon) {
-      inOrder.removeFirst();
+      journal.count(-inOrder.removeFirst().bytes());
       forgotten++;
     }
     return forgotten;

@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
 /// 00                                        how far the state is           (StateMeta)
 /// 01 key                                    the newest version of a key    (StateRecord)
 /// 02 escaped key, 00 01, ~position:8        a replaced version, newest first (StateRecord)
-/// 03 replaced at:8, position:8, key         which version to forget at which horizon (empty)
+/// 03 replaced at:8, position:8, key         which version to forget at which horizon
 /// 04 expires at:8, key                      which key to remove at which time        (empty)
+/// 05                                        the extent of the journal      (JournalMeta)
+/// 06 position:8, kind:1, key                the version that a change replaced (StateRecord)
+/// 07 escaped key, 00 01, ~position:8        some changes of a key, newest first      (kind:1)
 /// ```
+///
+/// Kinds 05 to 07 are the [Journal]. A journaled key has entries of kinds 02 and 03 only from
+/// before the journal began. An entry of kind 06 is empty if the key did not exist. One of kind 03
+/// is empty if it is older than the journal, and otherwise holds the size that it counts for.
 ///
 /// Numbers are big endian, and none is negative, so that the order of bytes is theirs. In an
 /// escaped key each byte 00 is 00 FF, so that no key's versions lie between those of another.
@@ -28,9 +35,13 @@ final class StateKeys {
   static final byte HISTORY = 2;
   static final byte GARBAGE = 3;
   static final byte EXPIRY = 4;
+  static final byte[] JOURNAL_META = {5};
+  static final byte JOURNAL = 6;
+  static final byte JOURNAL_INDEX = 7;
 
   private static final int GARBAGE_KEY_OFFSET = 17;
   private static final int EXPIRY_KEY_OFFSET = 9;
+  private static final int JOURNAL_KEY_OFFSET = 10;
 
   private StateKeys() {}
 
@@ -47,24 +58,29 @@ final class StateKeys {
     return Bytes.unprefixed(current);
   }
 
-  static byte[] history(byte[] key, long position) {
-    byte[] bytes = historyPrefix(key, Long.BYTES);
+  /// @param kind [#HISTORY] or [#JOURNAL_INDEX], as in the following methods
+  static byte[] version(byte kind, byte[] key, long position) {
+    byte[] bytes = versionPrefix(kind, key, Long.BYTES);
     Bytes.putLong(bytes, bytes.length - Long.BYTES, ~position);
     return bytes;
   }
 
   /// Before all versions of keys from this one on, and after those of all keys before it.
-  static byte[] historyFrom(byte[] key) {
-    byte[] prefix = historyPrefix(key, 0);
+  static byte[] versionsFrom(byte kind, byte[] key) {
+    byte[] prefix = versionPrefix(kind, key, 0);
     return Arrays.copyOf(prefix, prefix.length - 2);
   }
 
-  /// Where the range of replaced versions that ends here ends.
-  static byte[] historyTo(byte @Nullable [] to) {
-    return to == null ? new byte[] {HISTORY + 1} : historyFrom(to);
+  /// Where the versions of a range of keys that ends here end.
+  static byte[] versionsTo(byte kind, byte @Nullable [] to) {
+    return to == null ? new byte[] {(byte) (kind + 1)} : versionsFrom(kind, to);
   }
 
-  static byte[] keyOfHistory(byte[] history) {
+  static long positionOfVersion(byte[] version) {
+    return ~Bytes.getLong(version, version.length - Long.BYTES);
+  }
+
+  static byte[] keyOfVersion(byte[] history) {
     byte[] key = new byte[history.length];
     int length = 0;
     // Up to 00 01, before the position.
@@ -76,8 +92,26 @@ final class StateKeys {
   }
 
   /// After the oldest version of a key.
-  static byte[] historyEnd(byte[] key) {
-    return Invariant.present(KeyRange.successor(historyPrefix(key, 0)), "it does not end with FF");
+  static byte[] versionsEnd(byte kind, byte[] key) {
+    byte[] end = KeyRange.successor(versionPrefix(kind, key, 0));
+    return Invariant.present(end, "it does not end with FF");
+  }
+
+  static byte[] journal(long position, byte kind, byte[] key) {
+    byte[] bytes = new byte[JOURNAL_KEY_OFFSET + key.length];
+    bytes[0] = JOURNAL;
+    Bytes.putLong(bytes, 1, position);
+    bytes[JOURNAL_KEY_OFFSET - 1] = kind;
+    System.arraycopy(key, 0, bytes, JOURNAL_KEY_OFFSET, key.length);
+    return bytes;
+  }
+
+  static byte kindOfJournal(byte[] journal) {
+    return journal[JOURNAL_KEY_OFFSET - 1];
+  }
+
+  static byte[] keyOfJournal(byte[] journal) {
+    return Arrays.copyOfRange(journal, JOURNAL_KEY_OFFSET, journal.length);
   }
 
   static byte[] garbage(long replacedAt, long position, byte[] key) {
@@ -99,7 +133,7 @@ final class StateKeys {
 
   /// The version that an entry of the garbage is about.
   static byte[] historyOfGarbage(byte[] garbage) {
-    return history(keyOfGarbage(garbage), positionOfGarbage(garbage));
+    return version(HISTORY, keyOfGarbage(garbage), positionOfGarbage(garbage));
   }
 
   static byte[] expiry(long expiresAtNanos, byte[] key) {
@@ -110,7 +144,7 @@ final class StateKeys {
     return bytes;
   }
 
-  /// What garbage and expiries have first.
+  /// What garbage, expiries and records of the journal have first.
   static long number(byte[] key) {
     return Bytes.getLong(key, 1);
   }
@@ -130,13 +164,13 @@ final class StateKeys {
   }
 
   /// @param behind free bytes after it
-  private static byte[] historyPrefix(byte[] key, int behind) {
+  private static byte[] versionPrefix(byte kind, byte[] key, int behind) {
     int zeros = 0;
     for (byte each : key) {
       zeros += each == 0 ? 1 : 0;
     }
     byte[] bytes = new byte[1 + key.length + zeros + 2 + behind];
-    bytes[0] = HISTORY;
+    bytes[0] = kind;
     int at = 1;
     for (byte each : key) {
       bytes[at++] = each;

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.persistence.state.DueKeys.Due;
 import dev.dcore.kernel.persistence.state.RecentVersions.Replaced;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// horizon. The cleanup is bounded by the size of the batch ([#BACKLOG_PER_BATCH]), and later
 /// batches finish the rest. An expired key therefore stays visible until a batch removes it, at
 /// that batch's position.
+///
+/// The keys with one prefix can keep a longer history, in a journal with its own horizon: see
+/// [JournalRule].
 ///
 /// Confined to one thread; snapshots may be read by another.
 public final class StateStore {
@@ -35,6 +39,7 @@ public final class StateStore {
   private final boolean late;
   private final long replacedBytesMax;
   private final RecentVersions recent = new RecentVersions();
+  private final Journal journal = new Journal();
   private final BriefKeys brief;
   private final Runnable settling = this::settle;
   private final DueKeys expiries = new DueKeys(StateKeys.EXPIRY);
@@ -128,10 +133,22 @@ public final class StateStore {
   ///
   /// @throws Invariant.Violation if the batch's position is not greater than that of the last batch
   public Applied apply(StateBatch batch) {
+    return apply(batch, new JournalRule(journalPrefix(), batch.horizon(), Long.MAX_VALUE, 0));
+  }
+
+  /// Like [#apply(StateBatch)], but the batch's horizon concerns only the keys that the rule does
+  /// not journal.
+  public Applied apply(StateBatch batch, JournalRule rule) {
     Invariant.check(batch.position() > meta.position(), "a batch is applied once, in order");
-    Edit edit = new Edit(batch);
+    Invariant.check(rule.horizon() <= batch.position(), "the horizon is not in the future");
+    if (rule.prefix().length > 0) {
+      Invariant.check(!brief.includes(rule.prefix()[0]), "journaled keys are not brief");
+      journal.start(rule.prefix(), meta.position());
+    }
+    Edit edit = new Edit(batch, rule);
     Applied applied = edit.run();
     StateMeta next = edit.meta();
+    journal.commit();
     recent.add(edit.replaced);
     unsettled = late;
     if (!late) {
@@ -140,6 +157,16 @@ public final class StateStore {
     write(edit.writes);
     meta = next;
     return applied;
+  }
+
+  /// Returns the prefix of the journaled keys, or an empty array if no batch has started a journal.
+  public byte[] journalPrefix() {
+    return journal.meta().prefix();
+  }
+
+  /// Returns whether the next batch would discard changes from the journal, given this size limit.
+  public boolean journalExceeds(long bytesMax) {
+    return journal.hasBacklog() || (!journal.isEmpty() && journal.meta().bytes() > bytesMax);
   }
 
   private void write(ByteWrites writes) {
@@ -160,18 +187,19 @@ public final class StateStore {
   private void addUnsettled(ByteWrites writes, StateMeta now) {
     recent.moveTo(writes, garbage);
     brief.moveTo(writes);
+    journal.writeMeta(writes);
     writes.put(StateKeys.META, now.encode());
   }
 
   /// Returns a view of the current state, valid until the next batch. It need not be closed.
   public StateView latest() {
-    return new StateView(bytes, meta, brief::reach, settling);
+    return new StateView(bytes, meta, journal.meta(), brief::reach, settling);
   }
 
   /// Returns a snapshot that later batches do not affect. The caller must close it.
   public StateView snapshot() {
     settle();
-    return new StateView(bytes.snapshot(), meta, _ -> false, () -> {});
+    return new StateView(bytes.snapshot(), meta, journal.meta(), _ -> false, () -> {});
   }
 
   /// Rereads the progress record after other code has filled the backend.
@@ -181,6 +209,7 @@ public final class StateStore {
     unsettled = false;
     expiries.reload();
     garbage.reload();
+    journal.load(bytes);
     byte[] found = bytes.get(StateKeys.META);
     meta = found == null ? StateMeta.NONE : StateMeta.decode(found);
   }
@@ -193,6 +222,11 @@ public final class StateStore {
     StateMeta moved = new StateMeta(position, meta.nowNanos(), position, meta.keys(), meta.bytes());
     ByteWrites writes = new ByteWrites();
     writes.put(StateKeys.META, moved.encode());
+    if (journal.meta().exists()) {
+      journal.advance(position);
+      journal.commit();
+      journal.writeMeta(writes);
+    }
     bytes.write(writes);
     meta = moved;
   }
@@ -222,20 +256,30 @@ public final class StateStore {
     reload();
   }
 
+  /// A journaled key that a batch changes.
+  ///
+  /// @param at its key in the backend
+  /// @param before its version before the batch, or null
+  private record Touched(byte[] key, byte[] at, byte @Nullable [] before) {}
+
   /// Turns one batch into writes to the backend.
   private final class Edit {
     private final StateBatch batch;
+    private final JournalRule rule;
     private final long position;
     private final long nowNanos;
     private final long horizon;
     private final int backlogMax;
     private final ByteWrites writes = new ByteWrites();
     private final List<Replaced> replaced = new ArrayList<>();
+    private final List<Touched> touched = new ArrayList<>();
     private long replacedBytes;
+    private long writtenBytes;
     private long keys;
     private long keyAndValueBytes;
 
-    Edit(StateBatch batch) {
+    Edit(StateBatch batch, JournalRule rule) {
+      this.rule = rule;
       this.batch = batch;
       this.position = batch.position();
       this.nowNanos = Math.max(meta.nowNanos(), batch.nowNanos());
@@ -247,7 +291,7 @@ public final class StateStore {
 
     Applied run() {
       // What this batch adds comes after that.
-      List<byte[]> forgettable = garbage.due(bytes, horizon, backlogMax);
+      List<Due> forgettable = garbage.due(bytes, horizon, backlogMax);
       int expired = expire();
       int found = 0;
       for (Change change : batch.changes()) {
@@ -260,8 +304,48 @@ public final class StateStore {
               case Change.Erase(byte[] key) -> delete(key, false);
             };
       }
-      int forgotten = forget(forgettable);
+      int forgotten = forget(forgettable) + (journal.meta().exists() ? writeJournal() : 0);
       return new Applied(position, expired, forgotten, found);
+    }
+
+    /// @return the number of records that were discarded
+    private int writeJournal() {
+      journal.advance(replacedBytes > replacedBytesMax ? position : rule.horizon());
+      long added = 0;
+      for (Replaced each : replaced) {
+        added += each.bytes();
+      }
+      journal.count(added);
+      for (Touched each : touched) {
+        added += journal.append(writes, position, each.key, each.before, writes.decided(each.at));
+      }
+      return journal.trim(bytes, writes, rule, position, added + writtenBytes, touched.size());
+    }
+
+    /// Notes the first change of a journaled key in this batch.
+    ///
+    /// @return whether the key's history is kept as replaced versions instead
+    private boolean keptAsVersions(byte[] key, byte[] at, byte @Nullable [] old) {
+      if (!journal.meta().covers(key)) {
+        return true;
+      }
+      if (!writes.decides(at) && replacedBytes <= replacedBytesMax) {
+        touched.add(new Touched(key, at, old));
+        countReplaced(old == null ? 0 : old.length);
+      }
+      return false;
+    }
+
+    /// @return whether the batch still keeps what it replaces
+    private boolean countReplaced(int length) {
+      boolean fitted = replacedBytes <= replacedBytesMax;
+      replacedBytes += length;
+      if (fitted && replacedBytes > replacedBytesMax) {
+        // Tombstones stay, to hide the older versions that are not forgotten yet.
+        replaced.removeIf(each -> each.written() < position);
+        touched.clear();
+      }
+      return replacedBytes <= replacedBytesMax;
     }
 
     StateMeta meta() {
@@ -270,27 +354,29 @@ public final class StateStore {
     }
 
     private int expire() {
-      List<byte[]> due = expiries.due(bytes, nowNanos, backlogMax);
-      for (byte[] entry : due) {
-        var _ = delete(StateKeys.keyOfExpiry(entry), true);
+      List<Due> due = expiries.due(bytes, nowNanos, backlogMax);
+      for (Due entry : due) {
+        var _ = delete(StateKeys.keyOfExpiry(entry.key()), true);
       }
       return due.size();
     }
 
     /// @param due what the backend has; the others are later
-    private int forget(List<byte[]> due) {
-      for (byte[] entry : due) {
-        writes.remove(entry);
-        writes.remove(StateKeys.historyOfGarbage(entry));
+    private int forget(List<Due> due) {
+      for (Due entry : due) {
+        writes.remove(entry.key());
+        writes.remove(StateKeys.historyOfGarbage(entry.key()));
+        journal.count(-Replaced.bytes(entry.value()));
       }
-      return due.size() + recent.forget(horizon, backlogMax - due.size());
+      return due.size() + recent.forget(horizon, backlogMax - due.size(), journal);
     }
 
-    /// @param kept whether the version that it replaces may be asked for
+    /// @param history whether the version that it replaces may be asked for
     /// @return the version that there was, or 0
-    private int put(byte[] key, byte[] value, long expiresAtNanos, boolean kept) {
+    private int put(byte[] key, byte[] value, long expiresAtNanos, boolean history) {
       byte[] at = StateKeys.current(key);
       byte[] old = current(at);
+      boolean kept = history && keptAsVersions(key, at, old);
       int found = old == null ? 0 : StateRecord.version(old);
       long created = old == null ? position : StateRecord.createdPosition(old);
       if (old != null) {
@@ -303,6 +389,7 @@ public final class StateStore {
         }
       }
       keyAndValueBytes += key.length + value.length;
+      writtenBytes += key.length + value.length;
       byte[] record =
           StateRecord.encode(value, position, created, Entry.nextVersion(found), expiresAtNanos);
       if (!brief.put(at, record, old == null && !writes.decides(at))) {
@@ -316,19 +403,20 @@ public final class StateStore {
     }
 
     /// @return the version that there was, or 0
-    private int delete(byte[] key, boolean kept) {
+    private int delete(byte[] key, boolean history) {
       byte[] at = StateKeys.current(key);
       byte[] old = current(at);
       if (old == null) {
         return 0;
       }
+      boolean kept = history && keptAsVersions(key, at, old);
       replace(key, old, kept);
       keys--;
       if (!brief.remove(at)) {
         writes.remove(at);
       }
       if (kept && position > horizon) {
-        replaced.add(new Replaced(position, position, key, StateRecord.tombstone(position)));
+        keep(position, key, StateRecord.tombstone(position));
       }
       return StateRecord.version(old);
     }
@@ -341,16 +429,13 @@ public final class StateStore {
         writes.remove(StateKeys.expiry(expires, key));
       }
       long written = StateRecord.position(old);
-      if (kept && position > horizon && written < position) {
-        boolean fitted = replacedBytes <= replacedBytesMax;
-        replacedBytes += old.length;
-        if (replacedBytes <= replacedBytesMax) {
-          replaced.add(new Replaced(position, written, key, old));
-        } else if (fitted) {
-          // Tombstones stay, to hide the older versions that are not forgotten yet.
-          replaced.removeIf(each -> each.written() < position);
-        }
+      if (kept && position > horizon && written < position && countReplaced(old.length)) {
+        keep(written, key, old);
       }
+    }
+
+    private void keep(long written, byte[] key, byte[] record) {
+      replaced.add(new Replaced(position, written, key, record, journal.meta().exists()));
     }
 
     private byte @Nullable [] current(byte[] at) {

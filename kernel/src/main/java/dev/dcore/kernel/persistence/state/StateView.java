@@ -2,19 +2,34 @@ package dev.dcore.kernel.persistence.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state at one position, to read.
 public final class StateView implements AutoCloseable {
+  /// Keys and versions that one page examines where history has no index: some tens of
+  /// milliseconds.
+  private static final int UNINDEXED_SCAN_MAX = 1 << 18;
+
+  /// Skipping the change of another key costs about this part of reading a change.
+  private static final int SKIPS_PER_CHANGE = 16;
+
   private final OrderedView bytes;
   private final StateMeta meta;
+  private final JournalMeta journal;
   private final Predicate<byte[]> brief;
   private final Runnable settle;
 
   /// @param brief as [BriefKeys#reach]
   /// @param settle gives the backend all that it does not have yet
-  StateView(OrderedView bytes, StateMeta meta, Predicate<byte[]> brief, Runnable settle) {
+  StateView(
+      OrderedView bytes,
+      StateMeta meta,
+      JournalMeta journal,
+      Predicate<byte[]> brief,
+      Runnable settle) {
+    this.journal = journal;
     this.brief = brief;
     this.bytes = bytes;
     this.meta = meta;
@@ -31,9 +46,30 @@ public final class StateView implements AutoCloseable {
     return meta.nowNanos();
   }
 
-  /// The oldest position that can be asked for.
+  /// The oldest position that can be asked for, whatever the keys.
   public long horizon() {
-    return meta.horizon();
+    return Math.max(meta.horizon(), journal.horizon());
+  }
+
+  /// The oldest position at which these keys can be read. Journaled keys have a longer history than
+  /// others.
+  public long horizon(KeyRange range) {
+    if (journal.covers(range)) {
+      return journalHorizon();
+    }
+    boolean apart = !journal.covers(range.from()) && !range.contains(journal.prefix());
+    return apart ? meta.horizon() : horizon();
+  }
+
+  /// The versions from before the journal began expire with those of other keys.
+  private long journalHorizon() {
+    return Math.max(Math.min(meta.horizon(), journal.since()), journal.horizon());
+  }
+
+  /// The memory that the journal and the versions that were replaced since its start take, or would
+  /// take in a backend in memory; 0 without a journal.
+  public long historyBytes() {
+    return journal.bytes();
   }
 
   /// How many keys there are.
@@ -94,20 +130,13 @@ public final class StateView implements AutoCloseable {
   /// @return null when there was no such key
   /// @throws Forgotten when that is before the horizon
   public @Nullable Entry get(byte[] key, long at) {
-    check(at);
-    Entry newest = get(key);
-    if (newest != null && newest.position() <= at) {
-      return newest;
-    }
-    try (OrderedView.Cursor cursor =
-        bytes()
-            .cursor(
-                StateKeys.history(key, at),
-                StateKeys.historyEnd(key),
-                OrderedView.Order.ASCENDING)) {
-      Entry found = cursor.next() ? StateRecord.decode(key, cursor.value()) : null;
-      return found == null || found.tombstone() ? null : found;
-    }
+    check(at, journal.covers(key) ? journalHorizon() : meta.horizon());
+    byte[] found = past().at(key, record(key), at);
+    return found == null ? null : StateRecord.decode(key, found);
+  }
+
+  private PastVersions past() {
+    return new PastVersions(this, bytes, journal);
   }
 
   /// The versions of a key that are kept, newest first, with tombstones.
@@ -115,16 +144,26 @@ public final class StateView implements AutoCloseable {
   /// @param limit how many at most
   public List<Entry> versions(byte[] key, int limit) {
     List<Entry> versions = new ArrayList<>();
-    Entry newest = get(key);
+    byte[] newest = record(key);
     if (newest != null) {
-      versions.add(newest);
+      versions.add(StateRecord.decode(key, newest));
     }
-    try (OrderedView.Cursor cursor =
-        bytes()
-            .cursor(
-                StateKeys.history(key, Long.MAX_VALUE),
-                StateKeys.historyEnd(key),
-                OrderedView.Order.ASCENDING)) {
+    long at = newest == null ? position() : StateRecord.position(newest) - 1;
+    long oldest = journal.covers(key) ? Math.max(journal.since(), journal.horizon()) : at + 1;
+    while (versions.size() < limit && at >= oldest) {
+      byte[] found = past().journaled(key, newest, at);
+      long position = found == null ? past().deleted(key, at) : StateRecord.position(found);
+      if (position == 0) {
+        break;
+      }
+      versions.add(
+          StateRecord.decode(key, found == null ? StateRecord.tombstone(position) : found));
+      at = position - 1;
+    }
+    if (versions.size() >= limit || (journal.covers(key) && horizon() > journal.since())) {
+      return versions;
+    }
+    try (OrderedView.Cursor cursor = past().replaced(key, Long.MAX_VALUE)) {
       while (versions.size() < limit && cursor.next()) {
         versions.add(StateRecord.decode(key, cursor.value()));
       }
@@ -151,13 +190,7 @@ public final class StateView implements AutoCloseable {
   /// @param visitor says whether it wants the next one
   public void walk(
       KeyRange range, OrderedView.Order order, int valueBytesMax, Predicate<Entry> visitor) {
-    try (OrderedView.Cursor cursor = current(range, order)) {
-      boolean more = true;
-      while (more && cursor.next()) {
-        byte[] key = StateKeys.keyOfCurrent(cursor.key());
-        more = visitor.test(StateRecord.decode(key, cursor.value(), valueBytesMax));
-      }
-    }
+    walkAt(range, order, meta.position(), valueBytesMax, visitor);
   }
 
   /// How many keys a range has; walks all of them.
@@ -177,7 +210,7 @@ public final class StateView implements AutoCloseable {
   /// @throws Forgotten when that is before the horizon
   public List<Entry> list(KeyRange range, int limit, OrderedView.Order order, long at) {
     List<Entry> entries = new ArrayList<>();
-    check(at);
+    check(at, horizon(range));
     if (limit > 0) {
       walkAt(range, order, at, entry -> entries.add(entry) && entries.size() < limit);
     }
@@ -189,11 +222,38 @@ public final class StateView implements AutoCloseable {
   /// @param visitor says whether it wants the next one
   /// @throws Forgotten when that is before the horizon
   public void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
-    check(at);
-    if (at >= meta.position()) {
-      walk(range, order, Integer.MAX_VALUE, visitor);
-    } else {
-      new PastRange(this, at).walk(range, order, visitor);
+    walkAt(range, order, at, Integer.MAX_VALUE, visitor);
+  }
+
+  /// The same, with no more than the first bytes of each value.
+  public void walkAt(
+      KeyRange range,
+      OrderedView.Order order,
+      long at,
+      int valueBytesMax,
+      Predicate<Entry> visitor) {
+    check(at, horizon(range));
+    walkRecords(
+        range,
+        order,
+        at,
+        (key, record) -> visitor.test(StateRecord.decode(key, record, valueBytesMax)));
+  }
+
+  /// As [#walkAt], with each key and its [StateRecord].
+  void walkRecords(
+      KeyRange range, OrderedView.Order order, long at, BiPredicate<byte[], byte[]> visitor) {
+    if (at < meta.position()) {
+      boolean onlyJournal = journal.covers(range) && at >= journal.since();
+      new PastRange(onlyJournal ? bytes : bytes(), past(), range, order, at, onlyJournal)
+          .walk(visitor);
+      return;
+    }
+    try (OrderedView.Cursor cursor = current(range, order)) {
+      boolean more = true;
+      while (more && cursor.next()) {
+        more = visitor.test(StateKeys.keyOfCurrent(cursor.key()), cursor.value());
+      }
     }
   }
 
@@ -212,13 +272,38 @@ public final class StateView implements AutoCloseable {
   /// @param bytesMax of all keys and values that are found
   /// @return null also when they have more
   public @Nullable List<Entry> changes(KeyRange range, long after, int scanMax, long bytesMax) {
-    check(after);
-    return new PastChanges(bytes(), after, scanMax, bytesMax).list(range);
+    check(after, horizon(range));
+    PageBuilder page = new PageBuilder(position(), scanMax, bytesMax);
+    boolean scanned =
+        new PastChanges(this, bytes, journal, after, page, false, scanMax).find(range, scanMax);
+    return scanned && page.through() == position() && !page.overflows()
+        ? page.build().changes().stream().map(ChangePage.Changed::entry).toList()
+        : null;
   }
 
-  private void check(long at) {
-    if (at < meta.horizon()) {
-      throw new Forgotten(at, meta.horizon());
+  /// Returns the first changes of a range after a position, each with the version that it replaced.
+  /// The page covers whole positions, and at least one if there is any. It may be empty, because
+  /// the work of skipping the changes of other keys is limited too.
+  ///
+  /// For journaled keys, the cost depends only on the limits.
+  ///
+  /// @param changesMax the maximum number of changes, unless the first position has more
+  /// @param bytesMax likewise, the maximum size of their keys and of both values
+  /// @throws Forgotten if the position is before the horizon, or if the changes are not journaled
+  ///   and the range has more than 262,144 keys and versions
+  public ChangePage changesAfter(KeyRange range, long after, int changesMax, long bytesMax) {
+    check(after, horizon(range));
+    PageBuilder page = new PageBuilder(position(), changesMax, bytesMax);
+    if (!new PastChanges(this, bytes, journal, after, page, true, UNINDEXED_SCAN_MAX)
+        .find(range, (long) SKIPS_PER_CHANGE * changesMax)) {
+      throw new Forgotten(after, journal.covers(range) ? journal.since() : position());
+    }
+    return page.build();
+  }
+
+  private static void check(long at, long horizon) {
+    if (at < horizon) {
+      throw new Forgotten(at, horizon);
     }
   }
 

@@ -1,0 +1,17 @@
+package dev.dcore.kernel.persistence.state;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// All changes of a range of keys between two positions.
+///
+/// @param changes ordered by position, then by key; of several writes to a key at one position, the
+///   last
+/// @param through the last position that the page covers; the next page begins after it
+public record ChangePage(List<Changed> changes, long through) {
+  /// The change of one key.
+  ///
+  /// @param entry the version that was written, or a tombstone
+  /// @param previous the version before that position, or null if the key did not exist
+  public record Changed(Entry entry, @Nullable Entry previous) {}
+}

@@ -1,0 +1,208 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.base.Invariant;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Writes and trims the journal: an undo log in the backend, with one record for each key that a
+/// position changed. The record holds the version that was replaced. [StateKeys] has the layout,
+/// and [PastVersions] and [PastChanges] read it.
+///
+/// Records are appended at one end and removed at the other. That is cheap in a tree, and leaves
+/// the chunks of a checkpoint in between unchanged.
+///
+/// Each version names its own position, where the record with its predecessor is. The versions of a
+/// key therefore form a chain. An index by key, which costs a random insertion, has only the
+/// deletions and every [#STRIDE]th put, so a read follows fewer links than that.
+final class Journal {
+  /// Kinds of records. Only a plain put is missing from the index by key.
+  static final byte PUT = 0;
+
+  static final byte INDEXED_PUT = 1;
+  static final byte DELETE = 2;
+
+  /// Trades the cost of a put against that of reading an old version.
+  static final int STRIDE = 8;
+
+  /// The heap that an entry of a backend takes beyond its bytes: two arrays, and a slot in a leaf
+  /// that is half full.
+  private static final int ENTRY_OVERHEAD_BYTES = 96;
+
+  /// What any batch may discard: some dozen records, so that a step of many batches stays short.
+  /// The journal is also trimmed this far below its limit, so that not every batch has to look.
+  private static final long CLEANUP_BYTES = 4 << 10;
+
+  /// A small journal is trimmed only this part below its limit.
+  private static final int SLACK_PART = 16;
+
+  /// Records that one batch discards at most, beside two for each of its changes. They outweigh the
+  /// largest value, and take some milliseconds.
+  private static final int CLEANUP_RECORDS_MAX = 16_384;
+
+  private static final byte[] NO_VERSION = {};
+  private static final byte[][] KINDS = {{PUT}, {INDEXED_PUT}, {DELETE}};
+
+  private JournalMeta meta = JournalMeta.NONE;
+  private long horizon;
+  private long bytes;
+
+  /// No record has a lower position.
+  private long oldest;
+
+  void load(OrderedView backend) {
+    byte[] found = backend.get(StateKeys.JOURNAL_META);
+    meta = found == null ? JournalMeta.NONE : JournalMeta.decode(found);
+    horizon = meta.horizon();
+    bytes = meta.bytes();
+    oldest = 0;
+  }
+
+  /// The extent at the last [#commit].
+  JournalMeta meta() {
+    return meta;
+  }
+
+  /// Starts the journal after this position, unless it exists.
+  void start(byte[] prefix, long since) {
+    if (!meta.exists()) {
+      meta = new JournalMeta(prefix, since, 0, 0);
+    }
+    Invariant.check(Arrays.equals(prefix, meta.prefix()), "a journal keeps its prefix");
+  }
+
+  /// Gives up all changes up to this position. Later batches remove their records.
+  void advance(long position) {
+    horizon = Math.max(horizon, position);
+  }
+
+  /// Whether the next batch would remove records.
+  boolean hasBacklog() {
+    return meta.exists() && oldest <= horizon;
+  }
+
+  boolean isEmpty() {
+    return !meta.exists() || oldest == Long.MAX_VALUE;
+  }
+
+  /// Returns the size that is counted for an entry of the backend.
+  static int size(int keyBytes, int valueBytes) {
+    return ENTRY_OVERHEAD_BYTES + keyBytes + valueBytes;
+  }
+
+  /// Counts history that is outside the journal but shares its limit.
+  void count(long addedBytes) {
+    bytes += addedBytes;
+  }
+
+  /// Records the change of a key.
+  ///
+  /// @param before the key's [StateRecord] before the batch, or null if it had none
+  /// @param after the same after the batch
+  /// @return the bytes that were added
+  long append(
+      ByteWrites writes,
+      long position,
+      byte[] key,
+      byte @Nullable [] before,
+      byte @Nullable [] after) {
+    if (position <= horizon) {
+      return 0;
+    }
+    byte kind = kind(before, after);
+    byte[] at = StateKeys.journal(position, kind, key);
+    byte[] record = before == null ? NO_VERSION : before;
+    writes.put(at, record);
+    long added = size(at.length, record.length);
+    if (kind != PUT) {
+      byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, position);
+      writes.put(indexed, KINDS[kind]);
+      added += size(indexed.length, 1);
+    }
+    oldest = Math.min(oldest, position);
+    bytes += added;
+    return added;
+  }
+
+  /// A version number may also jump, restart or saturate from one position to the next.
+  private static byte kind(byte @Nullable [] before, byte @Nullable [] after) {
+    if (after == null) {
+      return DELETE;
+    }
+    if (before == null) {
+      return PUT;
+    }
+    int from = StateRecord.version(before);
+    int to = StateRecord.version(after);
+    return to > from && to / STRIDE == from / STRIDE ? PUT : INDEXED_PUT;
+  }
+
+  /// Removes the oldest records: those up to the horizon, and those beyond the size limit, which
+  /// moves the horizon.
+  ///
+  /// @param backend does not have the batch yet
+  /// @param position of the batch
+  /// @param batchBytes what the batch adds to the state; it may remove twice as much
+  /// @param changes the number of changes in the batch
+  /// @return the number of records that were removed
+  int trim(
+      OrderedView backend,
+      ByteWrites writes,
+      JournalRule rule,
+      long position,
+      long batchBytes,
+      int changes) {
+    if (oldest > horizon && bytes <= rule.bytesMax()) {
+      return 0;
+    }
+    long target = bytes > rule.bytesMax() ? rule.bytesMax() - slack(rule) : bytes;
+    long floor = bytes - CLEANUP_BYTES - 2 * batchBytes - rule.cleanupBytes();
+    int removed = 0;
+    // Not from the first of the kind: a backend on a disk may still hold the deletions before it.
+    byte[] from = StateKeys.from(StateKeys.JOURNAL, oldest);
+    byte[] to = StateKeys.upTo(StateKeys.JOURNAL, Long.MAX_VALUE);
+    oldest = changes > 0 ? position : Long.MAX_VALUE;
+    try (OrderedView.Cursor cursor = backend.cursor(from, to, OrderedView.Order.ASCENDING)) {
+      while (cursor.next()) {
+        byte[] at = cursor.key();
+        long written = StateKeys.number(at);
+        boolean due = written <= horizon || bytes > target;
+        if (!due || bytes <= floor || removed == CLEANUP_RECORDS_MAX + 2 * changes) {
+          oldest = written;
+          break;
+        }
+        remove(writes, at, cursor.value());
+        advance(written);
+        removed++;
+      }
+    }
+    return removed;
+  }
+
+  private static long slack(JournalRule rule) {
+    return Math.min(CLEANUP_BYTES, rule.bytesMax() / SLACK_PART);
+  }
+
+  private void remove(ByteWrites writes, byte[] at, byte[] record) {
+    writes.remove(at);
+    bytes -= size(at.length, record.length);
+    if (StateKeys.kindOfJournal(at) != PUT) {
+      byte[] key = StateKeys.keyOfJournal(at);
+      byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.number(at));
+      writes.remove(indexed);
+      bytes -= size(indexed.length, 1);
+    }
+  }
+
+  /// Ends a batch.
+  void commit() {
+    if (meta.exists() && (horizon != meta.horizon() || bytes != meta.bytes())) {
+      meta = new JournalMeta(meta.prefix(), meta.since(), horizon, bytes);
+    }
+  }
+
+  void writeMeta(ByteWrites writes) {
+    if (meta.exists()) {
+      writes.put(StateKeys.JOURNAL_META, meta.encode());
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.base.Bytes;
+import java.util.Arrays;
+
+/// The extent of a state's [Journal]. It is separate from [StateMeta], which earlier releases must
+/// be able to read to tell that the state is too new for them.
+///
+/// ```text
+/// offset  0       8         16      24
+///         +-------+---------+-------+--------
+///         | since | horizon | bytes | prefix      big endian
+///         +-------+---------+-------+--------
+/// ```
+///
+/// @param prefix of the journaled keys; empty if the state has no journal
+/// @param since the last position before the journal began
+/// @param horizon the journal is complete after this position
+/// @param bytes see [StateView#historyBytes]
+record JournalMeta(byte[] prefix, long since, long horizon, long bytes) {
+  static final JournalMeta NONE = new JournalMeta(new byte[0], Long.MAX_VALUE, 0, 0);
+  private static final int PREFIX_OFFSET = 3 * Long.BYTES;
+
+  boolean exists() {
+    return prefix.length > 0;
+  }
+
+  /// Whether this key is journaled.
+  boolean covers(byte[] key) {
+    return exists()
+        && key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  /// Whether all keys of this range are journaled.
+  boolean covers(KeyRange range) {
+    if (!covers(range.from())) {
+      return false;
+    }
+    byte[] to = range.to();
+    byte[] end = KeyRange.successor(prefix);
+    return end == null || (to != null && Arrays.compareUnsigned(to, end) <= 0);
+  }
+
+  byte[] encode() {
+    byte[] encoded = new byte[PREFIX_OFFSET + prefix.length];
+    Bytes.putLong(encoded, 0, since);
+    Bytes.putLong(encoded, Long.BYTES, horizon);
+    Bytes.putLong(encoded, 2 * Long.BYTES, bytes);
+    System.arraycopy(prefix, 0, encoded, PREFIX_OFFSET, prefix.length);
+    return encoded;
+  }
+
+  static JournalMeta decode(byte[] encoded) {
+    return new JournalMeta(
+        Arrays.copyOfRange(encoded, PREFIX_OFFSET, encoded.length),
+        Bytes.getLong(encoded, 0),
+        Bytes.getLong(encoded, Long.BYTES),
+        Bytes.getLong(encoded, 2 * Long.BYTES));
+  }
+}

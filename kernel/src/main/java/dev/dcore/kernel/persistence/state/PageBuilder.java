@@ -1,0 +1,74 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.persistence.state.ChangePage.Changed;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Collects changes in any order, and keeps the earliest whole positions that fit into a page. The
+/// first position is kept whatever its size.
+final class PageBuilder {
+  private static final Comparator<Changed> BY_KEY =
+      Comparator.comparing(each -> each.entry().key(), Arrays::compareUnsigned);
+
+  private final TreeMap<Long, List<Changed>> byPosition = new TreeMap<>();
+  private long changesLeft;
+  private long bytesLeft;
+  private long through;
+
+  /// @param through the last position of the page, if everything fits
+  PageBuilder(long through, int changesMax, long bytesMax) {
+    this.through = through;
+    this.changesLeft = changesMax;
+    this.bytesLeft = bytesMax;
+  }
+
+  long through() {
+    return through;
+  }
+
+  /// Whether the page exceeds a limit, because its only position does.
+  boolean overflows() {
+    return changesLeft < 0 || bytesLeft < 0;
+  }
+
+  /// @param change not after [#through]
+  void add(Changed change) {
+    byPosition.computeIfAbsent(change.entry().position(), _ -> new ArrayList<>()).add(change);
+    changesLeft--;
+    bytesLeft -= bytes(change);
+    while (overflows() && byPosition.size() > 1) {
+      endBefore(byPosition.lastKey());
+    }
+  }
+
+  /// Leaves this position and all later ones to the next page.
+  void endBefore(long position) {
+    through = Math.min(through, position - 1);
+    Map<Long, List<Changed>> later = byPosition.tailMap(position);
+    for (List<Changed> changes : later.values()) {
+      changesLeft += changes.size();
+      bytesLeft += changes.stream().mapToLong(PageBuilder::bytes).sum();
+    }
+    later.clear();
+  }
+
+  ChangePage build() {
+    List<Changed> all = new ArrayList<>();
+    for (List<Changed> changes : byPosition.values()) {
+      changes.sort(BY_KEY);
+      all.addAll(changes);
+    }
+    return new ChangePage(all, through);
+  }
+
+  private static long bytes(Changed change) {
+    Entry previous = change.previous();
+    return (long) change.entry().key().length
+        + change.entry().value().length
+        + (previous == null ? 0 : previous.value().length);
+  }
+}

@@ -1,0 +1,89 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the version that a key had at a position: in the [Journal] if that covers the key and the
+/// position, and otherwise among the replaced versions. All results are [StateRecord]s.
+final class PastVersions {
+  private final StateView view;
+  private final OrderedView backend;
+  private final JournalMeta journal;
+
+  /// @param backend may lack what a store defers, which is never a part of the journal
+  PastVersions(StateView view, OrderedView backend, JournalMeta journal) {
+    this.view = view;
+    this.backend = backend;
+    this.journal = journal;
+  }
+
+  /// Returns the version that the key had at a position that is not before the horizon.
+  ///
+  /// @param newest the key's current version, or null if it has none
+  /// @return null if the key did not exist
+  byte @Nullable [] at(byte[] key, byte @Nullable [] newest, long at) {
+    if (newest != null && StateRecord.position(newest) <= at) {
+      return newest;
+    }
+    if (journal.covers(key)) {
+      byte[] found = journaled(key, newest, Math.max(at, journal.since()));
+      if (at >= journal.since() || (found != null && StateRecord.position(found) <= at)) {
+        return found;
+      }
+    }
+    try (OrderedView.Cursor cursor = replaced(key, at)) {
+      byte[] found = cursor.next() ? cursor.value() : null;
+      return found == null || StateRecord.version(found) == 0 ? null : found;
+    }
+  }
+
+  /// Opens a cursor over the key's replaced versions up to a position, newest first.
+  OrderedView.Cursor replaced(byte[] key, long upTo) {
+    return view.bytes()
+        .cursor(
+            StateKeys.version(StateKeys.HISTORY, key, upTo),
+            StateKeys.versionsEnd(StateKeys.HISTORY, key),
+            Order.ASCENDING);
+  }
+
+  /// Follows the chain back from the first indexed change after the position. All changes in
+  /// between are plain puts.
+  byte @Nullable [] journaled(byte[] key, byte @Nullable [] newest, long at) {
+    if (newest != null && StateRecord.position(newest) <= at) {
+      return newest;
+    }
+    byte[] version = newest;
+    try (OrderedView.Cursor later =
+        backend.cursor(
+            StateKeys.version(StateKeys.JOURNAL_INDEX, key, Long.MAX_VALUE),
+            StateKeys.version(StateKeys.JOURNAL_INDEX, key, at),
+            Order.DESCENDING)) {
+      if (later.next()) {
+        version = before(key, StateKeys.positionOfVersion(later.key()), later.value()[0]);
+      }
+    }
+    while (version != null && StateRecord.position(version) > at) {
+      version = before(key, StateRecord.position(version), Journal.PUT);
+    }
+    return version;
+  }
+
+  /// Returns the position at which the journal last saw the key deleted, or 0.
+  ///
+  /// @param at a position at which the key did not exist
+  long deleted(byte[] key, long at) {
+    try (OrderedView.Cursor earlier =
+        backend.cursor(
+            StateKeys.version(StateKeys.JOURNAL_INDEX, key, at),
+            StateKeys.versionsEnd(StateKeys.JOURNAL_INDEX, key),
+            Order.ASCENDING)) {
+      return earlier.next() ? StateKeys.positionOfVersion(earlier.key()) : 0;
+    }
+  }
+
+  /// A key that is written without history has no record.
+  private byte @Nullable [] before(byte[] key, long position, byte kind) {
+    byte[] record = backend.get(StateKeys.journal(position, kind, key));
+    return record == null || record.length == 0 ? null : record;
+  }
+}

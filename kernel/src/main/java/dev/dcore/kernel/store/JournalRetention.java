@@ -1,0 +1,172 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.persistence.state.Change;
+import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.JournalRule;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.ReplicatedState.KeySpace;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how much of the journal of the users' keys each position keeps. It uses only the log:
+/// the logical time of the entries, and the limits of the last [KvRetention]. All replicas
+/// therefore have the same horizon, whatever their own memory and settings.
+///
+/// Marks relate positions to times. A mark that is older than the time limit makes its position
+/// `aged`.
+///
+/// ```text
+/// offset  0             25     33
+///         +-------------+------+---------------------------------
+///         | KvRetention | aged | position:8, time:8 of marks       oldest first; big endian
+///         +-------------+------+---------------------------------
+/// ```
+final class JournalRetention {
+  /// The keys that are journaled.
+  static final byte[] PREFIX = KeySpace.MACHINE.in(new byte[] {KvState.DATA});
+
+  static final KeyRange KEYS = KeyRange.ofPrefix(PREFIX);
+
+  /// After this time without an entry, the leader does the cleanup that entries would do.
+  private static final long IDLE_NANOS = 1_000_000_000L;
+
+  /// Marks within the time limit. Changes are retained for up to this part of it longer.
+  private static final int MARKS = 16;
+
+  /// The history's share is this part of the store's capacity: a tenth of a large heap, or a
+  /// sixteenth of a disk.
+  private static final int CAPACITY_PART = 4;
+
+  /// What a [KvRetention] discards: a few thousand small records, in a few milliseconds.
+  private static final long CLEANUP_BYTES = 512 << 10;
+
+  /// An idle leader writes nothing to discard a history below this part of the smallest share.
+  private static final int NEGLIGIBLE_PART = 32;
+
+  private static final byte[] KEY = KeySpace.RETENTION.in(new byte[] {'j'});
+
+  private record Mark(long position, long nanos) {}
+
+  private final StateStore store;
+  private final long positionsMin;
+  private final long shareMin;
+  private final Deque<Mark> marks = new ArrayDeque<>();
+  private KvRetention setting = KvRetention.INITIAL;
+  private long aged;
+
+  /// The position of the last [KvRetention] that this process has applied.
+  private long setAt;
+
+  /// @param positionsMin this many positions are retained however old they are
+  /// @param shareMin the share of the history in the smallest store
+  JournalRetention(StateStore store, long positionsMin, long shareMin) {
+    this.store = store;
+    this.positionsMin = positionsMin;
+    this.shareMin = shareMin;
+  }
+
+  void load() {
+    marks.clear();
+    setting = KvRetention.INITIAL;
+    aged = 0;
+    Entry found = store.latest().get(KEY);
+    if (found != null) {
+      setting = KvRetention.decode(found.value());
+      ByteBuffer in = ByteBuffer.wrap(found.value()).position(KvRetention.BYTES);
+      aged = in.getLong();
+      while (in.hasRemaining()) {
+        marks.add(new Mark(in.getLong(), in.getLong()));
+      }
+    }
+  }
+
+  /// Takes the limits of the command at this position.
+  void set(long position, KvRetention limits) {
+    setting = limits;
+    setAt = position;
+  }
+
+  /// Advances to the entry that is about to be written.
+  ///
+  /// @return the change to write with it, or null
+  @Nullable Change advance(long position, long nowNanos) {
+    long nanos = setting.limits().nanos();
+    boolean changed = setAt == position;
+    if (position > positionsMin) {
+      if (nowNanos - store.nowNanos() >= nanos) {
+        marks.clear();
+        aged = store.position();
+      }
+      while (!marks.isEmpty() && nowNanos - marks.getFirst().nanos() >= nanos) {
+        aged = marks.removeFirst().position();
+        changed = true;
+      }
+      if (marks.isEmpty() || nowNanos - marks.getLast().nanos() > nanos / MARKS) {
+        marks.add(new Mark(position, nowNanos));
+        changed = true;
+      }
+    }
+    return changed ? new Change.Overwrite(KEY, encode()) : null;
+  }
+
+  private byte[] encode() {
+    ByteBuffer record =
+        ByteBuffer.allocate(KvRetention.BYTES + (1 + 2 * marks.size()) * Long.BYTES);
+    record.put(setting.encode()).putLong(aged);
+    marks.forEach(mark -> record.putLong(mark.position()).putLong(mark.nanos()));
+    return record.array();
+  }
+
+  /// Returns the rule for the entry that is about to be written.
+  ///
+  /// @param compacted the position up to which the entry itself gives up history
+  JournalRule rule(long position, long compacted) {
+    long horizon = Math.max(compacted, Math.min(aged, position - positionsMin));
+    return new JournalRule(
+        PREFIX, horizon, bytesMax(setting), setAt == position ? CLEANUP_BYTES : 0);
+  }
+
+  /// Returns the size to which these limits keep the history of the current state.
+  long bytesMax(KvRetention limits) {
+    long share = Math.max(shareMin, limits.capacity() / CAPACITY_PART);
+    long wanted = limits.limits().bytes();
+    if (wanted <= share) {
+      return wanted == 0 ? share : wanted;
+    }
+    long free = limits.capacity() - StateHistory.heldBytes(store.latest());
+    return share + Math.clamp(free, 0, wanted - share);
+  }
+
+  /// Returns the command that a leader should propose now, or null.
+  ///
+  /// @param wanted the leader's limits, with the smallest capacity that it knows of
+  /// @param allKnown whether every replica has told its capacity; if not, the limit is not raised
+  /// @param idleNanos the time since the last entry
+  @Nullable KvRetention due(KvRetention wanted, boolean allKnown, long idleNanos) {
+    long capacity = allKnown ? wanted.capacity() : Math.min(wanted.capacity(), setting.capacity());
+    KvRetention next = new KvRetention(wanted.limits(), capacity);
+    StateView state = store.latest();
+    long bytesMax = bytesMax(setting);
+    long positions = state.position() - state.horizon(KEYS);
+    // Limits that are far from being reached need no entry.
+    boolean near =
+        state.historyBytes() > Math.min(bytesMax, bytesMax(next)) / 2
+            || (positions > positionsMin / 2 && next.limits().nanos() != setting.limits().nanos());
+    if (near && !next.equals(setting)) {
+      return next;
+    }
+    if (state.historyBytes() < shareMin / NEGLIGIBLE_PART) {
+      return null;
+    }
+    // While clients write, their entries do the cleanup. Each cleanup ages one more position, so
+    // a few positions are no reason for another.
+    boolean unattended = setAt == state.position() || idleNanos >= IDLE_NANOS;
+    boolean expired =
+        idleNanos >= setting.limits().nanos() && positions > positionsMin + positionsMin / MARKS;
+    return expired || (unattended && store.journalExceeds(bytesMax)) ? next : null;
+  }
+}
