@@ -447,6 +447,11 @@ final class GroupCallers {
     long watch = ++lastWatch;
     String refused;
     try {
+      if (companion.amend(question, state.reader())) {
+        answer.accept(new GroupAnswer.Done());
+        serve();
+        return;
+      }
       refused = companion.watch(watch, question, state.reader());
     } catch (UnknownQuery e) {
       refused = String.valueOf(e.getMessage());
@@ -468,7 +473,9 @@ final class GroupCallers {
     if (other != null) {
       other.accept(new GroupAnswer.Noticed(List.of()));
     }
-    serve();
+    if (companion.isReady(watch)) {
+      serve(watch);
+    }
   }
 
   void onEndWatch(long watch) {
@@ -485,11 +492,15 @@ final class GroupCallers {
     if (takers.isEmpty()) {
       return;
     }
-    for (long watch : companion.ready()) {
-      Consumer<GroupAnswer> taker = takers.remove(watch);
-      if (taker != null) {
-        taker.accept(new GroupAnswer.Noticed(companion.take(watch)));
-      }
+    for (long watch : companion.newlyReady()) {
+      serve(watch);
+    }
+  }
+
+  private void serve(long watch) {
+    Consumer<GroupAnswer> taker = takers.remove(watch);
+    if (taker != null) {
+      taker.accept(new GroupAnswer.Noticed(companion.take(watch)));
     }
   }
 }

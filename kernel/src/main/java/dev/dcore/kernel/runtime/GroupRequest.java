@@ -11,7 +11,7 @@ public sealed interface GroupRequest {
   record Call(ClientCall call) implements GroupRequest {}
 
   /// Begins to collect events of a kind, on this node; answered by [GroupAnswer.Watching], when
-  /// this replica is open.
+  /// this replica is open. A question that amends a watch is answered by [GroupAnswer.Done].
   ///
   /// @param question as the state machine's companion knows it
   record Watch(byte[] question) implements GroupRequest {}

@@ -66,12 +66,31 @@ public interface Companion {
     return "this state machine cannot be watched";
   }
 
+  /// Offers a watch request as a change to an existing watch, before [#watch] gets it.
+  ///
+  /// @return whether it was such a change, so that no watch starts
+  /// @throws UnknownQuery if the bytes are not a valid request
+  default boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
+    return false;
+  }
+
   /// Ends a watch, if it exists.
   default void endWatch(long watch) {}
 
   /// Returns the watches that have pending events, longest waiting first.
   default List<Long> ready() {
     return List.of();
+  }
+
+  /// Returns whether [#ready] contains a watch. A companion with many watches overrides this.
+  default boolean isReady(long watch) {
+    return ready().contains(watch);
+  }
+
+  /// Returns at least those of [#ready] that became ready since the last call. A companion with
+  /// many watches overrides this, so that watchers that do not read cost nothing.
+  default List<Long> newlyReady() {
+    return ready();
   }
 
   /// Takes some or all of the pending events of a watch that [#watch] started.

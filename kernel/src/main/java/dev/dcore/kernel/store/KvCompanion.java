@@ -28,25 +28,19 @@ final class KvCompanion implements Companion {
   /// Time after which an end is proposed again: the first proposal may have been refused.
   static final long AGAIN_NANOS = 1_000_000_000L;
 
-  /// Events that one watch takes at once: while they are read, others wait within the bounds of the
-  /// watches.
-  private static final int TAKEN_MAX = 1_024;
-
   private static final Comparator<Timed> BY_DEADLINE =
       Comparator.comparingLong(Timed::deadlineNanos).thenComparingLong(timed -> timed.lease().id());
 
   private final Map<Long, Timed> leases = new LinkedHashMap<>();
   private final TreeSet<Timed> byDeadline = new TreeSet<>(BY_DEADLINE);
-  private final Watches watches;
-  private final WatchLimits limits;
+  private final WatchRequests watches;
   private boolean leads;
   private long era;
 
   private record Timed(Lease lease, long deadlineNanos, boolean ending) {}
 
   KvCompanion(WatchLimits limits) {
-    this.limits = limits;
-    this.watches = new Watches(limits, 0);
+    this.watches = new WatchRequests(limits);
   }
 
   @Override
@@ -164,17 +158,17 @@ final class KvCompanion implements Companion {
 
   @Override
   public String watch(long watch, byte[] question, StateHistory state) throws UnknownQuery {
-    KvWatch asked = WatchMessages.WATCHES.decodeOrThrow(question, "a watch", UnknownQuery::new);
-    return watches.watch(watch, asked.range(), asked.from(), state)
-        ? ""
-        : "this node has "
-            + limits.watchersMax()
-            + " watchers, the most that it allows; end one of them";
+    return watches.watch(watch, question, state);
+  }
+
+  @Override
+  public boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
+    return watches.amend(question, state);
   }
 
   @Override
   public void endWatch(long watch) {
-    watches.cancel(watch);
+    watches.endWatch(watch);
   }
 
   @Override
@@ -183,9 +177,17 @@ final class KvCompanion implements Companion {
   }
 
   @Override
+  public boolean isReady(long watch) {
+    return watches.isReady(watch);
+  }
+
+  @Override
+  public List<Long> newlyReady() {
+    return watches.newlyReady();
+  }
+
+  @Override
   public List<byte[]> take(long watch) {
-    List<byte[]> taken = new ArrayList<>();
-    watches.take(watch, TAKEN_MAX).forEach(each -> taken.add(WatchMessages.NOTICES.encode(each)));
-    return taken;
+    return watches.take(watch);
   }
 }

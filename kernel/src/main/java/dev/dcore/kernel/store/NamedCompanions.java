@@ -131,6 +131,14 @@ final class NamedCompanions implements Companion {
   }
 
   @Override
+  public boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
+    Request request = Request.of(question);
+    return request == null
+        ? keyValues.amend(question, state)
+        : of(request).amend(request.body(), state.of(request.keys()));
+  }
+
+  @Override
   public void endWatch(long watch) {
     Companion companion = watched.remove(watch);
     (companion == null ? keyValues : companion).endWatch(watch);
@@ -140,6 +148,18 @@ final class NamedCompanions implements Companion {
   public List<Long> ready() {
     List<Long> ready = new ArrayList<>(keyValues.ready());
     named.values().forEach(each -> ready.addAll(each.companion.ready()));
+    return ready;
+  }
+
+  @Override
+  public boolean isReady(long watch) {
+    return watched.getOrDefault(watch, keyValues).isReady(watch);
+  }
+
+  @Override
+  public List<Long> newlyReady() {
+    List<Long> ready = new ArrayList<>(keyValues.newlyReady());
+    named.values().forEach(each -> ready.addAll(each.companion.newlyReady()));
     return ready;
   }
 

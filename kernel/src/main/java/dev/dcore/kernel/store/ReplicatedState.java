@@ -369,7 +369,7 @@ public final class ReplicatedState {
 
   private StateHistory reader(long bytesInFlight, Abilities all) {
     return new StateHistory(
-        store.latest(), KeySpace.MACHINE, bytesInFlight - sessions.heldBytes(), all);
+        store::latest, KeySpace.MACHINE, bytesInFlight - sessions.heldBytes(), all);
   }
 
   /// Returns a view of the whole state, valid until the next entry.

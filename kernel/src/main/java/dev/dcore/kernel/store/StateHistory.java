@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A view of a state machine's current keys and of their history back to the [#horizon].
@@ -25,19 +26,22 @@ public final class StateHistory implements StateReader {
   static final Abilities UNLIMITED = new Abilities(Integer.MAX_VALUE, Long.MAX_VALUE, List.of());
 
   private final StateView view;
+  private final Supplier<StateView> latest;
   private final KeySpace space;
   private final long bytesBeside;
   private final Abilities all;
 
   StateHistory(StateView view) {
-    this(view, KeySpace.MACHINE, 0, UNLIMITED);
+    this(() -> view, KeySpace.MACHINE, 0, UNLIMITED);
   }
 
+  /// @param latest gives the state as it is at the time of the call
   /// @param space of the state machine
   /// @param bytesBeside counts as held, if positive; else is not the state machine's
   /// @param all what all replicas can execute and hold, for what is proposed
-  StateHistory(StateView view, KeySpace space, long bytesBeside, Abilities all) {
-    this.view = view;
+  StateHistory(Supplier<StateView> latest, KeySpace space, long bytesBeside, Abilities all) {
+    this.view = latest.get();
+    this.latest = latest;
     this.space = space;
     this.bytesBeside = bytesBeside;
     this.all = all;
@@ -45,7 +49,12 @@ public final class StateHistory implements StateReader {
 
   /// For another state machine, which has a part of these keys.
   StateHistory of(KeySpace part) {
-    return new StateHistory(view, new KeySpace(space.in(part.prefix())), bytesBeside, all);
+    return new StateHistory(latest, new KeySpace(space.in(part.prefix())), bytesBeside, all);
+  }
+
+  /// Returns a view of the same keys and their history after all entries applied since.
+  StateHistory latest() {
+    return new StateHistory(latest, space, bytesBeside, all);
   }
 
   KeySpace space() {

@@ -2,20 +2,19 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.base.Invariant;
 
-/// Limits on the watchers of one node. They may differ between replicas.
+/// Limits on the watchers of one node. They may differ between replicas. A watcher that exceeds a
+/// limit on pending changes loses nothing: it reads them from the history later.
 ///
 /// @param watchersMax the maximum number of watchers; further ones are refused
-/// @param eventsMax the maximum number of pending events per watcher; a slower watcher gets a
-///   [WatchNotice.Resync]
-/// @param bytesMax the maximum size of the pending keys and values, summed over all watchers; above
-///   it, the watcher with the largest backlog gets a [WatchNotice.Resync]
-/// @param scanMax the maximum number of keys and versions that are scanned to resume a watch; if
-///   more are needed, the watch starts with a [WatchNotice.Resync]
+/// @param eventsMax the maximum number of pending events per watcher
+/// @param bytesMax the maximum size of the pending changes of all watchers; changes that watchers
+///   share count once
+/// @param scanMax the maximum number of changes that one step reads from the history
 public record WatchLimits(int watchersMax, int eventsMax, long bytesMax, int scanMax) {
-  /// The defaults. Every change is compared with every range watcher, the keys of the largest lease
-  /// may be pending, pending changes use the agent's heap, and scanning this many versions takes a
-  /// few milliseconds.
-  public static final WatchLimits DEFAULT = new WatchLimits(1_024, 12_288, 8L << 20, 32_768);
+  /// The defaults. An idle watcher takes some 300 bytes, the keys of the largest lease may be
+  /// pending, pending changes use the agent's heap, and reading this many changes takes a few
+  /// milliseconds.
+  public static final WatchLimits DEFAULT = new WatchLimits(100_000, 12_288, 8L << 20, 4_096);
 
   public WatchLimits {
     Invariant.check(

@@ -2,6 +2,8 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
+import java.util.List;
+import java.util.Optional;
 
 /// The encoding of watch requests and notices. Types and field numbers are append-only.
 public final class WatchMessages {
@@ -22,7 +24,7 @@ public final class WatchMessages {
           .plain(2, "resync", WatchNotice.Resync.class)
           .typed();
 
-  private static final RecordCodec<KvWatch> WATCH =
+  static final RecordCodec<KvWatch> WATCH =
       RecordCodec.<KvWatch>of("watch")
           .record(1, KvMessages.RANGE, KvWatch::range)
           .number(2, KvWatch::from)
@@ -31,6 +33,33 @@ public final class WatchMessages {
   /// The request that begins a watch.
   public static final MessageTable.Typed<KvWatch> WATCHES =
       new MessageTable.Builder<KvWatch>().add(1, KvWatch.class, WATCH).typed();
+
+  private static final RecordCodec<KvChange> CHANGE =
+      RecordCodec.<KvChange>of("change")
+          .record(1, KvMessages.ITEM, KvChange::item)
+          .list(2, KvMessages.ITEM, each -> each.previous().map(List::of).orElse(List.of()))
+          .build(
+              in ->
+                  new KvChange(
+                      in.record(1, KvMessages.ITEM),
+                      in.has(2)
+                          ? Optional.of(in.list(2, KvMessages.ITEM).getFirst())
+                          : Optional.empty()));
+
+  static final RecordCodec<KvUpdate.Changes> CHANGES =
+      RecordCodec.<KvUpdate.Changes>of("changes")
+          .number(1, KvUpdate.Changes::revision)
+          .list(2, CHANGE, KvUpdate.Changes::changes)
+          .build(in -> new KvUpdate.Changes(in.number(1), in.list(2, CHANGE)));
+
+  /// What a watch with [WatchOptions] delivers. Without previous values and progress, the bytes are
+  /// those of [#NOTICES]; clients of earlier releases rely on that.
+  public static final MessageTable.Typed<KvUpdate> UPDATES =
+      new MessageTable.Builder<KvUpdate>()
+          .add(1, KvUpdate.Changes.class, CHANGES)
+          .plain(2, "resync", KvUpdate.Resync.class)
+          .plain(3, "progress", KvUpdate.Progress.class)
+          .typed();
 
   private WatchMessages() {}
 }

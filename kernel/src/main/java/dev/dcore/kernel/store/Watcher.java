@@ -5,31 +5,72 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
-/// A watcher of a key range, with its pending changes as complete revisions in ascending order.
+/// A watcher of a key range, with its pending changes as complete revisions in ascending order. It
+/// is either current, and gets each change as it is applied, or behind, and reads from the history.
 public final class Watcher {
   final long id;
 
   /// In the state machine's own keys.
   final KeyRange range;
 
-  private final Deque<Pending> backlog = new ArrayDeque<>();
+  final boolean previousValues;
+
+  private final Deque<SharedChanges> backlog = new ArrayDeque<>(1);
+
+  /// The first revision that may still be added to the backlog.
   private long from;
+
+  private boolean behind;
+
+  /// The revision of a pending [WatchNotice.Resync], which precedes the backlog, or 0.
+  private long resync;
+
   private int events;
   private long bytes;
 
-  /// Waiting changes of one revision.
-  private record Pending(long revision, boolean resync, List<KvEvent> events) {}
+  /// What a watcher takes at once.
+  ///
+  /// @param resync the revision of a [WatchNotice.Resync] that comes first, or 0
+  record Taken(long resync, List<SharedChanges> revisions) {
+    List<WatchNotice> notices() {
+      List<WatchNotice> notices = new ArrayList<>();
+      if (resync != 0) {
+        notices.add(new WatchNotice.Resync(resync));
+      }
+      revisions.forEach(each -> notices.add(each.notice()));
+      return notices;
+    }
+
+    List<byte[]> encodedNotices() {
+      List<byte[]> notices = new ArrayList<>();
+      if (resync != 0) {
+        notices.add(WatchMessages.NOTICES.encode(new WatchNotice.Resync(resync)));
+      }
+      revisions.forEach(each -> notices.add(each.encodedNotice()));
+      return notices;
+    }
+  }
 
   /// @param from the first revision to report
   public Watcher(long id, KeyRange range, long from) {
+    this(id, range, from, false);
+  }
+
+  Watcher(long id, KeyRange range, long from, boolean previousValues) {
     this.id = id;
     this.range = range;
     this.from = from;
+    this.previousValues = previousValues;
   }
 
   long from() {
     return from;
+  }
+
+  boolean isBehind() {
+    return behind;
   }
 
   public int events() {
@@ -40,51 +81,103 @@ public final class Watcher {
     return bytes;
   }
 
-  public boolean waits() {
-    return !backlog.isEmpty();
+  long heapBytes() {
+    return SharedChanges.heapBytes(bytes, events);
   }
 
+  /// Returns whether there is something to take.
+  public boolean waits() {
+    return resync != 0 || !backlog.isEmpty();
+  }
+
+  /// Adds one event to the pending changes.
   public void add(KvEvent event) {
     long revision = event.item().revision();
-    Pending last = backlog.peekLast();
-    if (last == null || last.resync() || last.revision() != revision) {
-      last = new Pending(revision, false, new ArrayList<>());
-      backlog.add(last);
-    }
-    last.events().add(event);
-    events++;
-    bytes += bytes(event);
+    SharedChanges last = backlog.peekLast();
+    SharedChanges extended =
+        last != null && last.revision == revision
+            ? removed(backlog.removeLast())
+            : new SharedChanges(revision);
+    extended.add(new KvChange(event.item(), Optional.empty()));
+    add(extended);
+  }
+
+  void add(SharedChanges revision) {
+    backlog.add(revision);
+    events += revision.changes.size();
+    bytes += revision.bytes();
   }
 
   /// Drops the pending changes. The watcher still receives the changes after this revision.
   public void resync(long revision) {
-    backlog.clear();
-    events = 0;
-    bytes = 0;
+    List<SharedChanges> _ = drop();
     from = revision + 1;
-    backlog.add(new Pending(revision, true, List.of()));
+    behind = false;
+    resync = revision;
+  }
+
+  /// Drops the pending changes, to read them from the history later.
+  ///
+  /// @param missed the first revision whose changes the watcher may not have been given
+  /// @return what was dropped
+  List<SharedChanges> fallBehind(long missed) {
+    if (!backlog.isEmpty()) {
+      from = backlog.element().revision;
+      behind = true;
+    }
+    missFrom(missed);
+    return drop();
+  }
+
+  /// Like [#fallBehind], but keeps the pending changes.
+  void missFrom(long missed) {
+    if (!behind) {
+      from = Math.max(from, missed);
+      behind = true;
+    }
+  }
+
+  /// The history has been added to the backlog up to a revision.
+  ///
+  /// @param current whether that is the state's revision
+  void readThrough(long revision, boolean current) {
+    from = revision + 1;
+    behind = !current;
   }
 
   /// Takes up to `eventsMax` pending events, but always at least one complete revision.
   public List<WatchNotice> take(int eventsMax) {
-    List<WatchNotice> taken = new ArrayList<>();
-    int left = eventsMax;
-    while (!backlog.isEmpty() && (taken.isEmpty() || backlog.element().events().size() <= left)) {
-      Pending next = backlog.remove();
-      left -= next.events().size();
-      events -= next.events().size();
-      for (KvEvent event : next.events()) {
-        bytes -= bytes(event);
-      }
-      taken.add(
-          next.resync()
-              ? new WatchNotice.Resync(next.revision())
-              : new WatchNotice.Events(next.revision(), next.events()));
-    }
-    return taken;
+    return take(eventsMax, Long.MAX_VALUE).notices();
   }
 
-  private static long bytes(KvEvent event) {
-    return (long) event.item().key().length + event.item().value().length;
+  Taken take(int eventsMax, long bytesMax) {
+    List<SharedChanges> taken = new ArrayList<>();
+    long eventsLeft = eventsMax;
+    long bytesLeft = bytesMax;
+    while (!backlog.isEmpty()) {
+      eventsLeft -= backlog.element().changes.size();
+      bytesLeft -= backlog.element().bytes();
+      if (!taken.isEmpty() && (eventsLeft < 0 || bytesLeft < 0)) {
+        break;
+      }
+      taken.add(removed(backlog.remove()));
+    }
+    Taken all = new Taken(resync, taken);
+    resync = 0;
+    return all;
+  }
+
+  List<SharedChanges> drop() {
+    List<SharedChanges> dropped = List.copyOf(backlog);
+    backlog.clear();
+    events = 0;
+    bytes = 0;
+    return dropped;
+  }
+
+  private SharedChanges removed(SharedChanges revision) {
+    events -= revision.changes.size();
+    bytes -= revision.bytes();
+    return revision;
   }
 }

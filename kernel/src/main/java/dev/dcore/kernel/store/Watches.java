@@ -3,31 +3,49 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
+import dev.dcore.kernel.store.WatchedRanges.Audience;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The key-value watches of one replica. From its first revision on, a watcher receives every
-/// change in its range once, in order, with each revision's changes together. Otherwise it receives
-/// a [WatchNotice.Resync] and must read the range again. Changes are never skipped silently.
+/// change in its range once, in order, with each revision's changes together. If the history no
+/// longer has what it missed, it receives a [WatchNotice.Resync] and must read the range again.
+/// Changes are never skipped silently.
 ///
-/// Changes from before the watch started, or from while the state was replaced by a snapshot, are
-/// read from the retained versions. Later changes are buffered here, within limits, until the code
-/// that serves the watcher takes them.
+/// Changes are buffered here, within limits, until the code that serves the watcher takes them.
+/// Watchers of the same range share them. A watcher is behind if it starts in the past, exceeds a
+/// limit, or the state is replaced by a snapshot. Each take then reads one page of the history,
+/// until the watcher is current again.
 public final class Watches {
+  /// What a revision takes in each backlog that contains it.
+  private static final int REFERENCE_BYTES = 8;
+
   private final WatchLimits limits;
   private final Map<Long, Watcher> byId = new LinkedHashMap<>();
-  private final Map<Long, Watcher> ofRanges = new LinkedHashMap<>();
-  private final TreeMap<byte[], Map<Long, Watcher>> ofKeys = new TreeMap<>(Arrays::compareUnsigned);
-  private final LinkedHashSet<Long> ready = new LinkedHashSet<>();
+  private final Set<Watcher> ready = new LinkedHashSet<>();
+  private final WatchedRanges ranges = new WatchedRanges();
+
+  /// All watchers, also those of [WatchFeeds].
+  private final Map<Watcher, Seat> seats = new LinkedHashMap<>();
+
+  /// The watches that have become ready since [#awakened] was last called.
+  private final Set<Long> awakened = new LinkedHashSet<>();
+
+  /// Known from the first watch on.
+  private @Nullable StateHistory history;
+
   private long revision;
   private long bytes;
+
+  /// Where a watcher waits to be served.
+  ///
+  /// @param watch the id of the watch whose takes serve it: its own, or its feed's
+  /// @param ready contains the watcher while it has pending changes or is behind
+  record Seat(long watch, Set<Watcher> ready) {}
 
   /// @param revision the revision of the initial state
   public Watches(WatchLimits limits, long revision) {
@@ -42,34 +60,23 @@ public final class Watches {
   /// @return whether there was room for another watcher
   public boolean watch(long id, KeyRange range, long from, StateHistory state) {
     Invariant.check(!byId.containsKey(id), "a watch begins once");
-    Invariant.check(state.position() == revision, "watches have heard of the whole state");
-    if (byId.size() >= limits.watchersMax()) {
+    Watcher watcher = new Watcher(id, KvState.data(range), from == 0 ? revision + 1 : from);
+    if (!add(watcher, new Seat(id, ready), state)) {
       return false;
     }
-    Watcher watcher = new Watcher(id, KvState.data(range), from == 0 ? revision + 1 : from);
     byId.put(id, watcher);
-    if (KvOp.isOnly(range)) {
-      ofKeys.computeIfAbsent(watcher.range.from(), _ -> new LinkedHashMap<>()).put(id, watcher);
-    } else {
-      ofRanges.put(id, watcher);
-    }
-    catchUp(watcher, watcher.from() - 1, state);
+    catchUp(watcher, pages());
+    shed();
     return true;
   }
 
   /// Ends a watch; does nothing when there is no such watcher.
   public void cancel(long id) {
     Watcher gone = byId.remove(id);
-    if (gone == null) {
-      return;
+    if (gone != null) {
+      remove(gone);
     }
-    bytes -= gone.bytes();
-    ready.remove(id);
-    ofRanges.remove(id);
-    Map<Long, Watcher> sameKey = ofKeys.get(gone.range.from());
-    if (sameKey != null && sameKey.remove(id) != null && sameKey.isEmpty()) {
-      ofKeys.remove(gone.range.from());
-    }
+    awakened.remove(id);
   }
 
   /// Called after each position is applied, whatever its kind.
@@ -78,116 +85,194 @@ public final class Watches {
   public void applied(long position, List<Entry> written) {
     Invariant.check(position > revision, "watches hear of each position once");
     revision = position;
-    if (byId.isEmpty()) {
+    if (ranges.isEmpty() || written.isEmpty()) {
       return;
     }
+    AppliedChanges changes = new AppliedChanges(latest(), limits.bytesMax());
     for (Entry entry : written) {
       if (entry.key()[0] == KvState.DATA) {
-        onEvent(entry);
+        ranges.forEachWith(entry.key(), audience -> changes.add(audience, entry));
       }
     }
+    changes.forEach(this::publish);
+    shed();
   }
 
   /// Called after the state is replaced by that of a later position.
   public void restored(StateHistory state) {
-    long before = revision;
+    long missed = revision + 1;
     revision = state.position();
-    for (Watcher watcher : byId.values()) {
-      catchUp(watcher, Math.max(before, watcher.from() - 1), state);
+    history = state;
+    for (Watcher watcher : seats.keySet()) {
+      if (Math.max(missed, watcher.from()) <= revision) {
+        watcher.missFrom(missed);
+        update(watcher);
+      }
     }
   }
 
-  /// Returns the watchers that have pending changes, longest waiting first.
+  /// Returns the watchers that have pending changes or are behind, longest waiting first.
   public List<Long> ready() {
-    return List.copyOf(ready);
+    return ready.stream().map(each -> each.id).toList();
   }
 
   /// Takes a watcher's pending changes.
   ///
   /// @param eventsMax the maximum number of events, though one complete revision is always taken
+  /// @return may be empty for a watcher that is behind, if a page of the history has nothing for it
   public List<WatchNotice> take(long id, int eventsMax) {
-    Watcher watcher = Invariant.present(byId.get(id), "a watcher that is there takes");
-    long before = watcher.bytes();
-    List<WatchNotice> notices = watcher.take(eventsMax);
-    bytes += watcher.bytes() - before;
-    ready.remove(id);
-    if (watcher.waits()) {
-      ready.add(id);
-    }
-    return notices;
+    return taken(id, eventsMax).notices();
   }
 
-  private void onEvent(Entry entry) {
-    List<Watcher> concerned = new ArrayList<>();
-    Map<Long, Watcher> ofKey = ofKeys.get(entry.key());
-    if (ofKey != null) {
-      concerned.addAll(ofKey.values());
+  Watcher.Taken taken(long id, int eventsMax) {
+    Watcher watcher = Invariant.present(byId.get(id), "a watcher that is there takes");
+    Watcher.Taken taken = take(watcher, eventsMax, pages());
+    shed();
+    return taken;
+  }
+
+  boolean isReady(long id) {
+    return ready.contains(byId.get(id));
+  }
+
+  /// Returns the watches that may have become ready since the last call.
+  List<Long> awakened() {
+    List<Long> all = List.copyOf(awakened);
+    awakened.clear();
+    return all;
+  }
+
+  void awaken(long watch) {
+    awakened.add(watch);
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /// Why [#add] refuses a watcher, in one sentence.
+  String refusal() {
+    return "this node has "
+        + limits.watchersMax()
+        + " watchers, the most that it allows; end one of them";
+  }
+
+  /// @return whether there was room for another watcher
+  boolean add(Watcher watcher, Seat seat, StateHistory state) {
+    Invariant.check(state.position() == revision, "watches have heard of the whole state");
+    if (seats.size() >= limits.watchersMax()) {
+      return false;
     }
-    for (Watcher watcher : ofRanges.values()) {
-      if (watcher.range.contains(entry.key())) {
-        concerned.add(watcher);
+    history = state;
+    seats.put(watcher, seat);
+    ranges.add(watcher);
+    if (watcher.from() <= revision) {
+      watcher.missFrom(watcher.from());
+      update(watcher);
+    }
+    return true;
+  }
+
+  void remove(Watcher watcher) {
+    release(watcher.drop());
+    seat(watcher).ready.remove(watcher);
+    seats.remove(watcher);
+    ranges.remove(watcher);
+  }
+
+  /// What one step may read of the history. There must have been a watcher.
+  HistoryPages pages() {
+    return new HistoryPages(latest(), limits.scanMax());
+  }
+
+  /// A watcher that is served moves to the end of its ready set, so all get their turn.
+  Watcher.Taken take(Watcher watcher, int eventsMax, HistoryPages pages) {
+    long from = watcher.from();
+    catchUp(watcher, pages);
+    if (watcher.waits() || watcher.from() != from) {
+      seat(watcher).ready.remove(watcher);
+    }
+    Watcher.Taken taken = watcher.take(eventsMax, HistoryPages.BYTES_MAX);
+    release(taken.revisions());
+    update(watcher);
+    return taken;
+  }
+
+  /// @param changes null if their previous values are too large to buffer, or are forgotten
+  private void publish(Audience audience, @Nullable SharedChanges changes) {
+    for (Watcher watcher : audience.watchers) {
+      if (watcher.isBehind() || revision < watcher.from()) {
+        continue;
+      }
+      if (changes == null
+          || (watcher.waits() && watcher.events() + changes.changes.size() > limits.eventsMax())) {
+        watcher.missFrom(revision);
+      } else {
+        hold(watcher, changes);
+      }
+      update(watcher);
+    }
+  }
+
+  private void catchUp(Watcher watcher, HistoryPages pages) {
+    HistoryPages.Page page =
+        watcher.isBehind() && !watcher.waits()
+            ? pages.after(ranges.of(watcher), watcher.from() - 1)
+            : null;
+    if (page == null) {
+      return;
+    }
+    if (page.forgotten()) {
+      watcher.resync(revision);
+    } else {
+      page.revisions().forEach(each -> hold(watcher, each));
+      watcher.readThrough(page.through(), page.through() == revision);
+    }
+    update(watcher);
+  }
+
+  /// Drops the largest backlogs until the rest fits, so that watchers that keep up stay current.
+  private void shed() {
+    while (bytes > limits.bytesMax()) {
+      long largest = 0;
+      for (Watcher watcher : seats.keySet()) {
+        largest = Math.max(largest, watcher.heapBytes());
+      }
+      for (Watcher watcher : seats.keySet()) {
+        if (watcher.heapBytes() > largest / 2) {
+          release(watcher.fallBehind(revision + 1));
+        }
       }
     }
-    if (concerned.isEmpty()) {
-      return;
-    }
-    KvEvent event = event(entry);
-    for (Watcher watcher : concerned) {
-      add(watcher, event);
+  }
+
+  private void hold(Watcher watcher, SharedChanges changes) {
+    watcher.add(changes);
+    bytes += REFERENCE_BYTES + (changes.holders++ == 0 ? changes.heapBytes() : 0);
+  }
+
+  private void release(List<SharedChanges> revisions) {
+    for (SharedChanges each : revisions) {
+      bytes -= REFERENCE_BYTES + (--each.holders == 0 ? each.heapBytes() : 0);
     }
   }
 
-  /// @param after the watcher has heard of all up to this revision
-  private void catchUp(Watcher watcher, long after, StateHistory state) {
-    if (after >= revision) {
-      return;
-    }
-    List<Entry> changes =
-        after < state.horizon()
-            ? null
-            : state.changes(watcher.range, after, limits.scanMax(), limits.bytesMax());
-    if (changes == null) {
-      resync(watcher);
-      return;
-    }
-    for (Entry entry : changes) {
-      add(watcher, event(entry));
+  private void update(Watcher watcher) {
+    Seat seat = seat(watcher);
+    if (!watcher.waits() && !watcher.isBehind()) {
+      seat.ready.remove(watcher);
+    } else if (seat.ready.add(watcher)) {
+      awaken(seat.watch);
     }
   }
 
-  private void add(Watcher watcher, KvEvent event) {
-    if (event.item().revision() < watcher.from()) {
-      return;
-    }
-    long before = watcher.bytes();
-    watcher.add(event);
-    bytes += watcher.bytes() - before;
-    ready.add(watcher.id);
-    if (watcher.events() > limits.eventsMax()) {
-      resync(watcher);
-    }
-    // One that does not read must not cost the others their events.
-    while (bytes > limits.bytesMax()) {
-      resync(Collections.max(byId.values(), Comparator.comparingLong(Watcher::bytes)));
-    }
+  private Seat seat(Watcher watcher) {
+    return Invariant.present(seats.get(watcher), "a watcher was added");
   }
 
-  private void resync(Watcher watcher) {
-    bytes -= watcher.bytes();
-    watcher.resync(revision);
-    ready.add(watcher.id);
-  }
-
-  private static KvEvent event(Entry entry) {
-    return new KvEvent(
-        entry.tombstone()
-            ? new KvItem(
-                KvState.keyOfData(entry.key()),
-                entry.value(),
-                entry.createdPosition(),
-                entry.position(),
-                0,
-                0)
-            : KvState.item(entry));
+  private StateHistory latest() {
+    StateHistory latest = Invariant.present(history, "a watcher has brought the state").latest();
+    Invariant.check(latest.position() == revision, "watches have heard of the whole state");
+    return latest;
   }
 }

@@ -11,8 +11,10 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,8 +67,11 @@ class KvMemoryTest {
 
     assertAllocates(4, () -> watches.watch(1, KeyRange.ALL, 1, state.reader()));
 
-    List<WatchNotice> notices = watches.take(1, 1_000);
-    assertEquals(List.of(new WatchNotice.Resync(position)), notices);
+    List<Long> revisions = new ArrayList<>();
+    while (!watches.ready().isEmpty()) {
+      assertAllocates(6, () -> revisions.add(watches.take(1, 1).getFirst().revision()));
+    }
+    assertEquals(LongStream.rangeClosed(2, position).boxed().toList(), revisions);
   }
 
   /// With less room the garbage collector stops a node for as long as an election takes.

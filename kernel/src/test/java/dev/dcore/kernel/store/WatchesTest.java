@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,12 @@ class WatchesTest {
     byte[] bytes = WatchMessages.NOTICES.encode(new WatchNotice.Events(301, events));
     Golden.check("kv-notice-events", bytes);
     Golden.check("kv-notice-resync", WatchMessages.NOTICES.encode(new WatchNotice.Resync(301)));
+    KvUpdate same =
+        new KvUpdate.Changes(
+            301,
+            List.of(new KvChange(item, Optional.empty()), new KvChange(gone, Optional.empty())));
+    Golden.check("kv-notice-events", WatchMessages.UPDATES.encode(same));
+    Golden.check("kv-notice-resync", WatchMessages.UPDATES.encode(new KvUpdate.Resync(301)));
     WatchNotice.Events read =
         assertInstanceOf(WatchNotice.Events.class, WatchMessages.NOTICES.decode(bytes));
     assertEquals(describe(events), describe(read.events()));

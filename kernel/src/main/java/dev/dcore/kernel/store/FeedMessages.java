@@ -1,0 +1,100 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The messages between a node and the [WatchFeeds] of its own replica. They never leave the
+/// process, and programs have no use for them.
+public final class FeedMessages {
+  /// Questions to the companion. Their types differ from those of [WatchMessages#WATCHES].
+  public sealed interface Request {}
+
+  /// Begins a feed, as a watch that has no watchers yet.
+  public record Open() implements Request {}
+
+  /// Changes a feed, as a [Companion#amend]: first the joins, then the leaves. The feed's next take
+  /// has the answers.
+  ///
+  /// @param serial increases with each adjustment, and comes back in [Reached]
+  /// @param awaited a revision at which the feed reports [Reached] even if it has no changes, or 0
+  public record Adjust(long feed, long serial, List<Join> joins, List<Long> leaves, long awaited)
+      implements Request {}
+
+  /// @param watcher an id that the feed never had
+  /// @param notBefore a watch from revision 0 starts after this revision or the replica's,
+  ///   whichever is later
+  public record Join(long watcher, KvWatch watch, boolean previousValues, long notBefore) {}
+
+  /// What a take of a feed returns, in order.
+  public sealed interface Notice {}
+
+  /// @param position the revision after which a watch from revision 0 starts
+  public record Joined(long watcher, long position) implements Notice {}
+
+  public record Refused(long watcher, String reason) implements Notice {}
+
+  /// The next `revisions` notices are [Changed], and each of these watchers gets all of them.
+  public record Receivers(List<Long> watchers, int revisions) implements Notice {}
+
+  /// It does not name its watchers, so that all feeds share its bytes.
+  public record Changed(KvUpdate.Changes changes) implements Notice {}
+
+  /// As [KvUpdate.Resync].
+  ///
+  /// @param horizon the history has the changes after this revision
+  public record Missed(long watcher, long revision, long horizon) implements Notice {}
+
+  /// Ends each take: all watchers but those that are `behind` have all changes up to the revision.
+  public record Reached(long revision, long serial, List<Long> behind) implements Notice {}
+
+  private static final RecordCodec<Long> ID =
+      RecordCodec.<Long>of("id").number(1, id -> id).build(in -> in.number(1));
+
+  private static final RecordCodec<Join> JOIN =
+      RecordCodec.plain("join", Join.class, WatchMessages.WATCH);
+
+  private static final RecordCodec<Receivers> RECEIVERS =
+      RecordCodec.<Receivers>of("receivers")
+          .list(1, ID, Receivers::watchers)
+          .number(2, Receivers::revisions)
+          .build(in -> new Receivers(in.list(1, ID), in.integer(2)));
+
+  public static final MessageTable.Typed<Request> REQUESTS =
+      new MessageTable.Builder<Request>()
+          .plain(16, "open", Open.class)
+          .add(17, Adjust.class, RecordCodec.plain("adjust", Adjust.class, JOIN, ID))
+          .typed();
+
+  public static final MessageTable.Typed<Notice> NOTICES =
+      new MessageTable.Builder<Notice>()
+          .plain(1, "joined", Joined.class)
+          .plain(2, "refused", Refused.class)
+          .add(
+              3,
+              Changed.class,
+              RecordCodec.<Changed>of("changed")
+                  .record(1, WatchMessages.CHANGES, Changed::changes)
+                  .build(in -> new Changed(in.record(1, WatchMessages.CHANGES))))
+          .add(6, Receivers.class, RECEIVERS)
+          .plain(4, "missed", Missed.class)
+          .add(
+              5,
+              Reached.class,
+              RecordCodec.<Reached>of("reached")
+                  .number(1, Reached::revision)
+                  .number(2, Reached::serial)
+                  .list(3, ID, Reached::behind)
+                  .build(in -> new Reached(in.number(1), in.number(2), in.list(3, ID))))
+          .typed();
+
+  private FeedMessages() {}
+
+  /// @return null if the question is not for a feed
+  static @Nullable Request request(byte[] question) throws UnknownQuery {
+    return question.length > 0 && REQUESTS.table().knows(question[0] & 0xFF)
+        ? REQUESTS.decodeOrThrow(question, "a request for a feed", UnknownQuery::new)
+        : null;
+  }
+}

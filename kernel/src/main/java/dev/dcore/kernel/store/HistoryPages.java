@@ -1,0 +1,105 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.persistence.state.ChangePage;
+import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.Forgotten;
+import dev.dcore.kernel.store.WatchedRanges.Audience;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The pages of the history that one step reads for watchers that are behind. Watchers of one
+/// audience that are equally far behind share a page.
+final class HistoryPages {
+  /// Changes of one page, and of one take: a fraction of a millisecond to read, and to send.
+  static final int CHANGES_MAX = 1_024;
+
+  /// Bytes of one page, and of one take: well below the 4 MiB that gRPC clients accept by default.
+  static final long BYTES_MAX = 1 << 20;
+
+  /// Passing over this many revisions of other keys costs about as much as reading one change.
+  private static final int SKIPS_PER_CHANGE = 16;
+
+  /// Finding the start of a page costs about as much as reading this many changes.
+  private static final int PAGE_COST = 4;
+
+  private final Map<Start, Page> pages = new LinkedHashMap<>();
+  private final StateHistory state;
+  private int changesLeft;
+
+  private record Start(Audience audience, long after) {}
+
+  /// @param through the revision up to which the history was read
+  /// @param forgotten whether the history no longer has the changes
+  record Page(List<SharedChanges> revisions, long through, boolean forgotten) {}
+
+  /// @param changesMax the changes that all pages may have together
+  HistoryPages(StateHistory state, int changesMax) {
+    this.state = state;
+    this.changesLeft = changesMax;
+  }
+
+  /// Returns a revision after which a watcher finds the changes, if those from `missed` on were
+  /// forgotten.
+  long horizon(long missed) {
+    return missed <= state.horizon() ? state.horizon() : state.position();
+  }
+
+  /// @return null if this step has read enough
+  @Nullable Page after(Audience audience, long after) {
+    Start start = new Start(audience, after);
+    if (changesLeft > 0 && !pages.containsKey(start)) {
+      pages.put(start, read(audience, after));
+    }
+    return pages.get(start);
+  }
+
+  private Page read(Audience audience, long after) {
+    int changesMax = Math.min(CHANGES_MAX, changesLeft);
+    ChangePage page;
+    try {
+      page = state.changesAfter(audience.range, after, changesMax, BYTES_MAX);
+    } catch (Forgotten _) {
+      changesLeft -= after < state.horizon() ? PAGE_COST : changesMax;
+      return new Page(List.of(), state.position(), true);
+    }
+    changesLeft -= cost(page, after, changesMax);
+    List<SharedChanges> revisions = new ArrayList<>();
+    for (ChangePage.Changed each : page.changes()) {
+      if (revisions.isEmpty() || revisions.getLast().revision != each.entry().position()) {
+        revisions.add(new SharedChanges(each.entry().position()));
+      }
+      revisions
+          .getLast()
+          .add(change(each.entry(), audience.previousValues ? each.previous() : null));
+    }
+    return new Page(revisions, page.through(), false);
+  }
+
+  private int cost(ChangePage page, long after, int changesMax) {
+    if (page.through() < state.position()) {
+      return changesMax;
+    }
+    long bytes = page.changes().stream().mapToLong(each -> each.entry().value().length).sum();
+    long skipped = (page.through() - after) / SKIPS_PER_CHANGE;
+    long cost = PAGE_COST + page.changes().size() + skipped + bytes * CHANGES_MAX / BYTES_MAX;
+    return (int) Math.min(changesMax, cost);
+  }
+
+  static KvChange change(Entry entry, @Nullable Entry previous) {
+    KvItem item =
+        entry.tombstone()
+            ? new KvItem(
+                KvState.keyOfData(entry.key()),
+                entry.value(),
+                entry.createdPosition(),
+                entry.position(),
+                0,
+                0)
+            : KvState.item(entry);
+    return new KvChange(item, Optional.ofNullable(previous).map(KvState::item));
+  }
+}

@@ -1,0 +1,23 @@
+package dev.dcore.kernel.store;
+
+import java.util.List;
+
+/// What a watch with [WatchOptions] delivers, in the order of revisions. After any update, the
+/// watcher can resume from the revision that follows the update's.
+public sealed interface KvUpdate {
+  long revision();
+
+  /// All changes in the watched range at one revision, in key order.
+  record Changes(long revision, List<KvChange> changes) implements KvUpdate {
+    public Changes {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /// All changes up to this revision have been delivered.
+  record Progress(long revision) implements KvUpdate {}
+
+  /// Some changes up to this revision are no longer in the history. The watcher must read its range
+  /// again and resume after the revision of that read.
+  record Resync(long revision) implements KvUpdate {}
+}

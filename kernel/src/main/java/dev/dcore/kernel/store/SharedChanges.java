@@ -1,0 +1,69 @@
+package dev.dcore.kernel.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of one range at one revision, shared by all watchers of that range. It is complete
+/// before a second watcher gets it. Compared by identity.
+final class SharedChanges {
+  /// The heap that the objects of a change take, in addition to its keys and values.
+  private static final int CHANGE_OVERHEAD_BYTES = 96;
+
+  final long revision;
+  final List<KvChange> changes = new ArrayList<>();
+
+  /// The number of backlogs that contain it.
+  int holders;
+
+  private long bytes;
+  private byte @Nullable [] encodedNotice;
+  private byte @Nullable [] encodedForFeeds;
+
+  SharedChanges(long revision) {
+    this.revision = revision;
+  }
+
+  void add(KvChange change) {
+    changes.add(change);
+    bytes += bytes(change.item()) + change.previous().map(SharedChanges::bytes).orElse(0L);
+  }
+
+  /// The size of the keys and values.
+  long bytes() {
+    return bytes;
+  }
+
+  long heapBytes() {
+    return heapBytes(bytes, changes.size());
+  }
+
+  static long heapBytes(long bytes, int changes) {
+    return bytes + (long) changes * CHANGE_OVERHEAD_BYTES;
+  }
+
+  WatchNotice notice() {
+    return new WatchNotice.Events(
+        revision, changes.stream().map(each -> new KvEvent(each.item())).toList());
+  }
+
+  byte[] encodedNotice() {
+    if (encodedNotice == null) {
+      encodedNotice = WatchMessages.NOTICES.encode(notice());
+    }
+    return encodedNotice;
+  }
+
+  byte[] encodedForFeeds() {
+    if (encodedForFeeds == null) {
+      encodedForFeeds =
+          FeedMessages.NOTICES.encode(
+              new FeedMessages.Changed(new KvUpdate.Changes(revision, changes)));
+    }
+    return encodedForFeeds;
+  }
+
+  private static long bytes(KvItem item) {
+    return (long) item.key().length + item.value().length;
+  }
+}

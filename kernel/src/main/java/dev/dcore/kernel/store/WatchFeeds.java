@@ -1,0 +1,173 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.store.FeedMessages.Adjust;
+import dev.dcore.kernel.store.FeedMessages.Join;
+import dev.dcore.kernel.store.FeedMessages.Notice;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Feeds: watches that carry many watchers of [Watches]. One take serves all watchers of a feed,
+/// and changes that several of them share are encoded once. So the number of requests to the node's
+/// loop does not depend on the number of watchers.
+final class WatchFeeds {
+  /// Bytes after which a take leaves the remaining watchers for the next: some milliseconds.
+  private static final long TAKEN_BYTES_MAX = 4 * HistoryPages.BYTES_MAX;
+
+  private final Watches watches;
+  private final Map<Long, Feed> feeds = new LinkedHashMap<>();
+
+  /// The feeds that wait for a revision.
+  private final Set<Feed> awaiting = new LinkedHashSet<>();
+
+  private static final class Feed {
+    final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+    final List<Notice> answers = new ArrayList<>();
+    final Watches.Seat seat;
+    long serial;
+    long awaited;
+
+    /// Whether the next take is answered even without changes.
+    boolean reports;
+
+    Feed(long id) {
+      seat = new Watches.Seat(id, new LinkedHashSet<>());
+    }
+  }
+
+  WatchFeeds(Watches watches) {
+    this.watches = watches;
+  }
+
+  void open(long id) {
+    feeds.put(id, new Feed(id));
+  }
+
+  boolean has(long id) {
+    return feeds.containsKey(id);
+  }
+
+  /// Does nothing when there is no such feed.
+  void close(long id) {
+    Feed feed = feeds.remove(id);
+    if (feed != null) {
+      awaiting.remove(feed);
+      feed.watchers.values().forEach(watches::remove);
+    }
+  }
+
+  /// Does nothing when there is no such feed.
+  void adjust(Adjust adjust, StateHistory state) {
+    Feed feed = feeds.get(adjust.feed());
+    if (feed == null) {
+      return;
+    }
+    adjust.joins().forEach(join -> feed.answers.add(join(feed, join, state)));
+    for (long id : adjust.leaves()) {
+      Watcher gone = feed.watchers.remove(id);
+      if (gone != null) {
+        watches.remove(gone);
+      }
+    }
+    feed.serial = adjust.serial();
+    feed.awaited = adjust.awaited();
+    if (feed.awaited > watches.revision()) {
+      awaiting.add(feed);
+    } else {
+      awaiting.remove(feed);
+    }
+    report(feed);
+  }
+
+  private Notice join(Feed feed, Join join, StateHistory state) {
+    long id = join.watcher();
+    if (feed.watchers.containsKey(id)) {
+      return new FeedMessages.Refused(id, "the feed already has this watcher");
+    }
+    long position = Math.max(watches.revision(), join.notBefore());
+    long from = join.watch().from() == 0 ? position + 1 : join.watch().from();
+    Watcher watcher =
+        new Watcher(id, KvState.data(join.watch().range()), from, join.previousValues());
+    if (!watches.add(watcher, feed.seat, state)) {
+      return new FeedMessages.Refused(id, watches.refusal());
+    }
+    feed.watchers.put(id, watcher);
+    return new FeedMessages.Joined(id, position);
+  }
+
+  /// Called after the revision of the watches has changed.
+  void advanced() {
+    if (awaiting.isEmpty()) {
+      return;
+    }
+    for (Feed feed : List.copyOf(awaiting)) {
+      if (feed.awaited <= watches.revision()) {
+        awaiting.remove(feed);
+        report(feed);
+      }
+    }
+  }
+
+  private void report(Feed feed) {
+    feed.reports = true;
+    watches.awaken(feed.seat.watch());
+  }
+
+  List<Long> ready() {
+    return feeds.keySet().stream().filter(this::isReady).toList();
+  }
+
+  boolean isReady(long id) {
+    Feed feed = feeds.get(id);
+    return feed != null && (feed.reports || !feed.seat.ready().isEmpty());
+  }
+
+  List<byte[]> take(long id) {
+    Feed feed = Invariant.present(feeds.get(id), "a feed that is there takes");
+    List<byte[]> notices = new ArrayList<>();
+    feed.answers.forEach(each -> notices.add(FeedMessages.NOTICES.encode(each)));
+    feed.answers.clear();
+    feed.reports = false;
+    if (!feed.seat.ready().isEmpty()) {
+      takeChanges(feed, notices);
+    }
+    List<Long> behind = feed.seat.ready().stream().map(each -> each.id).toList();
+    Notice reached = new FeedMessages.Reached(watches.revision(), feed.serial, behind);
+    notices.add(FeedMessages.NOTICES.encode(reached));
+    return notices;
+  }
+
+  private void takeChanges(Feed feed, List<byte[]> notices) {
+    HistoryPages pages = watches.pages();
+    Map<List<SharedChanges>, List<Long>> receivers = new LinkedHashMap<>();
+    long bytes = 0;
+    for (Watcher watcher : List.copyOf(feed.seat.ready())) {
+      if (bytes > TAKEN_BYTES_MAX) {
+        break;
+      }
+      long from = watcher.from();
+      Watcher.Taken taken = watches.take(watcher, HistoryPages.CHANGES_MAX, pages);
+      if (taken.resync() != 0) {
+        Notice missed = new FeedMessages.Missed(watcher.id, taken.resync(), pages.horizon(from));
+        notices.add(FeedMessages.NOTICES.encode(missed));
+      }
+      if (!taken.revisions().isEmpty()) {
+        List<Long> same = receivers.computeIfAbsent(taken.revisions(), _ -> new ArrayList<>());
+        if (same.isEmpty()) {
+          bytes += taken.revisions().stream().mapToLong(SharedChanges::heapBytes).sum();
+        }
+        same.add(watcher.id);
+      }
+    }
+    receivers.forEach(
+        (revisions, ids) -> {
+          Notice next = new FeedMessages.Receivers(ids, revisions.size());
+          notices.add(FeedMessages.NOTICES.encode(next));
+          revisions.forEach(each -> notices.add(each.encodedForFeeds()));
+        });
+  }
+}

@@ -1,0 +1,70 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.persistence.state.Entry;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The watch part of [KvCompanion]: decodes requests, and gives each to a single watch of [Watches]
+/// or to a feed of [WatchFeeds]. Its methods are those of [Companion].
+final class WatchRequests {
+  private final Watches watches;
+  private final WatchFeeds feeds;
+
+  WatchRequests(WatchLimits limits) {
+    this.watches = new Watches(limits, 0);
+    this.feeds = new WatchFeeds(watches);
+  }
+
+  void applied(long position, List<Entry> written) {
+    watches.applied(position, written);
+    feeds.advanced();
+  }
+
+  void restored(StateHistory state) {
+    watches.restored(state);
+    feeds.advanced();
+  }
+
+  String watch(long watch, byte[] question, StateHistory state) throws UnknownQuery {
+    if (FeedMessages.request(question) instanceof FeedMessages.Open) {
+      feeds.open(watch);
+      return "";
+    }
+    KvWatch asked = WatchMessages.WATCHES.decodeOrThrow(question, "a watch", UnknownQuery::new);
+    return watches.watch(watch, asked.range(), asked.from(), state) ? "" : watches.refusal();
+  }
+
+  boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
+    if (FeedMessages.request(question) instanceof FeedMessages.Adjust adjust) {
+      feeds.adjust(adjust, state);
+      return true;
+    }
+    return false;
+  }
+
+  void endWatch(long watch) {
+    feeds.close(watch);
+    watches.cancel(watch);
+  }
+
+  List<Long> ready() {
+    List<Long> ready = new ArrayList<>(watches.ready());
+    ready.addAll(feeds.ready());
+    return ready;
+  }
+
+  boolean isReady(long watch) {
+    return watches.isReady(watch) || feeds.isReady(watch);
+  }
+
+  List<Long> newlyReady() {
+    List<Long> awakened = watches.awakened();
+    return awakened.isEmpty() ? awakened : awakened.stream().filter(this::isReady).toList();
+  }
+
+  List<byte[]> take(long watch) {
+    return feeds.has(watch)
+        ? feeds.take(watch)
+        : watches.taken(watch, HistoryPages.CHANGES_MAX).encodedNotices();
+  }
+}
