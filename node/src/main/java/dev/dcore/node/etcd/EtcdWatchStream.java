@@ -1,0 +1,192 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.WatchRequest;
+import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Mailbox;
+import dev.dcore.node.store.ChangeFeed;
+import dev.dcore.node.store.Replica;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// One stream of etcd's Watch service, served by this node's replica. [StreamWatches] decides what
+/// the responses are; this class decides when requests and changes are read.
+///
+/// Nothing is read from the replica while the client is not ready for more. Its watches then fall
+/// behind, and later catch up from the history. Thread-safe; no call blocks.
+public final class EtcdWatchStream implements AutoCloseable {
+  /// The interval of progress notifications. etcd's is ten minutes, but our history is shorter than
+  /// that, and an idle watch needs a revision in it to resume.
+  public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+  /// Requests that may wait, and that one step of the node's loop handles: about a millisecond.
+  static final int REQUESTS_MAX = 1_024;
+
+  /// The client's end of a stream. Calls never overlap, and must not block.
+  public interface Sink {
+    /// Whether [#send] may be called. After `false`, the sink calls [EtcdWatchStream#resume].
+    boolean isReady();
+
+    void send(WatchResponse response);
+
+    /// The stream has ended, and no call follows. The client should resume its watches on a new
+    /// stream.
+    void fail(EtcdFailed why);
+  }
+
+  private final Sink sink;
+  private final Executor afterInterval;
+  private final Mailbox mailbox = new Mailbox(this::onBug);
+
+  // The fields below are confined to the mailbox.
+  private final Deque<WatchRequest> requests = new ArrayDeque<>();
+  private final Deque<CompletableFuture<Void>> waitingForRoom = new ArrayDeque<>();
+  private final Deque<WatchResponse> responses = new ArrayDeque<>();
+  private final StreamWatches watches;
+  private @Nullable ChangeFeed feed;
+  private boolean taking;
+  private boolean timing;
+  private boolean closed;
+
+  private EtcdWatchStream(
+      Replica replica, LongSupplier answered, Duration progressInterval, Sink sink) {
+    this.sink = sink;
+    this.afterInterval = replica.context().scheduler().after(progressInterval);
+    this.watches = new StreamWatches(answered, responses::add);
+  }
+
+  /// @param answered the highest revision that the service has put into a response
+  static EtcdWatchStream open(
+      Replica replica, LongSupplier answered, Duration progressInterval, Sink sink) {
+    EtcdWatchStream stream = new EtcdWatchStream(replica, answered, progressInterval, sink);
+    stream.when(ChangeFeed.open(replica), stream::onOpened);
+    return stream;
+  }
+
+  /// Accepts the client's next request.
+  ///
+  /// @return completes when there is room for another request; never fails
+  public CompletableFuture<Void> request(WatchRequest request) {
+    CompletableFuture<Void> room = new CompletableFuture<>();
+    run(
+        () -> {
+          requests.add(request);
+          waitingForRoom.add(room);
+        });
+    return room;
+  }
+
+  /// Tells the stream that its sink is ready again.
+  public void resume() {
+    run(() -> {});
+  }
+
+  /// Ends all its watches. The sink is not told.
+  @Override
+  public void close() {
+    run(() -> closed = true);
+  }
+
+  private void onOpened(ChangeFeed opened) {
+    feed = opened;
+  }
+
+  private void onTaken(List<Notice> notices) {
+    taking = false;
+    watches.onNotices(notices);
+  }
+
+  private void onInterval() {
+    timing = false;
+    watches.onInterval();
+  }
+
+  private void onFailed(Throwable failure) {
+    if (!closed) {
+      closed = true;
+      String why = Failures.lineOf(Failures.causeOf(failure));
+      LoggerFactory.getLogger(EtcdWatchStream.class).debug("a watch stream ends: {}", why);
+      // Clients resume after this error's status code, and give up after most others.
+      sink.fail(new EtcdFailed(EtcdError.STOPPED));
+    }
+  }
+
+  private void onBug(RuntimeException bug) {
+    LoggerFactory.getLogger(EtcdWatchStream.class).warn("a watch stream failed", bug);
+    run(() -> onFailed(bug));
+  }
+
+  private <T> void when(CompletableFuture<T> answer, Consumer<T> handler) {
+    var _ =
+        answer.whenComplete(
+            (value, failure) ->
+                run(failure == null ? () -> handler.accept(value) : () -> onFailed(failure)));
+  }
+
+  private void run(Runnable event) {
+    mailbox.execute(
+        () -> {
+          event.run();
+          advance();
+        });
+  }
+
+  private void advance() {
+    ChangeFeed open = feed;
+    if (closed) {
+      requests.clear();
+      responses.clear();
+      feed = null;
+      if (open != null) {
+        open.close();
+      }
+    } else if (open != null && flush()) {
+      read(open);
+    }
+    while (!waitingForRoom.isEmpty() && requests.size() < REQUESTS_MAX) {
+      waitingForRoom.remove().complete(null);
+    }
+  }
+
+  /// @return whether all responses are sent, and the sink is ready for more
+  private boolean flush() {
+    while (sink.isReady()) {
+      if (responses.isEmpty()) {
+        return true;
+      }
+      sink.send(responses.remove());
+    }
+    return false;
+  }
+
+  private void read(ChangeFeed open) {
+    if (!watches.isAdjusting()) {
+      for (int i = 0; i < REQUESTS_MAX && !requests.isEmpty(); i++) {
+        watches.onRequest(requests.remove());
+      }
+      StreamWatches.Adjustment next = watches.nextAdjustment();
+      if (next != null) {
+        when(open.adjust(next.serial(), next.joins(), next.leaves(), next.awaited()), _ -> {});
+      }
+    }
+    if (!taking) {
+      taking = true;
+      when(open.take(), this::onTaken);
+    }
+    if (!timing && watches.wantsIntervals()) {
+      timing = true;
+      afterInterval.execute(() -> run(this::onInterval));
+    }
+  }
+}

@@ -1,0 +1,329 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.WatchEvent;
+import dev.dcore.kernel.etcd.WatchRequest;
+import dev.dcore.kernel.etcd.WatchRequest.Create;
+import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.FeedMessages;
+import dev.dcore.kernel.store.FeedMessages.Join;
+import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.kernel.store.FeedMessages.Reached;
+import dev.dcore.kernel.store.KvWatch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The watches of one stream. It turns a client's requests into adjustments of a feed, and the
+/// feed's notices into etcd's responses. It has no thread and no clock.
+///
+/// One adjustment is in flight at a time, and its requests are answered together and in order,
+/// because clients match `created` responses to their requests by order.
+final class StreamWatches {
+  /// As many as a node has by default. This also counts watches that ended with `compacted`, which
+  /// keep their ids until the client cancels them.
+  private static final int WATCHES_MAX = 100_000;
+
+  private final LongSupplier answered;
+  private final Consumer<WatchResponse> out;
+
+  /// By the id that the client knows.
+  private final Map<Long, Watch> byId = new LinkedHashMap<>();
+
+  /// Those that may get events, by the id that the feed knows, which is never reused.
+  private final Map<Long, Watch> live = new LinkedHashMap<>();
+
+  private final Set<Watch> notifying = new LinkedHashSet<>();
+  private long nextId;
+  private long lastWatcher;
+
+  // The next adjustment.
+  private final List<Join> joins = new ArrayList<>();
+  private final List<Long> leaves = new ArrayList<>();
+  private boolean adjustmentDue;
+
+  /// The answers to the requests of the adjustment, each of which takes the header's revision.
+  private final List<LongConsumer> answers = new ArrayList<>();
+
+  private long serial;
+  private boolean adjusting;
+
+  /// The progress requests that wait, and the least revision that answers them.
+  private int progressRequests;
+
+  private long progressFloor;
+
+  /// The revision at which the feed reports next, even without changes; 0 for none.
+  private long awaited;
+
+  /// Whether an interval has ended, so that idle watches are notified after the next adjustment.
+  private boolean intervalEnded;
+
+  /// As [FeedMessages.Adjust].
+  record Adjustment(long serial, List<Join> joins, List<Long> leaves, long awaited) {}
+
+  private static final class Watch {
+    final long id;
+    final long watcher;
+    final Create request;
+
+    /// The revision after which it starts.
+    long start;
+
+    String refusal = "";
+
+    /// Whether it has had no events in this interval.
+    boolean idle = true;
+
+    Watch(long id, long watcher, Create request) {
+      this.id = id;
+      this.watcher = watcher;
+      this.request = request;
+      this.start = Math.max(0, request.startRevision() - 1);
+    }
+  }
+
+  /// @param answered the highest revision that the service has put into a response. A follower
+  ///   answers a write before it applies it, and no watch may seem to be earlier than that answer.
+  StreamWatches(LongSupplier answered, Consumer<WatchResponse> out) {
+    this.answered = answered;
+    this.out = out;
+  }
+
+  /// Whether the last adjustment is unanswered. No request may be given until it is answered.
+  boolean isAdjusting() {
+    return adjusting;
+  }
+
+  boolean wantsIntervals() {
+    return !notifying.isEmpty();
+  }
+
+  void onRequest(WatchRequest request) {
+    Invariant.check(!adjusting, "requests wait for the last adjustment");
+    adjustmentDue = true;
+    switch (request) {
+      case Create create -> onCreate(create);
+      case WatchRequest.Cancel(long id) -> onCancel(id);
+      case WatchRequest.Progress _ -> {
+        progressRequests = Math.min(progressRequests + 1, EtcdWatchStream.REQUESTS_MAX);
+        progressFloor = answered.getAsLong();
+      }
+    }
+  }
+
+  private void onCreate(Create create) {
+    // As in etcd, the empty key stands for the smallest key.
+    byte[] key = create.key().length == 0 ? new byte[1] : create.key();
+    KeyRange range = EtcdKeys.range(key, create.rangeEnd());
+    String refusal = refusal(create, range);
+    if (!refusal.isEmpty()) {
+      answers.add(revision -> out.accept(WatchResponse.refused(revision, refusal)));
+      return;
+    }
+    Watch watch = new Watch(idFor(create), ++lastWatcher, create);
+    byId.put(watch.id, watch);
+    live.put(watch.watcher, watch);
+    KvWatch asked = new KvWatch(range, create.startRevision());
+    joins.add(new Join(watch.watcher, asked, create.prevKv(), answered.getAsLong()));
+    answers.add(revision -> answerCreate(watch, revision));
+  }
+
+  private String refusal(Create create, KeyRange range) {
+    if (Arrays.equals(range.from(), range.to())) {
+      return "mvcc: watcher range is empty";
+    }
+    if (create.watchId() != 0 && byId.containsKey(create.watchId())) {
+      return "mvcc: duplicate watch ID provided on the WatchStream";
+    }
+    if (create.startRevision() < 0) {
+      return EtcdError.COMPACTED.text();
+    }
+    return byId.size() < WATCHES_MAX
+        ? ""
+        : "dcore: a stream can have at most " + WATCHES_MAX + " watches; cancel one of them";
+  }
+
+  private long idFor(Create create) {
+    if (create.watchId() != 0) {
+      return create.watchId();
+    }
+    while (byId.containsKey(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+
+  private void answerCreate(Watch watch, long revision) {
+    if (!watch.refusal.isEmpty()) {
+      byId.remove(watch.id, watch);
+      end(watch);
+      out.accept(WatchResponse.refused(revision, "dcore: " + watch.refusal));
+      return;
+    }
+    if (watch.request.progressNotify()) {
+      notifying.add(watch);
+    }
+    // A client resumes a watch from revision 0 after the revision of this header.
+    boolean fromNow = watch.request.startRevision() == 0;
+    out.accept(WatchResponse.created(fromNow ? watch.start : revision, watch.id));
+  }
+
+  private void onCancel(long id) {
+    Watch watch = byId.remove(id);
+    if (watch != null) {
+      leaves.add(watch.watcher);
+      answers.add(revision -> answerCancel(watch, revision));
+    }
+  }
+
+  private void answerCancel(Watch watch, long revision) {
+    end(watch);
+    if (watch.refusal.isEmpty()) {
+      out.accept(WatchResponse.canceled(revision, watch.id));
+    }
+  }
+
+  private void end(Watch watch) {
+    live.remove(watch.watcher);
+    notifying.remove(watch);
+  }
+
+  void onInterval() {
+    intervalEnded = true;
+    adjustmentDue = true;
+  }
+
+  /// @return null if the feed need not be adjusted
+  @Nullable Adjustment nextAdjustment() {
+    if (!adjustmentDue) {
+      return null;
+    }
+    adjustmentDue = false;
+    adjusting = true;
+    awaited = progressRequests == 0 ? 0 : progressRevisionMin();
+    Adjustment next = new Adjustment(++serial, List.copyOf(joins), List.copyOf(leaves), awaited);
+    joins.clear();
+    leaves.clear();
+    return next;
+  }
+
+  /// A client resumes all watches after the revision of a progress response, so that revision must
+  /// not be before the start of any of them.
+  private long progressRevisionMin() {
+    long least = progressFloor;
+    for (Watch watch : live.values()) {
+      least = Math.max(least, watch.start);
+    }
+    return least;
+  }
+
+  /// @param notices those of one take
+  void onNotices(List<Notice> notices) {
+    Reached reached = (Reached) notices.getLast();
+    int next = 0;
+    boolean adjusted = adjusting && reached.serial() == serial;
+    if (adjusted) {
+      next = onAdjusted(notices, reached);
+    }
+    for (; next < notices.size() - 1; next++) {
+      if (notices.get(next) instanceof FeedMessages.Receivers(List<Long> watchers, int count)) {
+        onChanges(watchers, new WatchEvents(notices.subList(next + 1, next + 1 + count)));
+        next += count;
+      } else {
+        onMissed((FeedMessages.Missed) notices.get(next));
+      }
+    }
+    if (adjusted && intervalEnded) {
+      intervalEnded = false;
+      notifyIdle(reached);
+    }
+    if (progressRequests > 0 && !adjusting && reached.behind().isEmpty()) {
+      answerProgress(reached.revision());
+    }
+  }
+
+  /// @return the number of notices that answer joins
+  private int onAdjusted(List<Notice> notices, Reached reached) {
+    int count = 0;
+    for (Notice notice : notices) {
+      if (notice instanceof FeedMessages.Joined(long watcher, long position)) {
+        Watch watch = joining(watcher);
+        watch.start = watch.request.startRevision() == 0 ? position : watch.start;
+      } else if (notice instanceof FeedMessages.Refused(long watcher, String reason)) {
+        joining(watcher).refusal = reason;
+      } else {
+        break;
+      }
+      count++;
+    }
+    long revision = Math.max(reached.revision(), answered.getAsLong());
+    answers.forEach(answer -> answer.accept(revision));
+    answers.clear();
+    adjusting = false;
+    return count;
+  }
+
+  private Watch joining(long watcher) {
+    return Invariant.present(live.get(watcher), "a watch is live until its join is answered");
+  }
+
+  private void onChanges(List<Long> watchers, WatchEvents changes) {
+    for (long watcher : watchers) {
+      Watch watch = live.get(watcher);
+      List<List<WatchEvent>> parts =
+          watch == null ? List.of() : changes.responsesFor(watch.request);
+      if (watch == null || parts.isEmpty()) {
+        continue;
+      }
+      watch.idle = false;
+      // Some clients resume after the header's revision, so it is that of the last event.
+      long revision = parts.getLast().getLast().kv().modRevision();
+      for (int i = 0; i < parts.size(); i++) {
+        out.accept(WatchResponse.events(revision, watch.id, i < parts.size() - 1, parts.get(i)));
+      }
+    }
+  }
+
+  private void onMissed(FeedMessages.Missed missed) {
+    Watch watch = live.get(missed.watcher());
+    if (watch != null) {
+      end(watch);
+      leaves.add(watch.watcher);
+      adjustmentDue = true;
+      out.accept(WatchResponse.compacted(watch.id, missed.horizon() + 1));
+    }
+  }
+
+  private void notifyIdle(Reached reached) {
+    Set<Long> behind = new LinkedHashSet<>(reached.behind());
+    for (Watch watch : notifying) {
+      if (watch.idle && !behind.contains(watch.watcher) && watch.start <= reached.revision()) {
+        out.accept(WatchResponse.progress(reached.revision(), watch.id));
+      }
+      watch.idle = true;
+    }
+  }
+
+  private void answerProgress(long revision) {
+    long least = progressRevisionMin();
+    if (revision < least) {
+      adjustmentDue |= least != awaited;
+      return;
+    }
+    for (; progressRequests > 0; progressRequests--) {
+      out.accept(WatchResponse.progress(revision, WatchResponse.NO_WATCH));
+    }
+  }
+}

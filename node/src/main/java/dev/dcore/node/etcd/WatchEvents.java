@@ -1,0 +1,84 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.etcd.WatchEvent;
+import dev.dcore.kernel.etcd.WatchRequest.Create;
+import dev.dcore.kernel.store.FeedMessages;
+import dev.dcore.kernel.store.KvChange;
+import dev.dcore.kernel.store.KvItem;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The changes of some whole revisions as etcd's events, without those of the product's own keys.
+/// Watches with the same options share the lists, so the work does not depend on their number.
+final class WatchEvents {
+  /// The size of a fragment: etcd's limit for a request, which clients accept in a response too.
+  private static final long FRAGMENT_BYTES_MAX = 1_536 << 10;
+
+  /// What the numbers and the framing of a key take on the wire, at most.
+  private static final int KEY_OVERHEAD_BYTES = 64;
+
+  private final List<WatchEvent> all = new ArrayList<>();
+  private final Map<Options, List<List<WatchEvent>>> byOptions = new LinkedHashMap<>(2);
+
+  private record Options(boolean noPut, boolean noDelete, boolean fragment) {}
+
+  /// @param revisions all are [FeedMessages.Changed]
+  WatchEvents(List<FeedMessages.Notice> revisions) {
+    for (FeedMessages.Notice revision : revisions) {
+      for (KvChange change : ((FeedMessages.Changed) revision).changes().changes()) {
+        if (!EtcdKeys.isReserved(change.item().key())) {
+          KeyValue previous = change.previous().map(WatchEvents::keyValue).orElse(null);
+          all.add(new WatchEvent(keyValue(change.item()), previous));
+        }
+      }
+    }
+  }
+
+  /// Returns the events of each response for a watch: none if all are filtered out, and several
+  /// only as fragments.
+  List<List<WatchEvent>> responsesFor(Create watch) {
+    Options options = new Options(watch.noPut(), watch.noDelete(), watch.fragment());
+    return byOptions.computeIfAbsent(options, this::select);
+  }
+
+  private List<List<WatchEvent>> select(Options options) {
+    List<List<WatchEvent>> responses = new ArrayList<>(1);
+    List<WatchEvent> events = new ArrayList<>();
+    long bytes = 0;
+    for (WatchEvent event : all) {
+      if (event.deleted() ? options.noDelete : options.noPut) {
+        continue;
+      }
+      bytes += bytes(event);
+      if (options.fragment && bytes > FRAGMENT_BYTES_MAX && !events.isEmpty()) {
+        responses.add(List.copyOf(events));
+        events.clear();
+        bytes = bytes(event);
+      }
+      events.add(event);
+    }
+    if (!events.isEmpty()) {
+      responses.add(List.copyOf(events));
+    }
+    return responses;
+  }
+
+  private static long bytes(WatchEvent event) {
+    KeyValue previous = event.prevKv();
+    return bytes(event.kv()) + (previous == null ? 0 : bytes(previous));
+  }
+
+  private static long bytes(KeyValue kv) {
+    return (long) KEY_OVERHEAD_BYTES + kv.key().length + kv.value().length;
+  }
+
+  private static KeyValue keyValue(KvItem item) {
+    long created = item.version() == 0 ? 0 : item.createRevision();
+    return new KeyValue(
+        item.key(), item.value(), created, item.revision(), item.version(), item.lease());
+  }
+}

@@ -1,0 +1,68 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.FeedMessages;
+import dev.dcore.kernel.store.FeedMessages.Join;
+import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A feed of this node's replica: any number of watchers of keys that one request serves. Futures
+/// fail as those of [Replica]. Thread-safe.
+public final class ChangeFeed {
+  private final Replica replica;
+  private final long id;
+  private final long position;
+
+  private ChangeFeed(Replica replica, GroupAnswer.Watching begun) {
+    this.replica = replica;
+    this.id = begun.watch();
+    this.position = begun.position();
+  }
+
+  /// Opens a feed without watchers. The caller closes it.
+  public static CompletableFuture<ChangeFeed> open(Replica replica) {
+    return replica.request(
+        new GroupRequest.Watch(FeedMessages.REQUESTS.encode(new FeedMessages.Open())),
+        answer -> new ChangeFeed(replica, (GroupAnswer.Watching) answer),
+        failure -> failure);
+  }
+
+  /// The replica's revision when the feed was opened.
+  public long position() {
+    return position;
+  }
+
+  /// As [FeedMessages.Adjust].
+  public CompletableFuture<GroupAnswer> adjust(
+      long serial, List<Join> joins, List<Long> leaves, long awaited) {
+    FeedMessages.Adjust adjust = new FeedMessages.Adjust(id, serial, joins, leaves, awaited);
+    return replica.request(
+        new GroupRequest.Watch(FeedMessages.REQUESTS.encode(adjust)),
+        answer -> answer,
+        failure -> failure);
+  }
+
+  /// Takes the next notices as soon as there are any. Only one call may be in flight.
+  public CompletableFuture<List<Notice>> take() {
+    return replica.request(
+        new GroupRequest.TakeNotices(id), ChangeFeed::notices, failure -> failure);
+  }
+
+  /// Ends all its watchers, and fails the take that is in flight.
+  public void close() {
+    replica.endWatch(id);
+  }
+
+  private static List<Notice> notices(GroupAnswer answer) throws MalformedFrame {
+    List<byte[]> encoded = ((GroupAnswer.Noticed) answer).notices();
+    List<Notice> notices = new ArrayList<>(encoded.size());
+    for (byte[] each : encoded) {
+      notices.add(FeedMessages.NOTICES.decode(each));
+    }
+    return notices;
+  }
+}
