@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.HotKeys;
@@ -295,6 +296,15 @@ public final class KeyValues {
     return store
         .watch(watch)
         .handle((notices, failure) -> new KeyWatch(known(notices, failure), scheduler));
+  }
+
+  /// Like [#watch(KvWatch)], with previous values or progress reports.
+  ///
+  /// @return a future that also fails if the keys are in etcd or ZooKeeper and an option is set
+  public CompletableFuture<UpdateWatch> watch(KvWatch watch, WatchOptions options) {
+    return store
+        .watch(watch, options)
+        .handle((updates, failure) -> new UpdateWatch(known(updates, failure), scheduler));
   }
 
   /// Compacts the history: the store may discard versions that were superseded up to this revision.

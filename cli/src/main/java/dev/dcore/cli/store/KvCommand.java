@@ -11,6 +11,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.api.Caller;
 import dev.dcore.node.api.Events;
@@ -362,8 +363,8 @@ public final class KvCommand extends CommandGroup {
         "Streams changes to keys.",
         "Prints every change in order until Ctrl-C. If the contacted agent stops, resumes "
             + "from the same position on another agent.",
-        "`resync` means that the watch missed changes, because they were too old or came "
-            + "too fast. Run `dcore kv list` to get the current state."
+        "`resync` means that the watch missed changes, because they are no longer in the "
+            + "history. Run `dcore kv list` to get the current state."
       })
   static final class Watch extends AskingCommand {
     @Parameters(
@@ -380,10 +381,27 @@ public final class KvCommand extends CommandGroup {
         description = "Starts at this position, inclusive (default: only new changes).")
     private long from;
 
+    @Option(names = "--previous", description = "Also prints the value that a key had before.")
+    private boolean previous;
+
+    @Option(
+        names = "--progress",
+        paramLabel = "TIME",
+        description =
+            "Prints the position that the watch has reached, at this interval, such as 10s.")
+    private @Nullable Duration progress;
+
+    private WatchOptions options = WatchOptions.NONE;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       if (from < 0) {
         throw CommandFailed.usage("--from takes 0 or more");
+      }
+      try {
+        options = new WatchOptions(previous, progress == null ? 0 : progress.toNanos());
+      } catch (IllegalArgumentException | ArithmeticException _) {
+        throw CommandFailed.usage("--progress takes a time from 100ms to 24h");
       }
       try (Interrupts _ = Interrupts.to(() -> 0)) {
         AdminClient agent = agents.ofKeys("");
@@ -399,8 +417,8 @@ public final class KvCommand extends CommandGroup {
     ///
     /// @return why, in a few words
     private String watch(AdminClient agent) throws CommandFailed {
-      try (Events<Notice> notices =
-          Caller.of(agent).stream(KvApi.WATCH, new KvApi.WatchKeys(bytes(prefix), from))) {
+      KvApi.WatchKeys asked = new KvApi.WatchKeys(bytes(prefix), from, KvApi.Reports.of(options));
+      try (Events<Notice> notices = Caller.of(agent).stream(KvApi.WATCH, asked)) {
         while (true) {
           Notice notice = notices.next(Long.MAX_VALUE);
           if (notice == null) {
@@ -433,6 +451,7 @@ public final class KvCommand extends CommandGroup {
                 + from
                 + " on\n";
         case RESYNC -> position + " resync\n";
+        case PROGRESS -> position + " progress\n";
         case CHANGE -> {
           StringBuilder lines = new StringBuilder();
           for (KvApi.Event event : notice.events()) {
@@ -441,6 +460,10 @@ public final class KvCommand extends CommandGroup {
             byte[] value = event.value();
             if (value != null) {
               lines.append(' ').append(value(value));
+            }
+            KvApi.Item before = event.previous();
+            if (before != null) {
+              lines.append(" (was ").append(value(before.value())).append(')');
             }
             lines.append('\n');
           }

@@ -1,12 +1,15 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.store.WatchOptions;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -44,24 +47,48 @@ public interface KvStore extends AutoCloseable {
   /// Starts a watch for changes to a range of keys.
   CompletableFuture<Notices> watch(KvWatch watch);
 
+  /// Like [#watch(KvWatch)], with options. Only the Raft store supports any: by default, the future
+  /// fails with [ErrorCode#UNSUPPORTED] unless they are [WatchOptions#NONE].
+  default CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
+    return options.equals(WatchOptions.NONE)
+        ? watch(watch).thenApply(PlainUpdates::new)
+        : CompletableFuture.failedFuture(
+            new KvStoreFailed(
+                ErrorCode.UNSUPPORTED,
+                "only the Raft store reports previous values and progress; watch without them"));
+  }
+
   /// Ends all watches, and all leases that only this connection keeps alive.
   @Override
   void close();
 
-  /// A bounded buffer of the changes for one watcher. If the watcher is too slow, the changes are
-  /// replaced by a [WatchNotice.Resync].
-  interface Notices {
+  /// The changes for one watcher, in batches.
+  interface Batches<T> {
     /// Returns the revision at which the watch started. A lagging server starts at an earlier
     /// revision and then reports the changes after it.
     long position();
 
-    /// Takes the buffered notices as soon as there are any. Only one call may be in flight.
+    /// Takes the next batch as soon as there is one. It may be empty while the watcher catches up.
+    /// Only one call may be in flight.
     ///
     /// @return a future that fails if the watch has ended, or if the store currently accepts no
     ///   more requests
-    CompletableFuture<List<WatchNotice>> next();
+    CompletableFuture<List<T>> next();
 
     /// Ends the watch.
+    void end();
+  }
+
+  /// The changes for one watcher. Those that the store no longer has are replaced by a
+  /// [WatchNotice.Resync].
+  interface Notices extends Batches<WatchNotice> {
+    @Override
+    long position();
+
+    @Override
+    CompletableFuture<List<WatchNotice>> next();
+
+    @Override
     void end();
   }
 }

@@ -9,6 +9,7 @@ import dev.dcore.node.api.Field;
 import dev.dcore.node.api.Media;
 import dev.dcore.node.api.None;
 import dev.dcore.node.api.Param;
+import dev.dcore.node.store.KvApi;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -124,7 +125,7 @@ public final class RemoteApi {
   public record Lease(
       @Param(min = 1, refusal = "lease must be the number of a lease") long lease) {}
 
-  public record Watched(byte[] watch) {}
+  public record Watched(byte[] watch, KvApi.Reports reports) {}
 
   public record Notice(
       @Field(value = "On the first line: the revision at which the watch started.", optional = true)

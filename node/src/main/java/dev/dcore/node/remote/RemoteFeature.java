@@ -11,8 +11,8 @@ import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchMessages;
-import dev.dcore.node.KeyWatch;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.api.Served;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Feature;
@@ -66,7 +66,7 @@ public final class RemoteFeature implements Feature, Served {
         RemoteApi.WATCH,
         this::watch,
         begun -> List.of(new Notice(begun.position(), null)),
-        notice -> new Notice(null, WatchMessages.NOTICES.encode(notice)));
+        update -> new Notice(null, WatchMessages.UPDATES.encode(update)));
     server.respond(RemoteApi.CALLS, (_, request) -> stream(server, request));
   }
 
@@ -112,10 +112,10 @@ public final class RemoteFeature implements Feature, Served {
     return new Answered(KvMessages.ANSWERS.encode(await(calls.keys().ask(query, asked.read()))));
   }
 
-  private KeyWatch watch(RemoteApi.Watched asked) throws RequestRefused {
+  private UpdateWatch watch(RemoteApi.Watched asked) throws RequestRefused {
     KvWatch watch =
         WatchMessages.WATCHES.decodeOrThrow(asked.watch(), "the watch", RemoteFeature::unreadable);
-    return await(store.sharedKeyValues().watch(watch));
+    return await(store.sharedKeyValues().watch(watch, asked.reports().options()));
   }
 
   private static RequestRefused unreadable(String sentence) {

@@ -10,10 +10,12 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.api.Events;
 import dev.dcore.node.context.Failures;
@@ -22,6 +24,7 @@ import dev.dcore.node.remote.CallFrames.Call;
 import dev.dcore.node.remote.CallFrames.Kind;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import dev.dcore.node.remote.RemoteApi.Notice;
+import dev.dcore.node.store.KvApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -43,12 +46,16 @@ public final class RemoteKvStore implements KvStore {
   private final Duration timeout;
   private final Duration keepAliveTimeout;
   private final LegacyCalls legacy;
-  private final Set<Streamed> streams = new OrderedSet<>();
+  private final Set<Batches<?>> streams = new OrderedSet<>();
   private volatile @Nullable Guarantees guarantees;
   private volatile boolean closed;
 
   private interface Decoder<T> {
     T decode(byte[] answer) throws MalformedFrame;
+  }
+
+  private interface Opener<B> {
+    B open(Events<Notice> events) throws IOException;
   }
 
   RemoteKvStore(Remote remote, Duration timeout, Duration keepAliveTimeout) {
@@ -141,7 +148,7 @@ public final class RemoteKvStore implements KvStore {
             // The agent may be cut off from the others, and its watches silent.
             failover.leave();
             legacy.forgetCalls();
-            streams.forEach(Streamed::end);
+            streams.forEach(Batches::end);
             throw e;
           }
         });
@@ -149,12 +156,23 @@ public final class RemoteKvStore implements KvStore {
 
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
-    RemoteApi.Watched asked = new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch));
+    return stream(watch, WatchOptions.NONE, StreamedNotices::new);
+  }
+
+  @Override
+  public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
+    return stream(watch, options, events -> new Streamed<>(events, WatchMessages.UPDATES::decode));
+  }
+
+  private <B extends Batches<?>> CompletableFuture<B> stream(
+      KvWatch watch, WatchOptions options, Opener<B> opener) {
+    RemoteApi.Watched asked =
+        new RemoteApi.Watched(WatchMessages.WATCHES.encode(watch), KvApi.Reports.of(options));
     return run(
         () -> {
           Events<Notice> events = failover.caller(timeout).stream(RemoteApi.WATCH, asked);
           try {
-            Streamed begun = new Streamed(events, present(line(events).position()));
+            B begun = opener.open(events);
             streams.add(begun);
             if (closed) {
               throw closed();
@@ -171,17 +189,26 @@ public final class RemoteKvStore implements KvStore {
   @Override
   public void close() {
     closed = true;
-    streams.forEach(Streamed::end);
+    streams.forEach(Batches::end);
     remote.forget(this);
   }
 
-  private final class Streamed implements Notices {
+  private final class StreamedNotices extends Streamed<WatchNotice> implements Notices {
+    StreamedNotices(Events<Notice> events) throws IOException {
+      super(events, WatchMessages.NOTICES::decode);
+    }
+  }
+
+  private class Streamed<T> implements Batches<T> {
     private final Events<Notice> events;
+    private final Decoder<T> decoder;
     private final long position;
 
-    Streamed(Events<Notice> events, long position) {
+    /// Waits for the first line.
+    Streamed(Events<Notice> events, Decoder<T> decoder) throws IOException {
       this.events = events;
-      this.position = position;
+      this.decoder = decoder;
+      this.position = present(line(events).position());
     }
 
     @Override
@@ -190,11 +217,11 @@ public final class RemoteKvStore implements KvStore {
     }
 
     @Override
-    public CompletableFuture<List<WatchNotice>> next() {
+    public CompletableFuture<List<T>> next() {
       return run(
           () -> {
             try {
-              return List.of(WatchMessages.NOTICES.decode(present(line(events).notice())));
+              return List.of(decoder.decode(present(line(events).notice())));
             } catch (IOException e) {
               throw closed ? closed() : e;
             }

@@ -13,14 +13,17 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
+import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -41,7 +44,7 @@ public final class GroupStore implements KvStore {
           Guarantees.Durability.MAJORITY);
 
   private final Replica replica;
-  private final Set<GroupNotices> open = new OrderedSet<>();
+  private final Set<Batches<?>> open = new OrderedSet<>();
   private volatile boolean closed;
 
   public GroupStore(Replica replica) {
@@ -107,6 +110,30 @@ public final class GroupStore implements KvStore {
     return closed ? refuse() : replica.request(request, this::begun, GroupStore::known);
   }
 
+  @Override
+  public CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {
+    if (options.equals(WatchOptions.NONE)) {
+      return KvStore.super.watch(watch, options);
+    }
+    if (closed) {
+      return refuse();
+    }
+    return failing(FeedUpdates.open(replica, watch, options), GroupStore::known)
+        .thenApply(this::begun);
+  }
+
+  private Batches<KvUpdate> begun(FeedUpdates begun) {
+    GroupUpdates updates = new GroupUpdates(begun);
+    open.add(updates);
+    return updates;
+  }
+
+  private static <T> CompletableFuture<T> failing(
+      CompletableFuture<T> answer, UnaryOperator<Throwable> failure) {
+    return answer.exceptionallyCompose(
+        why -> CompletableFuture.failedFuture(failure.apply(Failures.causeOf(why))));
+  }
+
   private Notices begun(GroupAnswer answer) {
     GroupAnswer.Watching begun = (GroupAnswer.Watching) answer;
     GroupNotices notices = new GroupNotices(begun.watch(), begun.position());
@@ -118,7 +145,7 @@ public final class GroupStore implements KvStore {
   @Override
   public void close() {
     closed = true;
-    open.forEach(GroupNotices::end);
+    open.forEach(Batches::end);
   }
 
   private static <T> CompletableFuture<T> refuse() {
@@ -157,6 +184,31 @@ public final class GroupStore implements KvStore {
       if (open.remove(this)) {
         last.completeExceptionally(ended());
         replica.endWatch(watch);
+      }
+    }
+  }
+
+  private final class GroupUpdates implements Batches<KvUpdate> {
+    private final FeedUpdates updates;
+
+    GroupUpdates(FeedUpdates updates) {
+      this.updates = updates;
+    }
+
+    @Override
+    public long position() {
+      return updates.position();
+    }
+
+    @Override
+    public CompletableFuture<List<KvUpdate>> next() {
+      return failing(updates.next(), why -> open.contains(this) ? known(why) : ended());
+    }
+
+    @Override
+    public void end() {
+      if (open.remove(this)) {
+        updates.end();
       }
     }
   }

@@ -1,10 +1,11 @@
 package dev.dcore.node.store;
 
-import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.api.Endpoint;
 import dev.dcore.node.api.Events;
 import dev.dcore.node.api.Field;
@@ -222,7 +223,27 @@ public final class KvApi {
                       + "agent, pass the last position seen plus one.",
               orElse = "0",
               refusal = "from must be a position, 0 or more")
-          long from) {}
+          long from,
+      Reports reports) {}
+
+  /// [WatchOptions] as parameters.
+  public record Reports(
+      @Param(value = "Whether events include what the key held before.", orElse = "false")
+          boolean previous,
+      @Param(
+              value = "Reports the position that the watch has reached, at this interval.",
+              min = WatchOptions.PROGRESS_MILLIS_MIN,
+              max = WatchOptions.PROGRESS_MILLIS_MAX)
+          @Nullable Duration progress) {
+    public static Reports of(WatchOptions options) {
+      long nanos = options.progressNanos();
+      return new Reports(options.previousValues(), nanos == 0 ? null : Duration.ofNanos(nanos));
+    }
+
+    public WatchOptions options() {
+      return new WatchOptions(previous, progress == null ? 0 : progress.toNanos());
+    }
+  }
 
   public record Notice(
       @Field(
@@ -234,7 +255,8 @@ public final class KvApi {
           @Nullable Boolean replicated,
       @Field(
               "For `begin`: the agent's current position. For `resync`: changes up to this "
-                  + "position were missed.")
+                  + "position were missed. For `progress`: all changes up to this position were "
+                  + "sent.")
           long position,
       @Field(value = "For `change`: all events at this position.", optional = true)
           List<Event> events) {
@@ -242,15 +264,18 @@ public final class KvApi {
     public enum Type {
       BEGIN,
       CHANGE,
-      RESYNC
+      RESYNC,
+      PROGRESS
     }
 
-    static Notice of(WatchNotice notice) {
-      return switch (notice) {
-        case WatchNotice.Events(long revision, List<KvEvent> events) ->
-            new Notice(Type.CHANGE, "", null, revision, events.stream().map(Event::of).toList());
-        case WatchNotice.Resync(long revision) ->
+    static Notice of(KvUpdate update) {
+      return switch (update) {
+        case KvUpdate.Changes(long revision, List<KvChange> changes) ->
+            new Notice(Type.CHANGE, "", null, revision, changes.stream().map(Event::of).toList());
+        case KvUpdate.Resync(long revision) ->
             new Notice(Type.RESYNC, "", null, revision, List.of());
+        case KvUpdate.Progress(long revision) ->
+            new Notice(Type.PROGRESS, "", null, revision, List.of());
       };
     }
   }
@@ -261,13 +286,25 @@ public final class KvApi {
       @Field(optional = true) byte @Nullable [] value,
       @Field(value = VERSION, optional = true) @Nullable Integer version,
       long position,
-      @Field(flat = true) @Nullable Lifespan lifespan) {
-    static Event of(KvEvent event) {
-      KvItem item = event.item();
-      return event.deleted()
-          ? new Event("delete", item.key(), null, null, item.revision(), null)
+      @Field(flat = true) @Nullable Lifespan lifespan,
+      @Field(
+              value = "With `previous`: what the key held before, if it existed.",
+              optional = true,
+              since = "0.3")
+          @Nullable Item previous) {
+    static Event of(KvChange change) {
+      KvItem item = change.item();
+      Item previous = change.previous().map(Item::of).orElse(null);
+      return change.deleted()
+          ? new Event("delete", item.key(), null, null, item.revision(), null, previous)
           : new Event(
-              "put", item.key(), item.value(), item.version(), item.revision(), Lifespan.of(item));
+              "put",
+              item.key(),
+              item.value(),
+              item.version(),
+              item.revision(),
+              Lifespan.of(item),
+              previous);
     }
   }
 

@@ -4,12 +4,14 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.KeyValues;
-import dev.dcore.node.KeyWatch;
+import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.api.Json;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.store.KvApi.CompareAndSet;
@@ -163,11 +165,12 @@ record KvRoutes(StoreFeature store) {
         store.origin(), deleted.keys(), deleted.keys() == DELETED_MAX, deleted.revision());
   }
 
-  private KeyWatch watch(KvApi.WatchKeys asked) throws RequestRefused {
-    return await(keys().watch(Objects.requireNonNullElse(asked.prefix(), ALL), asked.from()));
+  private UpdateWatch watch(KvApi.WatchKeys asked) throws RequestRefused {
+    KeyRange range = KeyRange.ofPrefix(Objects.requireNonNullElse(asked.prefix(), ALL));
+    return await(keys().watch(new KvWatch(range, asked.from()), asked.reports().options()));
   }
 
-  private List<Notice> begin(KeyWatch watch) {
+  private List<Notice> begin(UpdateWatch watch) {
     Origin origin = store.origin();
     return List.of(
         new Notice(

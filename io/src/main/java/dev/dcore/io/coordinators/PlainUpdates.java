@@ -1,0 +1,37 @@
+package dev.dcore.io.coordinators;
+
+import dev.dcore.kernel.store.KvChange;
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvUpdate;
+import dev.dcore.kernel.store.WatchNotice;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// The notices of a watch without options, as updates.
+record PlainUpdates(KvStore.Notices notices) implements KvStore.Batches<KvUpdate> {
+  @Override
+  public long position() {
+    return notices.position();
+  }
+
+  @Override
+  public CompletableFuture<List<KvUpdate>> next() {
+    return notices.next().thenApply(all -> all.stream().map(PlainUpdates::update).toList());
+  }
+
+  @Override
+  public void end() {
+    notices.end();
+  }
+
+  private static KvUpdate update(WatchNotice notice) {
+    return switch (notice) {
+      case WatchNotice.Events(long revision, List<KvEvent> events) ->
+          new KvUpdate.Changes(
+              revision,
+              events.stream().map(each -> new KvChange(each.item(), Optional.empty())).toList());
+      case WatchNotice.Resync(long revision) -> new KvUpdate.Resync(revision);
+    };
+  }
+}

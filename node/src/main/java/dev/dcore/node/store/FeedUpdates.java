@@ -1,0 +1,130 @@
+package dev.dcore.node.store;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.FeedMessages;
+import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.kernel.store.KvUpdate;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.WatchOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/// A watch with [WatchOptions] on this node's replica: the only watcher of a [ChangeFeed]. Futures
+/// fail as those of [Replica]. Thread-safe.
+final class FeedUpdates implements KvStore.Batches<KvUpdate> {
+  private static final long WATCHER = 1;
+
+  private final ChangeFeed feed;
+  private final KvWatch watch;
+  private final boolean reportsProgress;
+  private final Executor afterInterval;
+
+  // The fields below are guarded by this object.
+  private final List<KvUpdate> first = new ArrayList<>();
+  private long position;
+  private boolean timing;
+  private boolean progressDue;
+  private boolean ended;
+
+  private FeedUpdates(Replica replica, ChangeFeed feed, KvWatch watch, WatchOptions options) {
+    this.feed = feed;
+    this.watch = watch;
+    this.reportsProgress = options.progressNanos() > 0;
+    this.afterInterval =
+        replica.context().scheduler().after(Duration.ofNanos(options.progressNanos()));
+  }
+
+  static CompletableFuture<FeedUpdates> open(Replica replica, KvWatch watch, WatchOptions options) {
+    FeedMessages.Join join = new FeedMessages.Join(WATCHER, watch, options.previousValues(), 0);
+    return ChangeFeed.open(replica)
+        .thenCompose(
+            feed ->
+                feed.adjust(0, List.of(join), List.of(), 0)
+                    .thenCompose(_ -> feed.take())
+                    .thenApply(new FeedUpdates(replica, feed, watch, options)::begun)
+                    .whenComplete(
+                        (_, failure) -> {
+                          if (failure != null) {
+                            feed.close();
+                          }
+                        }));
+  }
+
+  private synchronized FeedUpdates begun(List<Notice> notices) {
+    first.addAll(updates(notices));
+    return this;
+  }
+
+  @Override
+  public synchronized long position() {
+    return position;
+  }
+
+  @Override
+  public synchronized CompletableFuture<List<KvUpdate>> next() {
+    if (!first.isEmpty()) {
+      List<KvUpdate> taken = List.copyOf(first);
+      first.clear();
+      return CompletableFuture.completedFuture(taken);
+    }
+    if (reportsProgress && !timing) {
+      timing = true;
+      afterInterval.execute(this::onInterval);
+    }
+    return feed.take().thenApply(this::updates);
+  }
+
+  /// An adjustment makes the feed report its revision. If the node is overloaded, the next interval
+  /// tries again.
+  private synchronized void onInterval() {
+    progressDue = true;
+    if (!ended) {
+      var _ =
+          feed.adjust(0, List.of(), List.of(), 0)
+              .whenComplete(
+                  (_, failure) -> {
+                    if (failure != null && ErrorCode.of(failure) == ErrorCode.OVERLOADED) {
+                      afterInterval.execute(this::onInterval);
+                    }
+                  });
+    }
+  }
+
+  private synchronized List<KvUpdate> updates(List<Notice> notices) {
+    List<KvUpdate> updates = new ArrayList<>();
+    for (Notice notice : notices) {
+      switch (notice) {
+        case FeedMessages.Joined joined -> position = joined.position();
+        case FeedMessages.Refused refused ->
+            throw new CompletionException(
+                new KvStoreFailed(ErrorCode.LIMIT_EXCEEDED, refused.reason()));
+        case FeedMessages.Receivers _ -> {}
+        case FeedMessages.Changed(KvUpdate.Changes changes) -> updates.add(changes);
+        case FeedMessages.Missed missed -> updates.add(new KvUpdate.Resync(missed.revision()));
+        case FeedMessages.Reached(long revision, long _, List<Long> behind) -> {
+          if (progressDue && behind.isEmpty()) {
+            progressDue = false;
+            timing = false;
+            // Whoever resumed after an earlier revision would get changes from before the start.
+            if (revision >= watch.from() - 1) {
+              updates.add(new KvUpdate.Progress(revision));
+            }
+          }
+        }
+      }
+    }
+    return updates;
+  }
+
+  @Override
+  public synchronized void end() {
+    ended = true;
+    feed.close();
+  }
+}
