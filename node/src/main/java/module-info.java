@@ -26,6 +26,10 @@ module dev.dcore.node {
   exports dev.dcore.node.context to
       dev.dcore.cli,
       dev.dcore.sim;
+  exports dev.dcore.node.etcd to
+      dev.dcore.cli,
+      dev.dcore.etcd,
+      dev.dcore.sim;
   exports dev.dcore.node.remote to
       dev.dcore.cli;
   exports dev.dcore.node.api to

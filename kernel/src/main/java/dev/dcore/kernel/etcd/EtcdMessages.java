@@ -133,6 +133,7 @@ public final class EtcdMessages {
           .add(33, Txn.class, TXN)
           .plain(34, "keys of a lease", EtcdRequest.LeaseKeys.class)
           .plain(35, "leases", EtcdRequest.LeaseList.class)
+          .plain(36, "supported", EtcdRequest.Supported.class)
           .typed();
 
   public static final MessageTable.Typed<EtcdRequest.LeaderQuery> LEADER_QUERIES =

@@ -188,4 +188,7 @@ public sealed interface EtcdRequest {
 
   /// Lists the leases that were granted through etcd's API.
   record LeaseList() implements Query {}
+
+  /// Asks whether the store allows these commands yet.
+  record Supported() implements Query {}
 }

@@ -2,6 +2,7 @@ package dev.dcore.kernel.runtime;
 
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.persistence.log.LogConfig;
@@ -41,6 +42,15 @@ public record GroupConfig(
   /// state would write as much for checkpoints as for its log.
   private static final long CHECKPOINT_BYTES = 16L << 20;
 
+  /// A record holds the largest command, which is one of etcd's API, with its session and its term.
+  private static final LogConfig LOG =
+      new LogConfig(
+          LogConfig.DEFAULT.directory(),
+          4 << 20,
+          LogConfig.DEFAULT.batchBytes(),
+          EtcdRules.REQUEST_BYTES_MAX + (4 << 10),
+          LogConfig.DEFAULT.policy());
+
   private static final long OWN_BYTES_MAX = 40L << 20;
 
   /// @throws IllegalArgumentException in one sentence for people
@@ -65,7 +75,7 @@ public record GroupConfig(
         true,
         everyStore(new KvMachine(StoreLimits.DEFAULT), new TreeMap<>()),
         RaftConfig.DEFAULT,
-        LogConfig.DEFAULT.withSegmentBytes(4 << 20),
+        LOG,
         CheckpointConfig.DEFAULT,
         ReplicatedState.Config.DEFAULT,
         CHECKPOINT_BYTES);

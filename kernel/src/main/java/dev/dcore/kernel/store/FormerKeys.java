@@ -24,10 +24,14 @@ public final class FormerKeys {
         lease = entry.position();
         long left = Math.max(1, entry.expiresAtNanos() - state.nowNanos());
         byte[] record = new Lease(lease, left, lease, 1).encode();
-        adopted.add(of(entry, KvState.lease(lease), record));
-        adopted.add(of(entry, KvState.attached(lease, entry.key()), KvState.OWN));
+        adopted.add(of(entry, LeaseKind.NATIVE.lease(lease), record));
+        adopted.add(of(entry, LeaseKind.NATIVE.attached(lease, entry.key()), KvState.OWN));
       }
-      adopted.add(of(entry, KvState.data(entry.key()), KvState.value(entry.value(), lease)));
+      adopted.add(
+          of(
+              entry,
+              KvState.data(entry.key()),
+              KvState.value(entry.value(), LeaseKind.NATIVE, lease)));
     }
     return adopted;
   }

@@ -1,13 +1,12 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /// Work of one replica beside the keys and values: it lets them be watched ([Watches]), and while
 /// it leads it ends the leases that their holders no longer keep alive.
@@ -28,16 +27,10 @@ final class KvCompanion implements Companion {
   /// Time after which an end is proposed again: the first proposal may have been refused.
   static final long AGAIN_NANOS = 1_000_000_000L;
 
-  private static final Comparator<Timed> BY_DEADLINE =
-      Comparator.comparingLong(Timed::deadlineNanos).thenComparingLong(timed -> timed.lease().id());
-
-  private final Map<Long, Timed> leases = new LinkedHashMap<>();
-  private final TreeSet<Timed> byDeadline = new TreeSet<>(BY_DEADLINE);
+  private final LeaseDeadlines leases = new LeaseDeadlines(LeaseKind.NATIVE);
+  private final LeaseDeadlines etcdLeases = new LeaseDeadlines(LeaseKind.ETCD);
   private final WatchRequests watches;
   private boolean leads;
-  private long era;
-
-  private record Timed(Lease lease, long deadlineNanos, boolean ending) {}
 
   KvCompanion(WatchLimits limits) {
     this.watches = new WatchRequests(limits);
@@ -47,17 +40,15 @@ final class KvCompanion implements Companion {
   public void lead(long nowNanos, StateHistory state) {
     follow();
     leads = true;
-    era = state.era();
-    for (Lease lease : KvMachine.leases(state, 0, Integer.MAX_VALUE)) {
-      set(new Timed(lease, after(nowNanos, lease.ttlNanos()), false));
-    }
+    leases.load(nowNanos, state);
+    etcdLeases.load(nowNanos, state);
   }
 
   @Override
   public void follow() {
     leads = false;
     leases.clear();
-    byDeadline.clear();
+    etcdLeases.clear();
   }
 
   @Override
@@ -66,27 +57,11 @@ final class KvCompanion implements Companion {
         applied instanceof Applied.Executed executed ? executed.written() : List.of();
     if (leads) {
       for (Entry entry : written) {
-        if (entry.key()[0] == KvState.LEASE) {
-          onLease(nowNanos, entry);
-        }
+        leases.onWritten(nowNanos, entry);
+        etcdLeases.onWritten(nowNanos, entry);
       }
     }
     watches.applied(applied.position(), written);
-  }
-
-  private void onLease(long nowNanos, Entry entry) {
-    long id = KvState.idOfLease(entry.key());
-    if (entry.tombstone()) {
-      remove(id);
-      return;
-    }
-    Lease lease = KvState.leaseOf(entry);
-    Timed timed = leases.get(id);
-    if (timed == null || timed.lease().granted() != lease.granted()) {
-      set(new Timed(lease, after(nowNanos, lease.ttlNanos()), false));
-    } else {
-      set(new Timed(lease, timed.deadlineNanos(), timed.ending()));
-    }
   }
 
   @Override
@@ -96,16 +71,22 @@ final class KvCompanion implements Companion {
 
   @Override
   public long deadlineNanos() {
-    return byDeadline.isEmpty() ? NEVER : byDeadline.first().deadlineNanos();
+    return Math.min(leases.deadlineNanos(), etcdLeases.deadlineNanos());
   }
 
   @Override
   public List<byte[]> due(long nowNanos, int max) {
     List<byte[]> due = new ArrayList<>();
-    while (due.size() < max && !byDeadline.isEmpty() && deadlineNanos() <= nowNanos) {
-      Lease lease = byDeadline.first().lease();
-      due.add(KvMessages.MUTATIONS.encode(new KvMutation.ExpireLease(lease.id(), lease.granted())));
-      set(new Timed(lease, after(nowNanos, AGAIN_NANOS), true));
+    while (due.size() < max && deadlineNanos() <= nowNanos && deadlineNanos() != NEVER) {
+      if (leases.deadlineNanos() <= etcdLeases.deadlineNanos()) {
+        Lease lease = leases.endFirst(nowNanos);
+        due.add(
+            KvMessages.MUTATIONS.encode(new KvMutation.ExpireLease(lease.id(), lease.granted())));
+      } else {
+        Lease lease = etcdLeases.endFirst(nowNanos);
+        due.add(
+            EtcdMessages.COMMANDS.encode(new EtcdRequest.LeaseExpire(lease.id(), lease.granted())));
+      }
     }
     return due;
   }
@@ -113,6 +94,11 @@ final class KvCompanion implements Companion {
   @Override
   public byte[] askedAsLeader(long nowNanos, byte[] question, StateHistory state)
       throws UnknownQuery {
+    if (EtcdMessages.isRequest(question)) {
+      EtcdRequest.LeaderQuery query =
+          EtcdMessages.LEADER_QUERIES.decodeOrThrow(question, "a question", UnknownQuery::new);
+      return EtcdMessages.RESPONSES.encode(answer(nowNanos, query, state.position()));
+    }
     long lease =
         KvMessages.KEEP_ALIVES.decodeOrThrow(question, "a question", UnknownQuery::new).lease();
     long ttl = keepAlive(nowNanos, lease);
@@ -127,33 +113,24 @@ final class KvCompanion implements Companion {
   /// @return that time, or 0 when there is no such lease, or it is about to end, or it is from
   ///   before a restore, or this node does not lead
   long keepAlive(long nowNanos, long lease) {
-    Timed timed = leases.get(lease);
-    if (timed == null
-        || timed.ending()
-        || timed.deadlineNanos() <= nowNanos
-        || timed.lease().granted() < era) {
-      return 0;
-    }
-    long ttl = timed.lease().ttlNanos();
-    set(new Timed(timed.lease(), after(nowNanos, ttl), false));
-    return ttl;
+    return leases.keepAlive(nowNanos, lease);
   }
 
-  private void set(Timed timed) {
-    remove(timed.lease().id());
-    leases.put(timed.lease().id(), timed);
-    Invariant.check(byDeadline.add(timed), "a lease ends once");
+  private EtcdResponse answer(long nowNanos, EtcdRequest.LeaderQuery query, long revision) {
+    return switch (query) {
+      case EtcdRequest.LeaseKeepAlive(long id) ->
+          new EtcdResponse.Lease(revision, id, seconds(etcdLeases.keepAlive(nowNanos, id)));
+      case EtcdRequest.LeaseTimeToLive(long id) -> {
+        LeaseDeadlines.Timed timed = etcdLeases.find(id);
+        long remaining = timed == null ? -1 : seconds(timed.remainingNanos(nowNanos));
+        long granted = timed == null ? 0 : seconds(timed.lease().ttlNanos());
+        yield new EtcdResponse.TimeToLive(revision, id, remaining, granted, List.of());
+      }
+    };
   }
 
-  private void remove(long id) {
-    Timed gone = leases.remove(id);
-    if (gone != null) {
-      Invariant.check(byDeadline.remove(gone), "a lease is in both orders");
-    }
-  }
-
-  private static long after(long nowNanos, long nanos) {
-    return nanos >= NEVER - nowNanos ? NEVER : nowNanos + nanos;
+  private static long seconds(long nanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(nanos);
   }
 
   @Override

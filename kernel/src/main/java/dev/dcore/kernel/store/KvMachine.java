@@ -3,6 +3,8 @@ package dev.dcore.kernel.store;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -19,7 +21,7 @@ import java.util.TreeMap;
 /// a log position.
 ///
 /// Commands are [KvMutation]s and [KvAddition]s, queries are [KvQuery]s, and results are
-/// [KvAnswer]s. [KvMessages] encodes them.
+/// [KvAnswer]s. [KvMessages] encodes them. It also executes the requests of etcd's API.
 public final class KvMachine implements StateMachine {
   /// The maximum number of leases in one answer.
   public static final int LEASES_MAX = 1_000;
@@ -42,6 +44,9 @@ public final class KvMachine implements StateMachine {
 
   /// A read that marks such a transaction. Earlier releases and other stores just execute it.
   private static final byte[] RESERVE_KEY = Bytes.utf8("dcore/reserve");
+
+  private static final Refusal LEADER_EXPIRES =
+      new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can expire a lease");
 
   private final StoreLimits limits;
   private final WatchLimits watchLimits;
@@ -82,6 +87,9 @@ public final class KvMachine implements StateMachine {
     if (KvRetention.isIn(command)) {
       state.retain(KvRetention.decode(command));
       return KvMessages.ANSWERS.encode(new KvAnswer.Compacted(state.position()));
+    }
+    if (EtcdMessages.isRequest(command)) {
+      return EtcdCommands.apply(command, state);
     }
     if (KvAddition.isIn(command)) {
       return KvMessages.ANSWERS.encode(
@@ -165,6 +173,9 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
+    if (EtcdMessages.isRequest(query)) {
+      return EtcdQueries.answer(query, state);
+    }
     KvQuery asked = KvMessages.QUERIES.decodeOrThrow(query, "a question", UnknownQuery::new);
     return KvMessages.ANSWERS.encode(query(asked, state));
   }
@@ -217,8 +228,8 @@ public final class KvMachine implements StateMachine {
   ///
   /// @param after the exclusive lower bound for the ids
   public static List<Lease> leases(StateReader state, long after, int limit) {
-    KeyRange range = KvState.LEASES.after(KvState.lease(after));
-    return state.list(range, limit, Order.ASCENDING).stream().map(KvState::leaseOf).toList();
+    KeyRange range = LeaseKind.NATIVE.leases().after(LeaseKind.NATIVE.lease(after));
+    return state.list(range, limit, Order.ASCENDING).stream().map(LeaseKind::leaseOf).toList();
   }
 
   @Override
@@ -249,6 +260,9 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int versionOf(byte[] command) {
+    if (EtcdMessages.isRequest(command)) {
+      return EtcdCommands.VERSION;
+    }
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
   }
 
@@ -279,6 +293,9 @@ public final class KvMachine implements StateMachine {
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
     try {
+      if (EtcdMessages.isRequest(command)) {
+        return refusal(EtcdMessages.COMMANDS.decode(command), state);
+      }
       if (KvAddition.isIn(command)) {
         KvOp.Put put = KvMessages.ADDITIONS.decode(command).write(state);
         return put == null ? Refusal.NONE : refusal((KvMutation) put, state);
@@ -304,8 +321,22 @@ public final class KvMachine implements StateMachine {
       case KvMutation.RevokeLease _, KvMutation.Compact _ -> Refusal.NONE;
       case KvMutation.DeletePart(KeyRange range, int keys) -> range(range).or(part(keys));
       case KvMutation.EndLeasePart(long _, long _, int keys) -> part(keys);
-      case KvMutation.ExpireLease _ ->
-          new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can expire a lease");
+      case KvMutation.ExpireLease _ -> LEADER_EXPIRES;
+    };
+  }
+
+  /// Only capacity matters here: an invalid request gets etcd's error when it is applied.
+  private Refusal refusal(EtcdRequest.Command command, StateReader state) {
+    long most = bytesMax(state);
+    return switch (command) {
+      case EtcdRequest.Put put -> full(EtcdCommands.growing(List.of(put)), state, most);
+      case EtcdRequest.Txn txn ->
+          full(EtcdCommands.growing(txn.success()), state, most)
+              .or(full(EtcdCommands.growing(txn.failure()), state, most));
+      case EtcdRequest.LeaseGrant _ -> full(StoreLimits.KEY_OVERHEAD_BYTES, state, most);
+      case EtcdRequest.DeleteRange _, EtcdRequest.Compact _, EtcdRequest.LeaseRevoke _ ->
+          Refusal.NONE;
+      case EtcdRequest.LeaseExpire _ -> LEADER_EXPIRES;
     };
   }
 

@@ -16,20 +16,19 @@ import org.jspecify.annotations.Nullable;
 /// writes of one command.
 ///
 /// ```text
-/// d key                   00, the value; or 01, lease:8, the value
+/// d key                   00, the value; or kind:1, lease:8, the value (LeaseKind)
 /// l lease:8               what it is                                  (Lease)
 /// a lease:8 key           that the key is attached to the lease       (empty, or 01: SHARED, OWN)
+/// e lease:8               as l, for a lease of etcd's API
+/// b lease:8 key           as a, for such a lease
+/// c                       revision:8 of the last compaction through etcd's API
 /// ```
 final class KvState {
   static final byte DATA = 'd';
-  static final byte LEASE = 'l';
-  private static final byte ATTACHED = 'a';
-  private static final int ATTACHED_KEY_OFFSET = 9;
+  static final byte[] COMPACTED = {'c'};
 
   /// Bytes at the start of a key's record that say which lease it has.
   static final int LEASE_BYTES = 1 + Long.BYTES;
-
-  static final KeyRange LEASES = new KeyRange(new byte[] {LEASE}, new byte[] {LEASE + 1});
 
   /// Keys of one scan: a page for people, and a step of a millisecond.
   static final int SCAN_KEYS_MAX = 1_000;
@@ -72,11 +71,11 @@ final class KvState {
     return Bytes.unprefixed(data);
   }
 
-  static byte[] value(byte[] value, long lease) {
+  static byte[] value(byte[] value, LeaseKind kind, long lease) {
     return lease == 0
         ? Bytes.prefixed((byte) 0, value)
         : ByteBuffer.allocate(1 + Long.BYTES + value.length)
-            .put((byte) 1)
+            .put(kind.mark)
             .putLong(lease)
             .put(value)
             .array();
@@ -84,14 +83,31 @@ final class KvState {
 
   /// @param data an entry of this machine's, not a tombstone
   static KvItem item(Entry data) {
-    byte[] stored = data.value();
     return new KvItem(
         keyOfData(data.key()),
-        Arrays.copyOfRange(stored, stored[0] == 0 ? 1 : 1 + Long.BYTES, stored.length),
+        valueOfData(data),
         data.createdPosition(),
         data.position(),
         data.version(),
         leaseOfData(data));
+  }
+
+  /// @param data as for [#item]
+  static byte[] valueOfData(Entry data) {
+    byte[] stored = data.value();
+    return Arrays.copyOfRange(stored, valueOffset(stored), stored.length);
+  }
+
+  /// Orders the users' values of two keys.
+  static int compareValues(Entry data, Entry other) {
+    byte[] left = data.value();
+    byte[] right = other.value();
+    return Arrays.compareUnsigned(
+        left, valueOffset(left), left.length, right, valueOffset(right), right.length);
+  }
+
+  private static int valueOffset(byte[] stored) {
+    return stored[0] == 0 ? 1 : LEASE_BYTES;
   }
 
   /// @param data as for [#item], or with no more of its value than [#LEASE_BYTES]
@@ -113,32 +129,8 @@ final class KvState {
     return heldBytes(key, data.value().length - (lease == 0 ? 1 : LEASE_BYTES), lease);
   }
 
-  static byte[] lease(long id) {
-    return ByteBuffer.allocate(1 + Long.BYTES).put(LEASE).putLong(id).array();
-  }
-
-  static long idOfLease(byte[] lease) {
-    return Bytes.getLong(lease, 1);
-  }
-
-  static Lease leaseOf(Entry lease) {
-    return Lease.decode(idOfLease(lease.key()), lease.value());
-  }
-
-  static byte[] attached(long lease, byte[] key) {
-    return ByteBuffer.allocate(ATTACHED_KEY_OFFSET + key.length)
-        .put(ATTACHED)
-        .putLong(lease)
-        .put(key)
-        .array();
-  }
-
-  static KeyRange allAttached(long lease) {
-    return KeyRange.ofPrefix(attached(lease, new byte[0]));
-  }
-
   static byte[] keyOfAttached(byte[] attached) {
-    return Arrays.copyOfRange(attached, ATTACHED_KEY_OFFSET, attached.length);
+    return Arrays.copyOfRange(attached, LeaseKind.KEY_BYTES, attached.length);
   }
 
   // ----------------------------------------------------------------------------------------- reads
@@ -205,23 +197,30 @@ final class KvState {
   /// Each write returns its answer; one that failed may have written something, which the caller
   /// undoes.
   KvAnswer put(KvOp.Put put) {
-    return put(put, SHARED);
+    return put(put.key(), put.value(), LeaseKind.NATIVE, put.lease());
   }
 
-  private KvAnswer put(KvOp.Put put, byte[] use) {
-    byte[] data = data(put.key());
+  KvAnswer put(byte[] key, byte[] value, LeaseKind kind, long lease) {
+    return put(key, value, kind, lease, SHARED);
+  }
+
+  private KvAnswer put(byte[] key, byte[] value, LeaseKind kind, long lease, byte[] use) {
+    byte[] data = data(key);
     Entry before = state.head(data, LEASE_BYTES);
-    long was = before == null ? 0 : leaseOfData(before);
-    if (was != put.lease()) {
-      if (put.lease() != 0) {
-        KvAnswer.Failed failed = attach(put.lease(), put.key(), use);
+    boolean keepsLease =
+        before == null || leaseOfData(before) == 0
+            ? lease == 0
+            : lease == leaseOfData(before) && kind == LeaseKind.ofData(before);
+    if (!keepsLease) {
+      if (lease != 0) {
+        KvAnswer.Failed failed = attach(kind, lease, key, use);
         if (failed != null) {
           return failed;
         }
       }
-      detach(before, put.key());
+      detach(before, key);
     }
-    Entry entry = state.put(data, value(put.value(), put.lease()));
+    Entry entry = state.put(data, value(value, kind, lease));
     return new KvAnswer.Stored(state.position(), entry.version());
   }
 
@@ -229,7 +228,10 @@ final class KvState {
     KvAnswer granted = grant(new KvMutation.GrantLease(0, put.ttlNanos()));
     return granted instanceof KvAnswer.Granted(long _, long lease, long _)
         ? put(
-            new KvOp.Put(put.key(), put.value(), lease),
+            put.key(),
+            put.value(),
+            LeaseKind.NATIVE,
+            lease,
             state.version() < KvMachine.OWN_LEASES_END ? SHARED : OWN)
         : granted;
   }
@@ -253,7 +255,7 @@ final class KvState {
     return state.list(data(range), limit, Order.ASCENDING, LEASE_BYTES);
   }
 
-  private KvAnswer delete(List<Entry> found) {
+  KvAnswer delete(List<Entry> found) {
     for (Entry entry : found) {
       detach(entry, keyOfData(entry.key()));
       Invariant.check(state.delete(entry.key()), "what is listed is there");
@@ -263,37 +265,32 @@ final class KvState {
 
   KvAnswer grant(KvMutation.GrantLease grant) {
     long id = grant.lease() == 0 ? state.position() : grant.lease();
-    if (state.entry(lease(id)) != null) {
+    if (LeaseKind.NATIVE.find(state, id) != null) {
       return failed(KvFailure.LEASE_EXISTS, id);
     }
-    write(new Lease(id, grant.ttlNanos(), state.position(), 0));
+    write(LeaseKind.NATIVE, new Lease(id, grant.ttlNanos(), state.position(), 0));
     return new KvAnswer.Granted(state.position(), id, grant.ttlNanos());
   }
 
   KvAnswer revoke(long id) {
-    Entry found = state.entry(lease(id));
-    return found == null
+    Lease lease = LeaseKind.NATIVE.find(state, id);
+    return lease == null
         ? failed(KvFailure.NO_SUCH_LEASE, id)
-        : end(leaseOf(found), Integer.MAX_VALUE);
+        : end(LeaseKind.NATIVE, lease, Integer.MAX_VALUE);
   }
 
   KvAnswer end(KvMutation.EndLeasePart part) {
-    Entry found = state.entry(lease(part.lease()));
-    if (found == null) {
-      return failed(KvFailure.NO_SUCH_LEASE, part.lease());
-    }
-    Lease lease = leaseOf(found);
-    return part.granted() == 0 || part.granted() == lease.granted()
-        ? end(lease, part.keysMax())
+    Lease lease = LeaseKind.NATIVE.find(state, part.lease());
+    return lease != null && (part.granted() == 0 || part.granted() == lease.granted())
+        ? end(LeaseKind.NATIVE, lease, part.keysMax())
         : failed(KvFailure.NO_SUCH_LEASE, part.lease());
   }
 
   KvAnswer expire(KvMutation.ExpireLease expire) {
-    Entry found = state.entry(lease(expire.lease()));
-    boolean same = found != null && leaseOf(found).granted() == expire.granted();
-    return found == null || !same
+    Lease lease = LeaseKind.NATIVE.find(state, expire.lease());
+    return lease == null || lease.granted() != expire.granted()
         ? new KvAnswer.Revoked(state.position(), 0)
-        : end(leaseOf(found), Integer.MAX_VALUE);
+        : end(LeaseKind.NATIVE, lease, Integer.MAX_VALUE);
   }
 
   KvAnswer compact(long revision) {
@@ -308,8 +305,8 @@ final class KvState {
     return new KvAnswer.Failed(state.position(), failure, detail);
   }
 
-  private KvAnswer end(Lease lease, int keysMax) {
-    List<Entry> attached = state.list(allAttached(lease.id()), keysMax, Order.ASCENDING);
+  KvAnswer end(LeaseKind kind, Lease lease, int keysMax) {
+    List<Entry> attached = state.list(kind.allAttached(lease.id()), keysMax, Order.ASCENDING);
     Invariant.check(attached.size() == Math.min(lease.keys(), keysMax), "a lease counts its keys");
     for (Entry entry : attached) {
       byte[] key = keyOfAttached(entry.key());
@@ -317,25 +314,24 @@ final class KvState {
       Invariant.check(state.erase(entry.key()), "what is listed is there");
     }
     if (attached.size() < keysMax) {
-      Invariant.check(state.erase(lease(lease.id())), "a lease that ends is there");
+      Invariant.check(state.erase(kind.lease(lease.id())), "a lease that ends is there");
     } else {
-      write(lease.withKeys(lease.keys() - keysMax));
+      write(kind, lease.withKeys(lease.keys() - keysMax));
     }
     return new KvAnswer.Revoked(state.position(), attached.size());
   }
 
   /// @return why it cannot be, or null
-  private KvAnswer.@Nullable Failed attach(long id, byte[] key, byte[] use) {
-    Entry found = state.entry(lease(id));
-    if (found == null) {
+  private KvAnswer.@Nullable Failed attach(LeaseKind kind, long id, byte[] key, byte[] use) {
+    Lease lease = kind.find(state, id);
+    if (lease == null) {
       return failed(KvFailure.NO_SUCH_LEASE, id);
     }
-    Lease lease = leaseOf(found);
     if (lease.keys() >= KEYS_MAX) {
       return failed(KvFailure.LEASE_FULL, KEYS_MAX);
     }
-    write(lease.withKeys(lease.keys() + 1));
-    Entry _ = state.overwrite(attached(id, key), use);
+    write(kind, lease.withKeys(lease.keys() + 1));
+    Entry _ = state.overwrite(kind.attached(id, key), use);
     return null;
   }
 
@@ -347,19 +343,19 @@ final class KvState {
     if (data == null || id == 0) {
       return;
     }
-    Entry found = Invariant.present(state.entry(lease(id)), "a key's lease is there");
-    Lease lease = leaseOf(found);
-    byte[] attached = attached(id, key);
+    LeaseKind kind = LeaseKind.ofData(data);
+    Lease lease = Invariant.present(kind.find(state, id), "a key's lease is there");
+    byte[] attached = kind.attached(id, key);
     Entry use = Invariant.present(state.entry(attached), "a lease knows its keys");
     if (use.value().length > 0 && lease.keys() == 1) {
-      Invariant.check(state.erase(lease(id)), "a lease that ends is there");
+      Invariant.check(state.erase(kind.lease(id)), "a lease that ends is there");
     } else {
-      write(lease.withKeys(lease.keys() - 1));
+      write(kind, lease.withKeys(lease.keys() - 1));
     }
     Invariant.check(state.erase(attached), "what was found is there");
   }
 
-  private void write(Lease lease) {
-    Entry _ = state.overwrite(lease(lease.id()), lease.encode());
+  void write(LeaseKind kind, Lease lease) {
+    Entry _ = state.overwrite(kind.lease(lease.id()), lease.encode());
   }
 }

@@ -5,6 +5,8 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -332,10 +334,15 @@ public final class ReplicatedState {
     // First, since the limit of a value tells its user more than that of all that a request has.
     Refusal refusal = machine.codedRefusal(execute.command(), reader);
     int length = execute.command().length;
-    if (refusal.isEmpty() && length > requestBytesMax) {
+    boolean ofKeys = machine instanceof KvMachine || machine instanceof NamedMachines;
+    int lengthMax =
+        ofKeys && EtcdMessages.isRequest(execute.command())
+            ? EtcdRules.REQUEST_BYTES_MAX
+            : requestBytesMax;
+    if (refusal.isEmpty() && length > lengthMax) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
-          "the request has " + length + " bytes; the limit is " + requestBytesMax);
+          "the request has " + length + " bytes; the limit is " + lengthMax);
     }
     return refusal.isEmpty() && !allows(execute.command())
         ? new Refusal(

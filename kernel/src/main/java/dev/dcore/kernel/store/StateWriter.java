@@ -200,6 +200,11 @@ public final class StateWriter implements StateReader {
     horizon = 0;
   }
 
+  /// Returns the state without this command's writes.
+  StateHistory before() {
+    return base;
+  }
+
   List<Change> changes() {
     return changes;
   }

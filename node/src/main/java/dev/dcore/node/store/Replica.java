@@ -111,7 +111,7 @@ public final class Replica {
   }
 
   /// As [WriteObserver#begin].
-  LongConsumer beginWrite() {
+  public LongConsumer beginWrite() {
     return observer.begin();
   }
 
@@ -126,7 +126,7 @@ public final class Replica {
     return own == null ? answer : own.recorded(command, answer);
   }
 
-  <T> CompletableFuture<T> submit(
+  public <T> CompletableFuture<T> submit(
       byte[] command,
       Duration timeout,
       Reader<byte[], T> reader,
@@ -139,7 +139,7 @@ public final class Replica {
                 Failures.ofWrite(cause, why -> new GroupFailed(ErrorCode.INDETERMINATE, why))));
   }
 
-  <T> CompletableFuture<T> ask(
+  public <T> CompletableFuture<T> ask(
       byte[] query,
       ReadLevel level,
       Duration timeout,
@@ -151,7 +151,7 @@ public final class Replica {
         failure);
   }
 
-  <T> CompletableFuture<T> askLeader(
+  public <T> CompletableFuture<T> askLeader(
       byte[] question, Reader<byte[], T> reader, UnaryOperator<Throwable> failure) {
     return send(
         ticket -> new Command.AskLeader(ticket, question, Group.TIMEOUT.toNanos()),

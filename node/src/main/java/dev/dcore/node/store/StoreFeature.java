@@ -34,6 +34,7 @@ public final class StoreFeature implements Feature, Served {
   /// Whether a state machine of the program takes the place of the group's keys and values.
   private final boolean ownMachine;
 
+  private final boolean hasReplica;
   private final OwnWrites ownWrites;
   private final Replica replica;
   private final Group home;
@@ -50,6 +51,7 @@ public final class StoreFeature implements Feature, Served {
     this.storageEngine = storageEngine;
     this.grouped = group != null;
     this.ownMachine = group != null && group.machine() instanceof UserMachine;
+    this.hasReplica = group != null && group.replica();
     this.coordinator = grouped ? "raft" : "gossip";
     this.ownWrites = new OwnWrites(context);
     this.replica = new Replica(context, "", grouped ? null : ownWrites);
@@ -157,6 +159,19 @@ public final class StoreFeature implements Feature, Served {
   /// Whether other nodes have the same [#sharedKeyValues].
   public boolean sharesKeyValues() {
     return elsewhere != null || grouped;
+  }
+
+  /// Returns the second half of a sentence that says why this node has no replica of the shared
+  /// keys and what to do, or an empty string.
+  public String whyNoReplicaOfKeys() {
+    if (!grouped || elsewhere != null) {
+      return "and the coordinator is %s: use raft (--expect, NodeBuilder.expect)"
+          .formatted(coordinator);
+    }
+    if (ownMachine) {
+      return "whose keys a state machine has replaced here: give that state machine a name";
+    }
+    return hasReplica ? "" : "and %s has none: use a node with a replica".formatted(context.name());
   }
 
   /// False when the group replicates a state machine of the program in place of keys and values.

@@ -1,0 +1,233 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.DeleteRange;
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdRequest.Put;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.persistence.state.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Executes one command of etcd's API. A command that fails changes nothing.
+///
+/// The limits here are part of what a command means, so they must never change.
+final class EtcdCommands {
+  /// The version of the key-value store's commands that introduced these.
+  static final int VERSION = 4;
+
+  /// A response fits in a [ClientMessage], with room for what surrounds its keys.
+  static final int RESPONSE_BYTES_MAX = 1_792 << 10;
+
+  /// The keys that one command deletes: a step of about a tenth of a second, well below the time
+  /// after which followers suspect their leader.
+  static final int DELETED_MAX = 50_000;
+
+  /// Visiting a key costs a fraction of deleting it.
+  private static final EtcdReads.Budget BUDGET =
+      new EtcdReads.Budget(4 * DELETED_MAX, RESPONSE_BYTES_MAX);
+
+  /// The values that one command writes again without carrying them: several of the largest.
+  private static final long REWRITTEN_BYTES_MAX = 8 << 20;
+
+  /// The ids that the store chooses start here, far from the small numbers that people choose.
+  private static final long CHOSEN_IDS = 1L << 61;
+
+  private final StateWriter state;
+  private final KvState writes;
+  private final EtcdReads reads;
+  private int deleted;
+  private long rewrittenBytes;
+
+  /// etcd checks all puts of a transaction before its reads, so a later put's error comes first.
+  private @Nullable EtcdFailed failedRead;
+
+  private EtcdCommands(StateWriter state) {
+    this.state = state;
+    this.writes = new KvState(state);
+    this.reads = new EtcdReads(state.before(), state, BUDGET);
+  }
+
+  static byte[] apply(byte[] bytes, StateWriter state) throws UnknownCommand {
+    EtcdRequest.Command command =
+        EtcdMessages.COMMANDS.decodeOrThrow(bytes, "a command", UnknownCommand::new);
+    EtcdResponse response;
+    try {
+      EtcdRules.check(command);
+      response = new EtcdCommands(state).apply(command);
+    } catch (EtcdFailed e) {
+      state.discard();
+      response = new EtcdResponse.Failed(state.before().position(), e.error());
+    }
+    return EtcdMessages.RESPONSES.encode(response);
+  }
+
+  /// Returns the puts and the deletions of single keys that a branch may execute, for the check of
+  /// the store's capacity. Of nested transactions it includes the puts of both branches.
+  static List<KvOp> growing(List<Op> branch) {
+    List<KvOp> steps = new ArrayList<>(branch.size());
+    for (Op op : branch) {
+      switch (op) {
+        case Put put when !put.ignoreValue() && put.key().length > 0 ->
+            steps.add(new KvOp.Put(put.key(), put.value(), put.lease() == 0 ? 0 : 1));
+        case DeleteRange delete when delete.rangeEnd().length == 0 ->
+            steps.add(new KvOp.Delete(EtcdKeys.range(delete.key(), delete.rangeEnd())));
+        case Txn nested -> {
+          for (List<Op> either : List.of(nested.success(), nested.failure())) {
+            growing(either).stream().filter(KvOp.Put.class::isInstance).forEach(steps::add);
+          }
+        }
+        case Put _, DeleteRange _, Range _ -> {}
+      }
+    }
+    return steps;
+  }
+
+  private EtcdResponse apply(EtcdRequest.Command command) throws EtcdFailed {
+    return switch (command) {
+      case Put put -> {
+        // Outside a transaction, etcd checks the lease before the key.
+        if (put.ignoreValue() && put.lease() != 0) {
+          var _ = lease(put.lease());
+        }
+        yield put(put);
+      }
+      case DeleteRange delete -> delete(delete);
+      case Txn txn -> {
+        EtcdResponse.Txn decided = decide(txn);
+        if (failedRead != null) {
+          throw failedRead;
+        }
+        yield new EtcdResponse.Txn(reads.revision(), decided.succeeded(), decided.responses());
+      }
+      case EtcdRequest.Compact(long revision) -> compact(revision);
+      case EtcdRequest.LeaseGrant grant -> grant(grant);
+      case EtcdRequest.LeaseRevoke(long id) -> end(lease(id));
+      case EtcdRequest.LeaseExpire(long id, long granted) -> {
+        Lease lease = lease(id);
+        EtcdRules.require(lease.granted() == granted, EtcdError.LEASE_NOT_FOUND);
+        yield end(lease);
+      }
+    };
+  }
+
+  // ------------------------------------------------------------------------------------------ keys
+
+  private EtcdResponse.Txn decide(Txn txn) throws EtcdFailed {
+    boolean succeeded = reads.hold(txn.compares());
+    List<EtcdResponse.Op> responses = new ArrayList<>();
+    for (Op op : succeeded ? txn.success() : txn.failure()) {
+      reads.onStep();
+      switch (op) {
+        case Put put -> responses.add(put(put));
+        case DeleteRange delete -> responses.add(delete(delete));
+        case Txn nested -> responses.add(decide(nested));
+        case Range range -> read(range, responses);
+      }
+    }
+    return new EtcdResponse.Txn(0, succeeded, responses);
+  }
+
+  private void read(Range range, List<EtcdResponse.Op> responses) {
+    try {
+      if (failedRead == null) {
+        responses.add(reads.range(range));
+      }
+    } catch (EtcdFailed e) {
+      failedRead = e;
+    }
+  }
+
+  private EtcdResponse.Put put(Put put) throws EtcdFailed {
+    byte[] data = KvState.data(put.key());
+    KeyValue previous = put.prevKv() ? reads.previous(data) : null;
+    byte[] value = put.value();
+    LeaseKind kind = LeaseKind.ETCD;
+    long lease = put.lease();
+    if (put.ignoreValue() || put.ignoreLease()) {
+      Entry before = state.head(data, put.ignoreValue() ? Integer.MAX_VALUE : KvState.LEASE_BYTES);
+      if (before == null) {
+        throw new EtcdFailed(EtcdError.KEY_NOT_FOUND);
+      }
+      if (put.ignoreValue()) {
+        value = KvState.valueOfData(before);
+        rewrittenBytes += value.length;
+        EtcdRules.require(rewrittenBytes <= REWRITTEN_BYTES_MAX, EtcdError.REQUEST_TOO_LARGE);
+      }
+      if (put.ignoreLease()) {
+        kind = LeaseKind.ofData(before);
+        lease = KvState.leaseOfData(before);
+      }
+    }
+    if (writes.put(put.key(), value, kind, lease) instanceof KvAnswer.Failed failed) {
+      boolean full = failed.failure() == KvFailure.LEASE_FULL;
+      throw new EtcdFailed(full ? EtcdError.LEASE_FULL : EtcdError.LEASE_NOT_FOUND);
+    }
+    return new EtcdResponse.Put(state.position(), previous);
+  }
+
+  private EtcdResponse.DeleteRange delete(DeleteRange delete) throws EtcdFailed {
+    List<Entry> found = reads.heads(delete.key(), delete.rangeEnd(), DELETED_MAX - deleted);
+    deleted += found.size();
+    List<KeyValue> previous = new ArrayList<>();
+    if (delete.prevKv()) {
+      for (Entry head : found) {
+        previous.add(Invariant.present(reads.previous(head.key()), "what is listed is there"));
+      }
+    }
+    var _ = writes.delete(found);
+    return new EtcdResponse.DeleteRange(reads.revision(), found.size(), previous);
+  }
+
+  /// The history of the revision itself stays, because a watch may start at it. The store may have
+  /// discarded that revision by itself already, which is no error of the client.
+  private EtcdResponse compact(long revision) throws EtcdFailed {
+    EtcdRules.require(revision > EtcdReads.compacted(state), EtcdError.COMPACTED);
+    EtcdRules.require(revision <= state.before().position(), EtcdError.FUTURE_REVISION);
+    Entry _ = state.overwrite(KvState.COMPACTED, Bytes.ofLong(revision));
+    state.forget(Math.max(0, revision - 1));
+    return new EtcdResponse.Done(state.position());
+  }
+
+  // ---------------------------------------------------------------------------------------- leases
+
+  private EtcdResponse grant(EtcdRequest.LeaseGrant grant) throws EtcdFailed {
+    long id = grant.id();
+    if (id == 0) {
+      id = CHOSEN_IDS + state.position();
+      while (LeaseKind.ETCD.find(state, id) != null) {
+        id += 1L << 53; // Positions are smaller, so no later grant chooses this one.
+      }
+    }
+    EtcdRules.require(id != 0 && LeaseKind.ETCD.find(state, id) == null, EtcdError.LEASE_EXISTS);
+    long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
+    writes.write(
+        LeaseKind.ETCD, new Lease(id, TimeUnit.SECONDS.toNanos(seconds), state.position(), 0));
+    return new EtcdResponse.Lease(state.position(), id, seconds);
+  }
+
+  private EtcdResponse end(Lease lease) {
+    var _ = writes.end(LeaseKind.ETCD, lease, Integer.MAX_VALUE);
+    return new EtcdResponse.Done(state.position());
+  }
+
+  private Lease lease(long id) throws EtcdFailed {
+    Lease lease = LeaseKind.ETCD.find(state, id);
+    if (lease == null) {
+      throw new EtcdFailed(EtcdError.LEASE_NOT_FOUND);
+    }
+    return lease;
+  }
+}

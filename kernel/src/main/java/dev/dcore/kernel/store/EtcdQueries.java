@@ -1,0 +1,82 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.persistence.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Answers the queries of etcd's API. Only the product's own modules can use it.
+public final class EtcdQueries {
+  /// What a query may cost on the node's loop: about half a millisecond, and a response that fits
+  /// in a message. A larger one fails, and its caller repeats it on a snapshot.
+  private static final EtcdReads.Budget ON_LOOP =
+      new EtcdReads.Budget(1_024, EtcdCommands.RESPONSE_BYTES_MAX);
+
+  private EtcdQueries() {}
+
+  /// Answers a query of any size from a snapshot of the whole state, on the calling thread.
+  ///
+  /// @param bytesMax the maximum size of the keys and values in the response
+  @SuppressWarnings("exports") // Those who can name these types are the only callers.
+  public static EtcdResponse answer(EtcdRequest.Query query, StateView snapshot, long bytesMax) {
+    return answer(
+        query, new StateHistory(snapshot), new EtcdReads.Budget(Long.MAX_VALUE, bytesMax));
+  }
+
+  static byte[] answer(byte[] bytes, StateHistory state) throws UnknownQuery {
+    EtcdRequest.Query query =
+        EtcdMessages.QUERIES.decodeOrThrow(bytes, "a query", UnknownQuery::new);
+    if (query instanceof Txn txn && txn.writes()) {
+      throw new UnknownQuery("a transaction that writes is not a query");
+    }
+    return EtcdMessages.RESPONSES.encode(answer(query, state, ON_LOOP));
+  }
+
+  private static EtcdResponse answer(
+      EtcdRequest.Query query, StateHistory state, EtcdReads.Budget budget) {
+    EtcdReads reads = new EtcdReads(state, null, budget);
+    long revision = state.position();
+    try {
+      EtcdRules.check(query);
+      return switch (query) {
+        case Range range -> reads.range(range);
+        case Txn txn -> decide(txn, reads, revision);
+        case EtcdRequest.LeaseKeys(long id) -> {
+          List<byte[]> keys = new ArrayList<>();
+          reads.list(LeaseKind.ETCD.allAttached(id), key -> keys.add(KvState.keyOfAttached(key)));
+          yield new EtcdResponse.LeaseKeys(revision, keys);
+        }
+        case EtcdRequest.LeaseList _ -> {
+          List<Long> ids = new ArrayList<>();
+          reads.list(LeaseKind.ETCD.leases(), key -> ids.add(LeaseKind.idOf(key)));
+          yield new EtcdResponse.Leases(revision, ids);
+        }
+        case EtcdRequest.Supported _ -> {
+          EtcdRules.require(state.storeVersion() >= EtcdCommands.VERSION, EtcdError.NOT_UPGRADED);
+          yield new EtcdResponse.Done(revision);
+        }
+      };
+    } catch (EtcdFailed e) {
+      return new EtcdResponse.Failed(revision, e.error());
+    }
+  }
+
+  private static EtcdResponse.Txn decide(Txn txn, EtcdReads reads, long revision)
+      throws EtcdFailed {
+    boolean succeeded = reads.hold(txn.compares());
+    List<EtcdResponse.Op> responses = new ArrayList<>();
+    for (Op op : succeeded ? txn.success() : txn.failure()) {
+      reads.onStep();
+      responses.add(op instanceof Txn nested ? decide(nested, reads, 0) : reads.range((Range) op));
+    }
+    return new EtcdResponse.Txn(revision, succeeded, responses);
+  }
+}

@@ -1,0 +1,414 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.etcd.EtcdRequest.Filter;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdRequest.SortOrder;
+import dev.dcore.kernel.etcd.EtcdRequest.SortTarget;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The reads and comparisons of one request of etcd's API, within one budget. They skip the
+/// product's keys.
+final class EtcdReads {
+  /// The bytes that the numbers of a key take in a response, at most.
+  private static final int KEY_OVERHEAD_BYTES = 64;
+
+  /// Reading this many bytes costs about as much as visiting a key.
+  private static final int BYTES_PER_KEY = 4_096;
+
+  private static final int WHOLE = Integer.MAX_VALUE;
+  private static final int HEAD = KvState.LEASE_BYTES;
+  private static final byte[] NO_BYTES = {};
+
+  /// @param keys the keys that a request may visit
+  /// @param bytes the keys and values that its response may hold
+  record Budget(long keys, long bytes) {}
+
+  /// The users' keys at one revision. Each entry has at least the requested bytes of its value.
+  private interface Source {
+    @Nullable Entry get(byte[] data, int valueBytes);
+
+    void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor);
+  }
+
+  private final StateHistory base;
+  private final @Nullable StateWriter writer;
+  private long keysLeft;
+  private long bytesLeft;
+
+  /// @param writer the command whose writes are visible, or null for a query
+  EtcdReads(StateHistory base, @Nullable StateWriter writer, Budget budget) {
+    this.base = base;
+    this.writer = writer;
+    this.keysLeft = budget.keys;
+    this.bytesLeft = budget.bytes;
+  }
+
+  /// Returns the revision of the state that the request sees now.
+  long revision() {
+    return writer != null && hasWritten(writer) ? writer.position() : base.position();
+  }
+
+  /// Returns the revision of the last compaction, or -1.
+  static long compacted(StateReader state) {
+    byte[] revision = state.get(KvState.COMPACTED);
+    return revision == null ? -1 : Bytes.getLong(revision, 0);
+  }
+
+  // ----------------------------------------------------------------------------------- comparisons
+
+  /// Returns whether all comparisons held before the request's first write.
+  boolean hold(List<Compare> compares) throws EtcdFailed {
+    // A writer remembers the key that it read last, which is usually the one that it then writes.
+    Source before = writer == null || hasWritten(writer) ? latest(base) : latest(writer);
+    for (Compare compare : compares) {
+      if (!holds(compare, before)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean holds(Compare compare, Source source) throws EtcdFailed {
+    boolean ofValue = compare.target() == Compare.Target.VALUE;
+    Verdict verdict = new Verdict(compare);
+    visit(source, compare.key(), compare.rangeEnd(), ofValue ? WHOLE : HEAD, verdict);
+    return verdict.anyKey
+        ? verdict.holds
+        : !ofValue && accepts(compare.result(), Long.compare(0, compare.number()));
+  }
+
+  private static final class Verdict implements Predicate<Entry> {
+    private final Compare compare;
+    private boolean anyKey;
+    private boolean holds = true;
+
+    Verdict(Compare compare) {
+      this.compare = compare;
+    }
+
+    @Override
+    public boolean test(Entry data) {
+      int order =
+          switch (compare.target()) {
+            case VERSION -> Long.compare(data.version(), compare.number());
+            case CREATE -> Long.compare(data.createdPosition(), compare.number());
+            case MOD -> Long.compare(data.position(), compare.number());
+            case LEASE -> Long.compare(KvState.leaseOfData(data), compare.number());
+            case VALUE -> Arrays.compareUnsigned(KvState.valueOfData(data), compare.value());
+          };
+      anyKey = true;
+      holds = accepts(compare.result(), order);
+      return holds;
+    }
+  }
+
+  private static boolean accepts(Compare.Result result, int order) {
+    return switch (result) {
+      case EQUAL -> order == 0;
+      case NOT_EQUAL -> order != 0;
+      case GREATER -> order > 0;
+      case LESS -> order < 0;
+    };
+  }
+
+  // ---------------------------------------------------------------------------------------- ranges
+
+  EtcdResponse.Range range(Range range) throws EtcdFailed {
+    Source source = at(range.revision());
+    if (range.countOnly()) {
+      long count = visit(source, range.key(), range.rangeEnd(), 0, _ -> true);
+      return new EtcdResponse.Range(revision(), List.of(), false, count);
+    }
+    boolean inKeyOrder =
+        range.sortTarget() == SortTarget.KEY && range.sortOrder() != SortOrder.DESCEND;
+    return range.rangeEnd().length == 0 || (inKeyOrder && range.filter().equals(Filter.NONE))
+        ? inKeyOrder(range, source)
+        : sorted(range, source);
+  }
+
+  /// Reads values only up to the limit, and merely counts the keys after it.
+  private EtcdResponse.Range inKeyOrder(Range range, Source source) throws EtcdFailed {
+    List<KeyValue> kvs = new ArrayList<>();
+    boolean limited = range.limit() > 0 && range.rangeEnd().length > 0;
+    long count =
+        visit(
+            source,
+            range.key(),
+            range.rangeEnd(),
+            range.keysOnly() ? HEAD : WHOLE,
+            data -> {
+              if (range.filter().accepts(data.position(), data.createdPosition())) {
+                kvs.add(take(data, range.keysOnly()));
+              }
+              return bytesLeft >= 0 && !(limited && kvs.size() == range.limit());
+            });
+    checkBytes();
+    long rest = 0;
+    if (limited && kvs.size() == range.limit()) {
+      KeyRange after = EtcdKeys.range(range.key(), range.rangeEnd()).after(kvs.getLast().key());
+      rest = walk(source, after, 0, _ -> true);
+    }
+    return new EtcdResponse.Range(revision(), kvs, rest > 0, count + rest);
+  }
+
+  /// Selects by the keys' numbers, and then reads only the values that are returned.
+  private EtcdResponse.Range sorted(Range range, Source source) throws EtcdFailed {
+    boolean byValue = range.sortTarget() == SortTarget.VALUE;
+    Selection selection = new Selection(range, bytesLeft);
+    long count = visit(source, range.key(), range.rangeEnd(), selection.valueBytes, selection);
+    EtcdRules.require(selection.bytesLeft >= 0, EtcdError.RESPONSE_TOO_LARGE);
+    List<KeyValue> kvs = new ArrayList<>();
+    for (Entry head : selection.sorted()) {
+      Entry data = byValue || range.keysOnly() ? head : source.get(head.key(), WHOLE);
+      kvs.add(take(Invariant.present(data, "what is listed is there"), range.keysOnly()));
+      checkBytes();
+    }
+    return new EtcdResponse.Range(revision(), kvs, selection.matched > kvs.size(), count);
+  }
+
+  /// The first keys in a request's order, among those that pass its filter. Ties are in key order.
+  private static final class Selection implements Predicate<Entry> {
+    private final Range range;
+    private final long limit;
+    private final int valueBytes;
+    private final Comparator<Entry> order;
+    private final PriorityQueue<Entry> lastFirst;
+
+    /// Given a target but neither an order nor a filter, etcd sorts only the first keys of the
+    /// range: one more than the limit.
+    private final boolean firstKeysOnly;
+
+    private long matched;
+    private long bytesLeft;
+
+    Selection(Range range, long bytesLeft) {
+      this.range = range;
+      this.bytesLeft = bytesLeft;
+      this.valueBytes = range.sortTarget() == SortTarget.VALUE ? WHOLE : HEAD;
+      this.limit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
+      this.firstKeysOnly =
+          range.sortOrder() == SortOrder.NONE && range.filter().equals(Filter.NONE);
+      Comparator<Entry> byKey = Comparator.comparing(Entry::key, Arrays::compareUnsigned);
+      Comparator<Entry> byTarget =
+          switch (range.sortTarget()) {
+            case KEY -> byKey;
+            case VERSION -> Comparator.comparingInt(Entry::version);
+            case CREATE -> Comparator.comparingLong(Entry::createdPosition);
+            case MOD -> Comparator.comparingLong(Entry::position);
+            case VALUE -> KvState::compareValues;
+          };
+      this.order =
+          (range.sortOrder() == SortOrder.DESCEND ? byTarget.reversed() : byTarget)
+              .thenComparing(byKey);
+      this.lastFirst = new PriorityQueue<>(order.reversed());
+    }
+
+    @Override
+    public boolean test(Entry data) {
+      if (!(firstKeysOnly && matched > limit)
+          && range.filter().accepts(data.position(), data.createdPosition())) {
+        matched++;
+        lastFirst.add(data);
+        bytesLeft -= bytes(data, valueBytes);
+        if (lastFirst.size() > limit) {
+          bytesLeft += bytes(lastFirst.remove(), valueBytes);
+        }
+      }
+      return bytesLeft >= 0;
+    }
+
+    List<Entry> sorted() {
+      List<Entry> sorted = new ArrayList<>(lastFirst);
+      sorted.sort(order);
+      return sorted;
+    }
+  }
+
+  /// Returns the keys that a deletion removes, with the leases that they have.
+  List<Entry> heads(byte[] key, byte[] rangeEnd, long keysMax) throws EtcdFailed {
+    List<Entry> heads = new ArrayList<>();
+    long count =
+        visit(at(0), key, rangeEnd, HEAD, data -> heads.add(data) && heads.size() <= keysMax);
+    EtcdRules.require(count <= keysMax, EtcdError.TOO_MANY_KEYS);
+    return heads;
+  }
+
+  /// Returns a key's current value for the response, or null.
+  @Nullable KeyValue previous(byte[] data) throws EtcdFailed {
+    Entry found = at(0).get(data, WHOLE);
+    KeyValue kv = found == null ? null : take(found, false);
+    checkBytes();
+    return kv;
+  }
+
+  /// Visits other keys of the machine than the users', for the response.
+  void list(KeyRange range, Consumer<byte[]> keys) throws EtcdFailed {
+    base.walk(
+        range,
+        Order.ASCENDING,
+        0,
+        entry -> {
+          keys.accept(entry.key());
+          bytesLeft -= bytes(entry, 0);
+          return --keysLeft >= 0 && bytesLeft >= 0;
+        });
+    checkKeys();
+    checkBytes();
+  }
+
+  // ---------------------------------------------------------------------------------------- budget
+
+  /// Accounts for the response to a step of a transaction, which may have tens of thousands.
+  void onStep() throws EtcdFailed {
+    keysLeft--;
+    bytesLeft -= KEY_OVERHEAD_BYTES;
+    checkKeys();
+    checkBytes();
+  }
+
+  private KeyValue take(Entry data, boolean keyOnly) {
+    byte[] value = keyOnly ? NO_BYTES : KvState.valueOfData(data);
+    bytesLeft -= (long) KEY_OVERHEAD_BYTES + data.key().length + value.length;
+    return new KeyValue(
+        KvState.keyOfData(data.key()),
+        value,
+        data.createdPosition(),
+        data.position(),
+        data.version(),
+        KvState.leaseOfData(data));
+  }
+
+  /// Of the value, only what was asked for counts: a source may return more, and replicas must
+  /// agree on when a budget is exhausted.
+  private static long bytes(Entry data, int valueBytes) {
+    return (long) KEY_OVERHEAD_BYTES
+        + data.key().length
+        + Math.min(data.value().length, valueBytes);
+  }
+
+  private void checkBytes() throws EtcdFailed {
+    EtcdRules.require(bytesLeft >= 0, EtcdError.RESPONSE_TOO_LARGE);
+  }
+
+  private void checkKeys() throws EtcdFailed {
+    EtcdRules.require(keysLeft >= 0, EtcdError.TOO_MANY_KEYS);
+  }
+
+  // --------------------------------------------------------------------------------------- sources
+
+  /// @param visitor returns whether it wants the next key
+  /// @return the number of keys visited
+  private long visit(
+      Source source, byte[] key, byte[] rangeEnd, int valueBytes, Predicate<Entry> visitor)
+      throws EtcdFailed {
+    if (rangeEnd.length > 0) {
+      return walk(source, EtcdKeys.range(key, rangeEnd), valueBytes, visitor);
+    }
+    Entry data = EtcdKeys.isReserved(key) ? null : source.get(KvState.data(key), valueBytes);
+    if (data == null) {
+      return 0;
+    }
+    keysLeft -= 1 + bytes(data, valueBytes) / BYTES_PER_KEY;
+    checkKeys();
+    boolean _ = visitor.test(data);
+    return 1;
+  }
+
+  private long walk(Source source, KeyRange range, int valueBytes, Predicate<Entry> visitor)
+      throws EtcdFailed {
+    class Walk implements Predicate<Entry> {
+      long count;
+      boolean wanted = true;
+
+      @Override
+      public boolean test(Entry data) {
+        count++;
+        keysLeft -= 1 + bytes(data, valueBytes) / BYTES_PER_KEY;
+        wanted = keysLeft >= 0 && visitor.test(data);
+        return wanted;
+      }
+    }
+    Walk walk = new Walk();
+    for (KeyRange part : EtcdKeys.visible(range)) {
+      if (walk.wanted) {
+        source.walk(KvState.data(part), valueBytes, walk);
+      }
+    }
+    checkKeys();
+    return walk.count;
+  }
+
+  private Source at(long revision) throws EtcdFailed {
+    if (revision <= 0) {
+      return writer == null ? latest(base) : latest(writer);
+    }
+    EtcdRules.require(revision <= base.position(), EtcdError.FUTURE_REVISION);
+    if (revision == base.position()) {
+      return latest(base);
+    }
+    EtcdRules.require(
+        revision >= base.horizon() && revision >= compacted(base), EtcdError.COMPACTED);
+    return new Source() {
+      @Override
+      public @Nullable Entry get(byte[] data, int valueBytes) {
+        return base.entry(data, revision);
+      }
+
+      @Override
+      public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
+        base.walkAt(data, Order.ASCENDING, revision, valueBytes, visitor);
+      }
+    };
+  }
+
+  private static Source latest(StateHistory state) {
+    return new Source() {
+      @Override
+      public @Nullable Entry get(byte[] data, int valueBytes) {
+        return state.head(data, valueBytes);
+      }
+
+      @Override
+      public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
+        state.walk(data, Order.ASCENDING, valueBytes, visitor);
+      }
+    };
+  }
+
+  private static Source latest(StateWriter state) {
+    return new Source() {
+      @Override
+      public @Nullable Entry get(byte[] data, int valueBytes) {
+        return state.head(data, valueBytes);
+      }
+
+      @Override
+      public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
+        state.walk(data, Order.ASCENDING, valueBytes, visitor);
+      }
+    };
+  }
+
+  private static boolean hasWritten(StateWriter writer) {
+    return !writer.changes().isEmpty();
+  }
+}

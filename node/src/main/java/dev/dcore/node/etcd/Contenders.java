@@ -1,0 +1,242 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdRequest.SortOrder;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvWatch;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The queue behind etcd's locks and elections, with the same keys as in etcd's client libraries,
+/// so that the two can contend with each other. Thread-safe.
+///
+/// Each contender puts `name/lease`. The key that was created first wins, and each of the others
+/// watches only the key before it.
+final class Contenders {
+  /// The lease that etcd grants to a contender without one.
+  private static final long TTL_SECONDS = 60;
+
+  /// A contender's key.
+  ///
+  /// @param created the key's create revision, which is its place in the queue
+  /// @param revision the revision at which it was seen to be first
+  record Turn(long revision, byte[] key, long created, long lease) {}
+
+  private final EtcdCalls calls;
+  private final KvStore watches;
+  private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
+
+  Contenders(EtcdCalls calls, KvStore watches) {
+    this.calls = calls;
+    this.watches = watches;
+  }
+
+  /// Joins the queue, unless the lease has a place in it, and waits to be first. If the future is
+  /// cancelled or fails while it waits, the contender leaves the queue.
+  ///
+  /// @param value null to keep the value of an existing key
+  /// @param gone the error if the key is deleted before its turn
+  <T> CompletableFuture<T> contend(
+      byte[] name, long lease, byte @Nullable [] value, EtcdError gone, Function<Turn, T> result) {
+    Contender<T> contender = new Contender<>(name, value, gone, result);
+    if (lease == 0) {
+      contender.then(
+          calls.write(new EtcdRequest.LeaseGrant(0, TTL_SECONDS), EtcdResponse.Lease.class),
+          granted -> contender.join(granted.id()));
+    } else {
+      contender.join(lease);
+    }
+    return contender.outcome;
+  }
+
+  /// Returns the read of the first key of a queue.
+  static Range first(byte[] name) {
+    return byCreation(name, SortOrder.ASCEND, 0);
+  }
+
+  /// Returns a transaction that runs a step only if the key is still the one that was created then.
+  static Txn ifCreatedAt(byte[] key, long created, Op step) {
+    return new Txn(List.of(createdAt(key, created)), List.of(step), List.of());
+  }
+
+  static KeyRange queue(byte[] name) {
+    return KeyRange.ofPrefix(Bytes.joined(name, new byte[] {'/'}));
+  }
+
+  static KeyRange only(byte[] key) {
+    return EtcdKeys.range(key, new byte[0]);
+  }
+
+  /// Starts a watch of the changes after a revision. The caller must end it.
+  CompletableFuture<KvStore.Notices> watch(KeyRange range, long after) {
+    return watches.watch(new KvWatch(range, after + 1));
+  }
+
+  /// etcd serves locks and elections through a client of its own, which loses the status code.
+  static EtcdFailed failure(Throwable failure) {
+    EtcdFailed failed = EtcdCalls.failure(failure);
+    return failed.error() == EtcdError.LEASE_NOT_FOUND || failed.error() == EtcdError.EMPTY_KEY
+        ? new EtcdFailed(failed.error(), EtcdError.Code.UNKNOWN, failed.text())
+        : failed;
+  }
+
+  static <T> CompletableFuture<T> reported(CompletableFuture<T> call) {
+    return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure(failure)));
+  }
+
+  void close() {
+    waiting.forEach(each -> each.completeExceptionally(new EtcdFailed(EtcdError.STOPPED)));
+    watches.close();
+  }
+
+  private static Compare createdAt(byte[] key, long revision) {
+    return Compare.equal(key, Compare.Target.CREATE, revision);
+  }
+
+  private static Range byCreation(byte[] name, SortOrder order, long createdMax) {
+    KeyRange queue = queue(name);
+    return new Range(
+        queue.from(),
+        Objects.requireNonNull(queue.to()),
+        1,
+        0,
+        order,
+        EtcdRequest.SortTarget.CREATE,
+        false,
+        false,
+        false,
+        new EtcdRequest.Filter(0, 0, 0, createdMax));
+  }
+
+  private static List<KeyValue> found(EtcdResponse.Txn response, int step) {
+    return ((EtcdResponse.Range) response.responses().get(step)).kvs();
+  }
+
+  /// One call, as a chain of steps of which one is in flight at a time.
+  private final class Contender<T> {
+    private final CompletableFuture<T> outcome = new CompletableFuture<>();
+    private final byte[] name;
+    private final byte @Nullable [] value;
+    private final EtcdError gone;
+    private final Function<Turn, T> result;
+    private volatile KvStore.@Nullable Notices watch;
+
+    /// The place to give up if the call does not succeed. A call that finds its lease first already
+    /// has none: an earlier call owns the key.
+    private final CompletableFuture<Turn> place = new CompletableFuture<>();
+
+    Contender(byte[] name, byte @Nullable [] value, EtcdError gone, Function<Turn, T> result) {
+      this.name = name;
+      this.value = value;
+      this.gone = gone;
+      this.result = result;
+      waiting.add(outcome);
+      var _ = outcome.whenComplete((_, failure) -> onEnd(failure != null));
+    }
+
+    void join(long lease) {
+      byte[] key = Bytes.joined(queue(name).from(), Bytes.utf8(Long.toString(lease, 16)));
+      Op put = EtcdRequest.Put.of(key, value == null ? new byte[0] : value, lease);
+      Txn join =
+          new Txn(
+              List.of(createdAt(key, 0)),
+              List.of(put, first(name)),
+              List.of(Range.of(key), first(name)));
+      then(calls.txn(join), response -> onJoined(key, lease, put, response));
+    }
+
+    private void onJoined(byte[] key, long lease, Op put, EtcdResponse.Txn response) {
+      KeyValue before = response.succeeded() ? null : found(response, 0).getFirst();
+      long created = before == null ? response.revision() : before.createRevision();
+      Turn turn = new Turn(response.revision(), key, created, lease);
+      boolean first = found(response, 1).getFirst().createRevision() == created;
+      if (before == null || !first) {
+        place.complete(turn);
+      }
+      if (before != null && value != null && !Arrays.equals(before.value(), value)) {
+        then(calls.txn(ifCreatedAt(key, created, put)), _ -> look(turn));
+      } else if (first) {
+        outcome.complete(result.apply(turn));
+      } else {
+        look(turn);
+      }
+    }
+
+    private void look(Turn turn) {
+      if (!outcome.isDone()) {
+        Range before = byCreation(name, SortOrder.DESCEND, turn.created - 1);
+        then(calls.txn(ifCreatedAt(turn.key, turn.created, before)), seen -> onSeen(turn, seen));
+      }
+    }
+
+    private void onSeen(Turn turn, EtcdResponse.Txn seen) {
+      if (!seen.succeeded()) {
+        outcome.completeExceptionally(new EtcdFailed(gone));
+      } else if (found(seen, 0).isEmpty()) {
+        outcome.complete(
+            result.apply(new Turn(seen.revision(), turn.key, turn.created, turn.lease)));
+      } else {
+        KeyRange before = only(found(seen, 0).getFirst().key());
+        then(watch(before, seen.revision()), notices -> onWatching(turn, notices));
+      }
+    }
+
+    private void onWatching(Turn turn, KvStore.Notices notices) {
+      watch = notices;
+      if (outcome.isDone()) {
+        notices.end();
+        return;
+      }
+      then(
+          notices.next(),
+          _ -> {
+            notices.end();
+            look(turn);
+          });
+    }
+
+    private void onEnd(boolean failed) {
+      waiting.remove(outcome);
+      KvStore.Notices open = watch;
+      if (open != null) {
+        open.end();
+      }
+      if (failed) {
+        // If this fails too, the key goes with its lease. A closed service refuses it.
+        var _ =
+            place.thenCompose(
+                turn ->
+                    calls.txn(
+                        ifCreatedAt(turn.key, turn.created, EtcdRequest.DeleteRange.of(turn.key))));
+      }
+    }
+
+    <S> void then(CompletableFuture<S> step, Consumer<S> next) {
+      var _ =
+          step.thenAccept(next)
+              .exceptionally(
+                  failure -> {
+                    outcome.completeExceptionally(failure(failure));
+                    return null;
+                  });
+    }
+  }
+}

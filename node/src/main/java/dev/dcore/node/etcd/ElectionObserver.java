@@ -1,0 +1,186 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.etcd.EtcdElections.Leader;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Follows an election: the current leader, each value that it proclaims, and then the next leader.
+/// Nothing is read ahead of [#next], so a slow client costs no memory here. Thread-safe.
+public final class ElectionObserver implements AutoCloseable {
+  private final EtcdCalls calls;
+  private final Contenders contenders;
+  private final byte[] name;
+
+  // Guarded by this. One step is in flight at a time.
+  private final Deque<Leader> unread = new ArrayDeque<>();
+  private CompletableFuture<Leader> wanted = new CompletableFuture<>();
+
+  /// Watches the leader's key, or the whole queue while it is empty. Null when the queue must be
+  /// read again.
+  private KvStore.@Nullable Notices watch;
+
+  /// The key of the watch's first event.
+  private byte @Nullable [] followed;
+
+  private byte[] reportedKey = {};
+  private long reportedRevision;
+  private boolean closed;
+
+  ElectionObserver(EtcdCalls calls, Contenders contenders, byte[] name) {
+    this.calls = calls;
+    this.contenders = contenders;
+    this.name = name;
+  }
+
+  /// Waits for the next leader or value. Only one call may be in flight. Cancelling the future, or
+  /// its failure, closes the observer.
+  public CompletableFuture<Leader> next() {
+    CompletableFuture<Leader> next = new CompletableFuture<>();
+    synchronized (this) {
+      wanted = next;
+    }
+    var _ =
+        next.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                close();
+              }
+            });
+    advance(next);
+    return next;
+  }
+
+  /// Cancels the call in flight.
+  @Override
+  public void close() {
+    CompletableFuture<Leader> waiting;
+    synchronized (this) {
+      closed = true;
+      waiting = wanted;
+    }
+    waiting.cancel(false);
+    endWatch();
+  }
+
+  private void advance(CompletableFuture<Leader> next) {
+    Leader leader;
+    KvStore.Notices open;
+    boolean ended;
+    synchronized (this) {
+      leader = unread.poll();
+      open = watch;
+      ended = closed;
+    }
+    if (ended) {
+      next.cancel(false);
+      endWatch();
+    } else if (leader != null) {
+      next.complete(leader);
+    } else if (open != null) {
+      then(open.next(), this::onNotices, next);
+    } else {
+      then(calls.range(Contenders.first(name)).thenCompose(this::onRead), this::onWatching, next);
+    }
+  }
+
+  private CompletableFuture<KvStore.Notices> onRead(EtcdResponse.Range found) {
+    if (found.kvs().isEmpty()) {
+      return contenders.watch(Contenders.queue(name), found.revision());
+    }
+    KeyValue leader = found.kvs().getFirst();
+    report(new Leader(found.revision(), leader));
+    return contenders.watch(Contenders.only(leader.key()), found.revision());
+  }
+
+  private synchronized void onWatching(KvStore.Notices notices) {
+    watch = notices;
+  }
+
+  /// The first key that is put into an empty queue leads, so in both kinds of watch the first event
+  /// names the key to follow.
+  private void onNotices(List<WatchNotice> notices) {
+    for (WatchNotice notice : notices) {
+      if (!(notice instanceof WatchNotice.Events(long revision, List<KvEvent> events))) {
+        endWatch();
+        return;
+      }
+      for (KvEvent event : events) {
+        if (!onEvent(revision, event)) {
+          endWatch();
+          return;
+        }
+      }
+    }
+  }
+
+  /// @return whether the watch is still of use
+  private synchronized boolean onEvent(long revision, KvEvent event) {
+    KvItem item = event.item();
+    if (followed == null && !EtcdKeys.isReserved(item.key())) {
+      followed = item.key();
+    }
+    if (!Arrays.equals(item.key(), followed)) {
+      return true;
+    }
+    if (!event.deleted()) {
+      KeyValue kv =
+          new KeyValue(
+              item.key(),
+              item.value(),
+              item.createRevision(),
+              item.revision(),
+              item.version(),
+              item.lease());
+      report(new Leader(revision, kv));
+    }
+    return !event.deleted();
+  }
+
+  /// A read after a lost watch may find what was reported before.
+  private synchronized void report(Leader leader) {
+    KeyValue kv = leader.kv();
+    if (kv.modRevision() != reportedRevision || !Arrays.equals(kv.key(), reportedKey)) {
+      reportedRevision = kv.modRevision();
+      reportedKey = kv.key();
+      unread.add(leader);
+    }
+  }
+
+  private void endWatch() {
+    KvStore.Notices open;
+    synchronized (this) {
+      open = watch;
+      watch = null;
+      followed = null;
+    }
+    if (open != null) {
+      open.end();
+    }
+  }
+
+  private <S> void then(
+      CompletableFuture<S> step, Consumer<S> onDone, CompletableFuture<Leader> next) {
+    var _ =
+        step.thenAccept(onDone)
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure == null) {
+                    advance(next);
+                  } else {
+                    next.completeExceptionally(Contenders.failure(failure));
+                  }
+                });
+  }
+}

@@ -1,0 +1,270 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.store.Client;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.store.Replica;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Checks etcd's requests, sends them to the replica, and turns its failures into etcd's errors.
+/// Thread-safe.
+final class EtcdCalls {
+  /// etcd's default, which clients expect.
+  private static final Duration TIMEOUT = Duration.ofSeconds(7);
+
+  /// A new or newly upgraded store allows etcd's commands once its leader has heard from every
+  /// replica. Calls wait for that about as long as an election takes.
+  private static final int PROBES_MAX = 40;
+
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(50);
+
+  private final Replica replica;
+  private final LargeReads large;
+  private final AtomicLong revision = new AtomicLong();
+
+  /// Whether the store is known to allow etcd's commands. It never stops allowing them.
+  private volatile boolean supported;
+
+  private volatile boolean closed;
+
+  /// The latest check of [#supported], which concurrent calls share. Guarded by this.
+  private @Nullable CompletableFuture<?> probing;
+
+  EtcdCalls(Replica replica) {
+    this.replica = replica;
+    this.large = new LargeReads(replica);
+  }
+
+  long revision() {
+    return revision.get();
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  CompletableFuture<EtcdResponse.Range> range(EtcdRequest.Range range) {
+    ReadLevel level = range.serializable() ? ReadLevel.LOCAL : ReadLevel.FOLLOWER;
+    return read(range, level, EtcdResponse.Range.class);
+  }
+
+  CompletableFuture<EtcdResponse.Txn> txn(EtcdRequest.Txn txn) {
+    try {
+      EtcdRules.check(txn); // It bounds the depth of what follows.
+      EtcdRules.checkDuplicates(txn);
+    } catch (EtcdFailed e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    if (txn.writes()) {
+      return write(txn, EtcdResponse.Txn.class);
+    }
+    boolean serializable =
+        txn.success().size() + txn.failure().size() > 0
+            && isSerializable(txn.success())
+            && isSerializable(txn.failure());
+    return read(txn, serializable ? ReadLevel.LOCAL : ReadLevel.FOLLOWER, EtcdResponse.Txn.class);
+  }
+
+  private static boolean isSerializable(List<EtcdRequest.Op> branch) {
+    return branch.stream()
+        .allMatch(op -> op instanceof EtcdRequest.Range range && range.serializable());
+  }
+
+  <T extends EtcdResponse> CompletableFuture<T> write(EtcdRequest.Command command, Class<T> type) {
+    return checked(command, () -> submit(EtcdMessages.COMMANDS.encode(command), type));
+  }
+
+  private <T extends EtcdResponse> CompletableFuture<T> submit(byte[] command, Class<T> type) {
+    if (command.length > EtcdRules.REQUEST_BYTES_MAX) {
+      return failed(EtcdError.REQUEST_TOO_LARGE);
+    }
+    LongConsumer ended = replica.beginWrite();
+    return replica.submit(
+        command,
+        TIMEOUT,
+        body -> {
+          T response = expect(decode(body), type);
+          ended.accept(response.revision());
+          return response;
+        },
+        EtcdCalls::failure);
+  }
+
+  <T extends EtcdResponse> CompletableFuture<T> read(
+      EtcdRequest.Query query, ReadLevel level, Class<T> type) {
+    return checked(
+        query,
+        () ->
+            (level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level))
+                .thenCompose(response -> whole(query, response, type)));
+  }
+
+  /// In etcd, a member's serializable read sees the writes that the member has acknowledged. A
+  /// follower here may not have applied them yet, so it then catches up if it can.
+  private CompletableFuture<EtcdResponse> askLocally(EtcdRequest.Query query) {
+    long answered = revision.get();
+    return ask(query, ReadLevel.LOCAL)
+        .thenCompose(
+            local ->
+                local.revision() >= answered
+                    ? CompletableFuture.completedFuture(local)
+                    : ask(query, ReadLevel.FOLLOWER).exceptionally(_ -> local));
+  }
+
+  private CompletableFuture<EtcdResponse> ask(EtcdRequest.Query query, ReadLevel level) {
+    byte[] body = EtcdMessages.QUERIES.encode(query);
+    return replica.ask(body, level, TIMEOUT, EtcdCalls::decode, EtcdCalls::failure);
+  }
+
+  /// Repeats a read that was too large for the loop. The snapshot is taken after that attempt, so
+  /// it is as recent as the read's level requires.
+  private <T extends EtcdResponse> CompletableFuture<T> whole(
+      EtcdRequest.Query query, EtcdResponse first, Class<T> type) {
+    boolean tooLarge =
+        first instanceof EtcdResponse.Failed(long _, EtcdError error)
+            && (error == EtcdError.TOO_MANY_KEYS || error == EtcdError.RESPONSE_TOO_LARGE);
+    return tooLarge
+        ? large.read(query).thenCompose(response -> completed(response, type))
+        : completed(first, type);
+  }
+
+  <T extends EtcdResponse> CompletableFuture<T> askLeader(
+      EtcdRequest.LeaderQuery query, Class<T> type) {
+    byte[] question = EtcdMessages.LEADER_QUERIES.encode(query);
+    return checked(
+        query,
+        () -> replica.askLeader(question, body -> expect(decode(body), type), EtcdCalls::failure));
+  }
+
+  // ---------------------------------------------------------------------------------------- checks
+
+  private <T> CompletableFuture<T> checked(
+      EtcdRequest request, Supplier<CompletableFuture<T>> call) {
+    try {
+      EtcdRules.check(request);
+      EtcdRules.require(!closed, EtcdError.STOPPED);
+    } catch (EtcdFailed e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return supported ? call.get() : supported().thenCompose(_ -> call.get());
+  }
+
+  /// A leader of an earlier release cannot say why it refuses etcd's requests, so none is sent
+  /// before the state shows that all replicas know them.
+  synchronized CompletableFuture<?> supported() {
+    CompletableFuture<?> probe = probing;
+    if (probe == null || probe.isCompletedExceptionally()) {
+      probe = probe(ReadLevel.LOCAL, PROBES_MAX);
+      probing = probe;
+    }
+    return probe.copy();
+  }
+
+  private CompletableFuture<Boolean> probe(ReadLevel level, int left) {
+    return ask(new EtcdRequest.Supported(), level)
+        .exceptionallyCompose(
+            failure ->
+                // The call that waits for this was not sent, so it must not look timed out.
+                failure(failure).error() == EtcdError.TIMEOUT
+                    ? failed(EtcdError.NO_LEADER)
+                    : CompletableFuture.failedFuture(failure))
+        .thenCompose(
+            response -> {
+              if (response instanceof EtcdResponse.Done) {
+                supported = true;
+                return CompletableFuture.completedFuture(true);
+              }
+              if (left == 0) {
+                return failed(EtcdError.NOT_UPGRADED);
+              }
+              return CompletableFuture.supplyAsync(
+                      () -> left - 1, replica.context().scheduler().after(PROBE_PAUSE))
+                  .thenCompose(fewer -> probe(ReadLevel.FOLLOWER, fewer));
+            });
+  }
+
+  // ------------------------------------------------------------------------------------- responses
+
+  private static EtcdResponse decode(byte[] body) throws MalformedFrame {
+    return EtcdMessages.RESPONSES.decode(body);
+  }
+
+  private <T extends EtcdResponse> CompletableFuture<T> completed(
+      EtcdResponse response, Class<T> type) {
+    try {
+      return CompletableFuture.completedFuture(expect(response, type));
+    } catch (EtcdFailed e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private <T extends EtcdResponse> T expect(EtcdResponse response, Class<T> type)
+      throws EtcdFailed {
+    if (response instanceof EtcdResponse.Failed failed) {
+      throw new EtcdFailed(failed.error());
+    }
+    if (response.revision() > revision.get()) {
+      revision.accumulateAndGet(response.revision(), Math::max);
+    }
+    return type.cast(response);
+  }
+
+  static <T> CompletableFuture<T> failed(EtcdError error) {
+    return CompletableFuture.failedFuture(new EtcdFailed(error));
+  }
+
+  /// A failure that does not say what became of the request is reported as a timeout, the one error
+  /// after which a client must assume that a write may have taken effect.
+  static EtcdFailed failure(Throwable failure) {
+    return switch (Failures.causeOf(failure)) {
+      case EtcdFailed failed -> failed;
+      case DcoreException refused -> failure(refused.code(), refused.sentence());
+      case TooManyRequests _ -> new EtcdFailed(EtcdError.TOO_MANY_REQUESTS);
+      // The replica reports a write that was in flight at the stop as indeterminate.
+      case IllegalStateException _ -> new EtcdFailed(EtcdError.STOPPED);
+      default -> new EtcdFailed(EtcdError.TIMEOUT);
+    };
+  }
+
+  private static EtcdFailed failure(ErrorCode code, String sentence) {
+    return switch (code) {
+      case INDETERMINATE, TIMEOUT -> new EtcdFailed(EtcdError.TIMEOUT);
+      case UNAVAILABLE ->
+          sentence.contains(Client.WRITES_WAIT)
+              ? refused(EtcdError.Code.UNAVAILABLE, sentence)
+              : new EtcdFailed(EtcdError.NO_LEADER);
+      case STORE_FULL -> new EtcdFailed(EtcdError.NO_SPACE);
+      case OVERLOADED -> new EtcdFailed(EtcdError.TOO_MANY_REQUESTS);
+      case LIMIT_EXCEEDED -> refused(EtcdError.Code.RESOURCE_EXHAUSTED, sentence);
+      case INVALID_ARGUMENT,
+          UNAUTHENTICATED,
+          PERMISSION_DENIED,
+          NOT_FOUND,
+          CONFLICT,
+          FAILED_PRECONDITION,
+          COMPACTED,
+          UNSUPPORTED ->
+          refused(EtcdError.REFUSED.code(), sentence);
+    };
+  }
+
+  private static EtcdFailed refused(EtcdError.Code code, String sentence) {
+    return new EtcdFailed(EtcdError.REFUSED, code, EtcdError.REFUSED.text() + ": " + sentence);
+  }
+}

@@ -1,0 +1,89 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.KeyValue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's Election service. Futures fail as those of [EtcdService] do. Thread-safe.
+public final class EtcdElections {
+  /// The proof of leadership.
+  ///
+  /// @param rev the create revision of the key
+  public record LeaderKey(byte[] name, byte[] key, long rev, long lease) {}
+
+  public record Elected(long revision, LeaderKey leader) {}
+
+  /// The leader's key and the value that it has proclaimed.
+  public record Leader(long revision, KeyValue kv) {}
+
+  private final EtcdCalls calls;
+  private final Contenders contenders;
+
+  EtcdElections(EtcdCalls calls, Contenders contenders) {
+    this.calls = calls;
+    this.contenders = contenders;
+  }
+
+  /// Waits to become the leader. Cancel the future to withdraw.
+  ///
+  /// @param lease leadership ends with it; 0 for a new lease of a minute
+  public CompletableFuture<Elected> campaign(byte[] name, long lease, byte[] value) {
+    return contenders.contend(
+        name,
+        lease,
+        value,
+        EtcdError.ELECTION_NOT_LEADER,
+        turn ->
+            new Elected(
+                turn.revision(), new LeaderKey(name, turn.key(), turn.created(), turn.lease())));
+  }
+
+  /// Changes the leader's value.
+  ///
+  /// @param leader null if the request has none
+  public CompletableFuture<EtcdResponse.Done> proclaim(@Nullable LeaderKey leader, byte[] value) {
+    if (leader == null) {
+      return EtcdCalls.failed(EtcdError.MISSING_LEADER_KEY);
+    }
+    return ifLeader(leader, EtcdRequest.Put.of(leader.key, value, leader.lease))
+        .thenCompose(
+            response ->
+                response.succeeded()
+                    ? CompletableFuture.completedFuture(new EtcdResponse.Done(response.revision()))
+                    : EtcdCalls.failed(EtcdError.ELECTION_NOT_LEADER));
+  }
+
+  /// Ends a leadership, unless it has ended already.
+  ///
+  /// @param leader null if the request has none
+  public CompletableFuture<EtcdResponse.Done> resign(@Nullable LeaderKey leader) {
+    if (leader == null) {
+      return EtcdCalls.failed(EtcdError.MISSING_LEADER_KEY);
+    }
+    return ifLeader(leader, EtcdRequest.DeleteRange.of(leader.key))
+        .thenApply(response -> new EtcdResponse.Done(response.revision()));
+  }
+
+  public CompletableFuture<Leader> leader(byte[] name) {
+    return calls
+        .range(Contenders.first(name))
+        .thenCompose(
+            found ->
+                found.kvs().isEmpty()
+                    ? EtcdCalls.failed(EtcdError.ELECTION_NO_LEADER)
+                    : CompletableFuture.completedFuture(
+                        new Leader(found.revision(), found.kvs().getFirst())));
+  }
+
+  /// Follows the leaders and their values. The caller must close the result.
+  public ElectionObserver observe(byte[] name) {
+    return new ElectionObserver(calls, contenders, name);
+  }
+
+  private CompletableFuture<EtcdResponse.Txn> ifLeader(LeaderKey leader, EtcdRequest.Op step) {
+    return Contenders.reported(calls.txn(Contenders.ifCreatedAt(leader.key, leader.rev, step)));
+  }
+}

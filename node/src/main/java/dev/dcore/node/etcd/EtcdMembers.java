@@ -1,0 +1,192 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.node.store.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/// What etcd's Maintenance and Cluster services report, as this node sees it. These calls need no
+/// leader. Thread-safe.
+public final class EtcdMembers {
+  /// The tag in which a member publishes its URL for etcd's clients.
+  public static final String URL_TAG = "etcd";
+
+  /// How stale the term and the leader in headers may be: a fraction of an election's time.
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /// Clients are refused while there is no leader, so a new one must be noticed sooner.
+  private static final Duration POLL_LEADERLESS = Duration.ofMillis(20);
+
+  /// @param leader 0 if none is known
+  /// @param errors why the member is not healthy, one sentence each
+  public record Status(
+      long revision,
+      String version,
+      long dbSize,
+      long leader,
+      long raftIndex,
+      long raftTerm,
+      long raftAppliedIndex,
+      List<String> errors,
+      boolean learner) {}
+
+  /// @param name empty for a voter that this node has not heard of
+  /// @param clientUrls empty for a member that does not serve etcd's API
+  public record Entry(
+      long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {}
+
+  /// @param members in the order of their ids
+  public record Listed(long revision, List<Entry> members) {}
+
+  /// @param noSpace whether the store has no room for a request of the largest size. The alarm ends
+  ///   by itself when keys are deleted
+  public record Alarms(long revision, boolean noSpace) {}
+
+  private final Replica replica;
+  private final long clusterId;
+  private final NodeId self;
+  private volatile long term;
+  private volatile boolean hasLeader = true;
+  private volatile boolean closed;
+
+  EtcdMembers(Replica replica, String label) {
+    this.replica = replica;
+    UUID digest = UUID.nameUUIDFromBytes(Bytes.utf8(label));
+    this.clusterId = number(digest.getMostSignificantBits());
+    this.self = replica.context().members().getFirst().id();
+  }
+
+  public CompletableFuture<Status> status() {
+    return replicaStatus().thenCombine(usage(), this::status);
+  }
+
+  private Status status(GroupAnswer.Status status, GroupAnswer.Usage usage) {
+    RaftStatus raft = status.raft();
+    NodeId leader = raft.leader();
+    List<String> errors = new ArrayList<>();
+    if (leader == null) {
+      errors.add("etcdserver: no leader");
+    }
+    if (isFull(usage)) {
+      errors.add("memberID:" + id(self) + " alarm:NOSPACE ");
+    }
+    if (!status.stopped().isEmpty()) {
+      errors.add(status.stopped());
+    }
+    return new Status(
+        status.state(),
+        EtcdService.VERSION,
+        usage.heldBytes(),
+        leader == null ? 0 : id(leader),
+        Math.max(raft.commit(), status.state()),
+        raft.term(),
+        status.state(),
+        List.copyOf(errors),
+        !raft.configuration().all().contains(self));
+  }
+
+  /// Lists the voters, and as learners the other members that serve etcd's API.
+  public CompletableFuture<Listed> list() {
+    return replicaStatus()
+        .thenCombine(
+            replica
+                .context()
+                .command(Command.ListMembers::new, Delivery.Members.class::cast, each -> each),
+            (status, known) -> list(status, known.members()));
+  }
+
+  private static Listed list(GroupAnswer.Status status, List<Member> known) {
+    TreeSet<NodeId> unseenVoters = new TreeSet<>(status.raft().configuration().all());
+    List<Entry> entries = new ArrayList<>();
+    for (Member member : known) {
+      String url = member.metadata().asMap().getOrDefault(URL_TAG, "");
+      boolean votes = unseenVoters.remove(member.id());
+      if (votes || (!url.isEmpty() && member.state() != MemberState.LEFT)) {
+        entries.add(
+            new Entry(
+                id(member.id()),
+                member.name(),
+                List.of("dcore://" + member.address()),
+                url.isEmpty() ? List.of() : List.of(url),
+                !votes));
+      }
+    }
+    unseenVoters.forEach(each -> entries.add(new Entry(id(each), "", List.of(), List.of(), false)));
+    entries.sort(Comparator.comparingLong(Entry::id));
+    return new Listed(status.state(), List.copyOf(entries));
+  }
+
+  public CompletableFuture<Alarms> alarms() {
+    return replicaStatus()
+        .thenCombine(usage(), (status, usage) -> new Alarms(status.state(), isFull(usage)));
+  }
+
+  private static boolean isFull(GroupAnswer.Usage usage) {
+    return usage.heldBytes() > usage.heldBytesMax() - EtcdRules.REQUEST_BYTES_MAX;
+  }
+
+  EtcdService.Header header(long revision) {
+    return new EtcdService.Header(clusterId, id(self), revision, term);
+  }
+
+  boolean hasLeader() {
+    return hasLeader;
+  }
+
+  /// Keeps the term and the leader current until the service or the node stops.
+  void poll() {
+    var _ =
+        replicaStatus()
+            .whenComplete(
+                (_, _) -> {
+                  if (closed || replica.context().isStopped()) {
+                    hasLeader = false;
+                  } else {
+                    Duration pause = hasLeader ? POLL : POLL_LEADERLESS;
+                    replica.context().scheduler().after(pause).execute(this::poll);
+                  }
+                });
+  }
+
+  void close() {
+    closed = true;
+  }
+
+  private CompletableFuture<GroupAnswer.Status> replicaStatus() {
+    return replica
+        .request(new GroupRequest.AskStatus(), GroupAnswer.Status.class)
+        .thenApply(
+            status -> {
+              term = status.raft().term();
+              hasLeader = status.raft().leader() != null && status.stopped().isEmpty();
+              return status;
+            });
+  }
+
+  private CompletableFuture<GroupAnswer.Usage> usage() {
+    return replica.request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
+  }
+
+  private static long id(NodeId node) {
+    return number(node.high() * 31 + node.low());
+  }
+
+  /// An id is positive, because 0 means none and some clients read it as a signed number.
+  private static long number(long bits) {
+    return Math.max(1, bits & Long.MAX_VALUE);
+  }
+}

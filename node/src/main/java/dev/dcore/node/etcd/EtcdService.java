@@ -1,0 +1,184 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Node;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.store.StoreFeature;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// etcd's API on one node of a replicated store. Thread-safe; no call blocks.
+///
+/// A future fails with [EtcdFailed], which [#failure] extracts. Only after [EtcdError#TIMEOUT] may
+/// a write have taken effect. Futures complete on the node's callback threads, never on its loop.
+public final class EtcdService implements AutoCloseable {
+  /// The version of etcd that the service reports. From 3.5.13 on, Kubernetes relies on progress
+  /// notices.
+  public static final String VERSION = "3.5.21";
+
+  /// The same, as the version that all members support.
+  public static final String CLUSTER_VERSION = "3.5.0";
+
+  private final StoreFeature store;
+  private final EtcdCalls calls;
+  private final EtcdMembers members;
+  private final Contenders contenders;
+  private final EtcdLocks locks;
+  private final EtcdElections elections;
+
+  /// The header of a response.
+  public record Header(long clusterId, long memberId, long revision, long raftTerm) {}
+
+  private EtcdService(StoreFeature store, String label) {
+    this.store = store;
+    this.calls = new EtcdCalls(store.homeReplica());
+    this.members = new EtcdMembers(store.homeReplica(), label);
+    this.contenders = new Contenders(calls, store.home().connect());
+    this.locks = new EtcdLocks(calls, contenders);
+    this.elections = new EtcdElections(calls, contenders);
+  }
+
+  /// Starts a service, which runs until it is closed or the node stops.
+  ///
+  /// @throws IllegalStateException in one sentence, unless the node has a replica of the keys
+  public static EtcdService of(Node node) {
+    StoreFeature store =
+        Handles.make().features(node).stream()
+            .filter(StoreFeature.class::isInstance)
+            .map(StoreFeature.class::cast)
+            .findFirst()
+            .orElseThrow();
+    String lacking = store.whyNoReplicaOfKeys();
+    if (!lacking.isEmpty()) {
+      throw new IllegalStateException("etcd's API needs a replica of the Raft store, " + lacking);
+    }
+    EtcdService service = new EtcdService(store, node.cluster().label());
+    service.members.poll();
+    return service;
+  }
+
+  /// Returns what a client is told about the failure of one of this service's futures.
+  public static EtcdFailed failure(Throwable failure) {
+    return EtcdCalls.failure(failure);
+  }
+
+  // ------------------------------------------------------------------------------------------ keys
+
+  public CompletableFuture<EtcdResponse.Range> range(EtcdRequest.Range range) {
+    return calls.range(range);
+  }
+
+  public CompletableFuture<EtcdResponse.Put> put(EtcdRequest.Put put) {
+    return calls.write(put, EtcdResponse.Put.class);
+  }
+
+  public CompletableFuture<EtcdResponse.DeleteRange> deleteRange(EtcdRequest.DeleteRange delete) {
+    return calls.write(delete, EtcdResponse.DeleteRange.class);
+  }
+
+  public CompletableFuture<EtcdResponse.Txn> txn(EtcdRequest.Txn txn) {
+    return calls.txn(txn);
+  }
+
+  public CompletableFuture<EtcdResponse.Done> compact(long revision) {
+    return calls.write(new EtcdRequest.Compact(revision), EtcdResponse.Done.class);
+  }
+
+  // ---------------------------------------------------------------------------------------- leases
+
+  /// @param id 0 to let the store choose
+  public CompletableFuture<EtcdResponse.Lease> leaseGrant(long id, long ttlSeconds) {
+    return calls.write(new EtcdRequest.LeaseGrant(id, ttlSeconds), EtcdResponse.Lease.class);
+  }
+
+  public CompletableFuture<EtcdResponse.Done> leaseRevoke(long id) {
+    return calls.write(new EtcdRequest.LeaseRevoke(id), EtcdResponse.Done.class);
+  }
+
+  /// Renews a lease. If there is none, the response has a time to live of 0.
+  public CompletableFuture<EtcdResponse.Lease> leaseKeepAlive(long id) {
+    return calls.askLeader(new EtcdRequest.LeaseKeepAlive(id), EtcdResponse.Lease.class);
+  }
+
+  public CompletableFuture<EtcdResponse.TimeToLive> leaseTimeToLive(long id, boolean keys) {
+    return calls
+        .askLeader(new EtcdRequest.LeaseTimeToLive(id), EtcdResponse.TimeToLive.class)
+        .thenCompose(
+            time ->
+                keys && time.ttlSeconds() >= 0
+                    ? withKeys(time)
+                    : CompletableFuture.completedFuture(time));
+  }
+
+  private CompletableFuture<EtcdResponse.TimeToLive> withKeys(EtcdResponse.TimeToLive time) {
+    long id = time.id();
+    return calls
+        .read(new EtcdRequest.LeaseKeys(id), ReadLevel.FOLLOWER, EtcdResponse.LeaseKeys.class)
+        .thenApply(
+            found ->
+                new EtcdResponse.TimeToLive(
+                    found.revision(),
+                    id,
+                    time.ttlSeconds(),
+                    time.grantedTtlSeconds(),
+                    List.copyOf(found.keys())));
+  }
+
+  public CompletableFuture<EtcdResponse.Leases> leaseList() {
+    return calls.read(new EtcdRequest.LeaseList(), ReadLevel.FOLLOWER, EtcdResponse.Leases.class);
+  }
+
+  // -------------------------------------------------------------------------------------- the rest
+
+  public EtcdLocks locks() {
+    return locks;
+  }
+
+  public EtcdElections elections() {
+    return elections;
+  }
+
+  /// Returns the status, the members and the alarms.
+  public EtcdMembers members() {
+    return members;
+  }
+
+  /// Returns the header of a response at this revision.
+  public Header header(long revision) {
+    return members.header(revision);
+  }
+
+  /// Returns whether this node knew a leader a moment ago.
+  public boolean hasLeader() {
+    return members.hasLeader();
+  }
+
+  /// Returns the highest revision that this service has answered with. A follower answers a write
+  /// before it has applied it, so this may be ahead of the replica.
+  public long revision() {
+    return calls.revision();
+  }
+
+  /// Completes when the store supports etcd's API, and fails with [EtcdError#NOT_UPGRADED] if it
+  /// does not yet. The calls of this class check that themselves.
+  public CompletableFuture<?> supported() {
+    return calls.supported();
+  }
+
+  StoreFeature store() {
+    return store;
+  }
+
+  /// Fails the calls that wait for a lock or an election. Their keys keep their places, so that the
+  /// clients can continue at another member.
+  @Override
+  public void close() {
+    calls.close();
+    members.close();
+    contenders.close();
+  }
+}
