@@ -8,6 +8,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Node;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -133,6 +134,16 @@ public final class EtcdService implements AutoCloseable {
   }
 
   // -------------------------------------------------------------------------------------- the rest
+
+  /// Opens a stream of the Watch service. The caller closes it.
+  public EtcdWatchStream watch(EtcdWatchStream.Sink sink) {
+    return watch(sink, EtcdWatchStream.PROGRESS_INTERVAL);
+  }
+
+  /// The same, with another interval of progress notifications.
+  public EtcdWatchStream watch(EtcdWatchStream.Sink sink, Duration progressInterval) {
+    return EtcdWatchStream.open(store.homeReplica(), calls::revision, progressInterval, sink);
+  }
 
   public EtcdLocks locks() {
     return locks;

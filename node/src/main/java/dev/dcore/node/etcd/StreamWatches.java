@@ -1,7 +1,6 @@
 package dev.dcore.node.etcd;
 
 import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.etcd.WatchEvent;
 import dev.dcore.kernel.etcd.WatchRequest;
@@ -90,7 +89,7 @@ final class StreamWatches {
       this.id = id;
       this.watcher = watcher;
       this.request = request;
-      this.start = Math.max(0, request.startRevision() - 1);
+      this.start = Math.max(1, request.startRevision()) - 1;
     }
   }
 
@@ -135,7 +134,8 @@ final class StreamWatches {
     Watch watch = new Watch(idFor(create), ++lastWatcher, create);
     byId.put(watch.id, watch);
     live.put(watch.watcher, watch);
-    KvWatch asked = new KvWatch(range, create.startRevision());
+    // A negative revision is before all others.
+    KvWatch asked = new KvWatch(range, create.startRevision() < 0 ? 1 : create.startRevision());
     joins.add(new Join(watch.watcher, asked, create.prevKv(), answered.getAsLong()));
     answers.add(revision -> answerCreate(watch, revision));
   }
@@ -146,9 +146,6 @@ final class StreamWatches {
     }
     if (create.watchId() != 0 && byId.containsKey(create.watchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
-    }
-    if (create.startRevision() < 0) {
-      return EtcdError.COMPACTED.text();
     }
     return byId.size() < WATCHES_MAX
         ? ""
