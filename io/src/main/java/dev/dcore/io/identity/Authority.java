@@ -41,7 +41,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// A small authority for clusters: it signs the certificates of nodes.
+/// A small authority for clusters: it signs the certificates of nodes and of clients.
 public final class Authority {
   static final String CERTIFICATE = "authority.pem";
   static final String KEY = "authority-key.pem";
@@ -173,6 +173,14 @@ public final class Authority {
     return Pem.of(List.of(certificate));
   }
 
+  /// The label of the cluster that it was made for; empty for an authority that others have made.
+  public String cluster() {
+    String name = Peer.attribute(certificate, "CN");
+    return name.endsWith(NAME_SUFFIX)
+        ? name.substring(0, name.length() - NAME_SUFFIX.length())
+        : "";
+  }
+
   /// The authority's own.
   public X509Certificate certificate() {
     return certificate;
@@ -197,10 +205,35 @@ public final class Authority {
     for (String host : hosts) {
       names.add(name(node, host));
     }
+    return issue(
+        name(node.name()),
+        names,
+        of,
+        valid,
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
+  }
+
+  X509Certificate issue(Client client, PublicKey of, Duration valid) throws IOException {
+    X500Name subject =
+        new X500NameBuilder(BCStyle.INSTANCE)
+            .addRDN(BCStyle.OU, client.role())
+            .addRDN(BCStyle.CN, client.name())
+            .build();
+    GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
+    return issue(subject, List.of(uri), of, valid, KeyPurposeId.id_kp_clientAuth);
+  }
+
+  private X509Certificate issue(
+      X500Name subject,
+      List<GeneralName> names,
+      PublicKey of,
+      Duration valid,
+      KeyPurposeId... purposes)
+      throws IOException {
     GeneralNames alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
-    KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
     return sign(
-        unsigned(subject(certificate), name(node.name()), of, Instant.now().plus(valid))
+        unsigned(subject(certificate), subject, of, Instant.now().plus(valid))
             .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
             .addExtension(Extension.subjectAlternativeName, false, alternatives)
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))

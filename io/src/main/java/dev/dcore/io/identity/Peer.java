@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -33,12 +34,11 @@ public record Peer(String cluster, String name, NodeId id) {
 
   /// @throws CertificateParsingException in one sentence, when it names no node
   public static Peer of(X509Certificate certificate) throws CertificateParsingException {
-    for (String uri : names(certificate, URI_NAME)) {
-      if (uri.startsWith(SCHEME + "://")) {
-        return parse(uri);
-      }
+    Optional<List<String>> uri = uri(certificate);
+    if (uri.isPresent()) {
+      return parse(uri.get());
     }
-    String common = commonName(certificate);
+    String common = attribute(certificate, "CN");
     List<String> hosts = names(certificate, DNS_NAME);
     if (common.isEmpty() && hosts.isEmpty()) {
       throw new CertificateParsingException("the certificate names no node");
@@ -57,13 +57,27 @@ public record Peer(String cluster, String name, NodeId id) {
             .toList();
   }
 
-  private static Peer parse(String uri) throws CertificateParsingException {
-    String[] parts = uri.substring(SCHEME.length() + "://".length()).split("/", -1);
-    NodeId id = parts.length == 3 ? NodeId.parse(parts[2]) : null;
-    if (id == null) {
-      throw new CertificateParsingException("the certificate has a malformed name: " + uri);
+  /// The parts of the alternative name that [Authority] gives, if the certificate has one.
+  static Optional<List<String>> uri(X509Certificate certificate)
+      throws CertificateParsingException {
+    String start = SCHEME + "://";
+    return names(certificate, URI_NAME).stream()
+        .filter(uri -> uri.startsWith(start))
+        .findFirst()
+        .map(uri -> List.of(uri.substring(start.length()).split("/", -1)));
+  }
+
+  private static Peer parse(List<String> parts) throws CertificateParsingException {
+    if (parts.size() == 2) {
+      throw new CertificateParsingException(
+          "the certificate is for a client, not for a member: " + parts.getLast());
     }
-    return new Peer(parts[0], parts[1], id);
+    NodeId id = parts.size() == 3 ? NodeId.parse(parts.get(2)) : null;
+    if (id == null) {
+      throw new CertificateParsingException(
+          "the certificate has a malformed name: " + SCHEME + "://" + String.join("/", parts));
+    }
+    return new Peer(parts.get(0), parts.get(1), id);
   }
 
   /// Hosts that a certificate is good for, beside loopback.
@@ -78,19 +92,19 @@ public record Peer(String cluster, String name, NodeId id) {
     }
   }
 
-  /// The most specific one, or empty.
-  private static String commonName(X509Certificate certificate) {
-    String common = "";
+  /// The most specific attribute of this type in the subject, or empty.
+  static String attribute(X509Certificate certificate, String type) {
+    String found = "";
     try {
       for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-        if (rdn.getType().equalsIgnoreCase("CN")) {
-          common = rdn.getValue().toString();
+        if (rdn.getType().equalsIgnoreCase(type)) {
+          found = rdn.getValue().toString();
         }
       }
     } catch (InvalidNameException _) {
       // It has none.
     }
-    return common;
+    return found;
   }
 
   /// Whether the certificate is good for this id.

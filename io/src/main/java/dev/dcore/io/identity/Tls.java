@@ -1,5 +1,6 @@
 package dev.dcore.io.identity;
 
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Revocations;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
@@ -44,22 +45,32 @@ public final class Tls {
   private final SSLContext context;
   private final String cluster;
   private final Members members;
+  private final Own keys;
+
+  /// Made for the first client, as most nodes have none. Guarded by this.
+  private @Nullable SSLContext clients;
 
   /// @param cluster the label of the node's cluster: certificates of others are refused
   public Tls(Credentials credentials, Secrets secrets, String cluster) {
     this.cluster = cluster;
+    this.keys = new Own(credentials);
     try {
       this.members = new Members(authorities(credentials.trusted()), new Revocations(secrets));
-      this.context = SSLContext.getInstance("TLSv1.3");
-      context.init(new KeyManager[] {new Own(credentials)}, new TrustManager[] {members}, null);
-      // A peer shows its certificate each time: a session that was taken up again would last longer
-      // than that. The JDK gives no tickets for sessions of over a week, and keeps none.
-      context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
-      context.getClientSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+      this.context = context(members);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "the certificate or its key cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  private SSLContext context(TrustManager trusted) throws GeneralSecurityException {
+    SSLContext made = SSLContext.getInstance("TLSv1.3");
+    made.init(new KeyManager[] {keys}, new TrustManager[] {trusted}, null);
+    // A peer shows its certificate each time: a session that was taken up again would last longer
+    // than that. The JDK gives no tickets for sessions of over a week, and keeps none.
+    made.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+    made.getClientSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+    return made;
   }
 
   /// TLS of clients that show no certificate.
@@ -117,6 +128,43 @@ public final class Tls {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
     return engine;
+  }
+
+  /// The end that was called by a [Client], which must show a certificate of a trusted authority.
+  /// The handshake checks no more than that: [#admit] decides.
+  public synchronized SSLEngine serverOfClients() {
+    try {
+      clients = clients == null ? context(members.authorities) : clients;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the certificate served members, but fails for clients", e);
+    }
+    SSLEngine engine = clients.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(PROTOCOLS);
+    engine.setNeedClientAuth(true);
+    return engine;
+  }
+
+  /// Checks the certificate of a client, or of a member that calls as one.
+  ///
+  /// @param ofMembers the role that a member has
+  /// @throws CertificateException in one sentence, if it is refused
+  public Client admit(SSLSession session, String ofMembers) throws CertificateException {
+    X509Certificate[] chain;
+    try {
+      chain = (X509Certificate[]) session.getPeerCertificates();
+    } catch (SSLPeerUnverifiedException e) {
+      throw new CertificateException("the client has shown no certificate", e);
+    }
+    if (defect(chain).isEmpty()) {
+      members.check(chain);
+      return new Client(cluster, Peer.of(chain[0]).name(), ofMembers);
+    }
+    Client client = Client.of(chain[0]);
+    Peer named = new Peer(client.cluster(), client.name(), members.boundId(chain[0]));
+    members.checkCertificate(chain, named, PURPOSES.subList(1, 2));
+    members.checkName(chain[0], named);
+    return client;
   }
 
   /// The node at the other end.
@@ -240,8 +288,19 @@ public final class Tls {
     /// A node is called, and calls, with the same certificate: so both ends check the same.
     void check(X509Certificate[] chain) throws CertificateException {
       checkCertificate(chain);
-      X509Certificate own = chain[0];
-      Peer peer = Peer.of(own);
+      checkName(chain[0], Peer.of(chain[0]));
+    }
+
+    /// The id of a member's certificate, which may be revoked; none for that of a client.
+    NodeId boundId(X509Certificate own) {
+      try {
+        return Peer.of(own).id();
+      } catch (CertificateException _) {
+        return NodeId.NONE;
+      }
+    }
+
+    void checkName(X509Certificate own, Peer peer) throws CertificateException {
       String why = revocations.refusal(peer.name(), serial(own), issuedAt(own, peer));
       if (!why.isEmpty()) {
         throw refused(REVOKED, peer, "with the number " + serial(own) + ", " + why);
@@ -249,8 +308,12 @@ public final class Tls {
     }
 
     void checkCertificate(X509Certificate[] chain) throws CertificateException {
+      checkCertificate(chain, Peer.of(chain[0]), PURPOSES);
+    }
+
+    void checkCertificate(X509Certificate[] chain, Peer peer, List<String> needed)
+        throws CertificateException {
       X509Certificate own = chain[0];
-      Peer peer = Peer.of(own);
       Instant now = Instant.now();
       Instant begins = own.getNotBefore().toInstant();
       Instant ends = own.getNotAfter().toInstant();
@@ -268,8 +331,9 @@ public final class Tls {
         throw refused("the certificate is for another cluster", peer, "for " + peer.cluster());
       }
       List<String> purposes = own.getExtendedKeyUsage();
-      if (purposes != null && !purposes.contains(ANY_PURPOSE) && !purposes.containsAll(PURPOSES)) {
-        throw refused("the certificate is not for both servers and clients", peer, "");
+      if (purposes != null && !purposes.contains(ANY_PURPOSE) && !purposes.containsAll(needed)) {
+        String whom = needed.equals(PURPOSES) ? "both servers and clients" : "clients";
+        throw refused("the certificate is not for " + whom, peer, "");
       }
       try {
         authorities.checkClientTrusted(chain, "UNKNOWN");

@@ -1,5 +1,6 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.identity.Tls;
 import dev.dcore.io.identity.SystemEntropy;
 import dev.dcore.io.persistence.DirectoryLock;
 import dev.dcore.io.platform.NodeDisk;
@@ -344,7 +345,14 @@ public final class NodeLoop implements AutoCloseable {
   ///
   /// @throws IllegalStateException when the node has no credentials
   public SSLEngine server() {
-    return security().server();
+    return tls().server();
+  }
+
+  /// The node's certificate and the revocations of now. Another object replaces it when they change.
+  ///
+  /// @throws IllegalStateException when the node has no credentials
+  public Tls tls() {
+    return security().current();
   }
 
   private NodeSecurity security() {

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,8 +132,8 @@ final class NodeSecurity {
   }
 
   /// On any thread.
-  SSLEngine server() {
-    return tls.server();
+  Tls current() {
+    return tls;
   }
 
   Seals seals() {

@@ -1,5 +1,6 @@
 package dev.dcore.node.security;
 
+import dev.dcore.io.identity.Tls;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
@@ -65,6 +66,11 @@ public final class SecurityFeature implements Feature, Served {
   /// @throws IllegalStateException when the node has no credentials
   public Security handle() {
     return required(handle);
+  }
+
+  /// As [NodeLoop#tls].
+  public Tls tls() {
+    return required(secured).loop().tls();
   }
 
   /// The directory of the credentials; empty when the node has none.
