@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 module dev.dcore.cli {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
+  requires dev.dcore.etcd;
   requires dev.dcore.io;
   requires transitive dev.dcore.node;
   requires dev.dcore.sim;

@@ -34,6 +34,7 @@ module dev.dcore.io {
       dev.dcore.node;
   exports dev.dcore.io.runtime;
   exports dev.dcore.io.transport to
+      dev.dcore.etcd,
       dev.dcore.node,
       dev.dcore.sim;
 

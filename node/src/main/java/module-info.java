@@ -25,6 +25,7 @@ module dev.dcore.node {
   exports dev.dcore.node.storage;
   exports dev.dcore.node.context to
       dev.dcore.cli,
+      dev.dcore.etcd,
       dev.dcore.sim;
   exports dev.dcore.node.etcd to
       dev.dcore.cli,
@@ -43,7 +44,8 @@ module dev.dcore.node {
   exports dev.dcore.node.resources to
       dev.dcore.cli;
   exports dev.dcore.node.security to
-      dev.dcore.cli;
+      dev.dcore.cli,
+      dev.dcore.etcd;
   exports dev.dcore.node.process to
       dev.dcore.cli;
   exports dev.dcore.node.topics to

@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
 ///  "servers": ["--endpoints", "127.0.0.1:2379"],
 ///  "dns": 8600,
 ///  "applications": ["chat-0b6d1f2a9c3e"],
-///  "state": "rocksdb"}
+///  "state": "rocksdb",
+///  "etcd": 2379,
+///  "etcdInsecure": true}
 /// ```
 ///
 /// @param voters the ids of the voters in the replicated store; none when each agent has a store of
@@ -51,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 ///   on; 0 when none does
 /// @param applications names of the copies in the data directory that the agents run
 /// @param state where the agents have the store's state, or nothing for where it was before
+/// @param etcd port at which the first agent serves etcd's API, the second at the next one and so
+///   on; 0 when none does
+/// @param etcdInsecure whether that API is served without TLS
 /// @param detection the options of failure detection that each agent gets; empty unless `up` had
 ///   any
 public record ClusterFile(
@@ -65,7 +70,9 @@ public record ClusterFile(
     List<String> servers,
     int dns,
     List<String> applications,
-    String state) {
+    String state,
+    int etcd,
+    boolean etcdInsecure) {
   public static final String NAME = "cluster.json";
   private static final long FORMAT = 1;
 
@@ -77,7 +84,7 @@ public record ClusterFile(
     voters = List.copyOf(voters);
   }
 
-  /// Without servers of a coordinator, DNS and applications.
+  /// Without servers of a coordinator, DNS, applications and etcd's API.
   public ClusterFile(
       String cluster,
       String coordinator,
@@ -99,7 +106,9 @@ public record ClusterFile(
         List.of(),
         0,
         List.of(),
-        "");
+        "",
+        0,
+        false);
   }
 
   /// Whether servers of etcd or ZooKeeper coordinate it.
@@ -158,7 +167,9 @@ public record ClusterFile(
         json.textsOrNone("servers"),
         Objects.requireNonNullElse(json.numberOrNull("dns"), 0L).intValue(),
         json.textsOrNone("applications"),
-        Objects.requireNonNullElse(json.textOrNull("state"), ""));
+        Objects.requireNonNullElse(json.textOrNull("state"), ""),
+        Objects.requireNonNullElse(json.numberOrNull("etcd"), 0L).intValue(),
+        json.containsKey("etcdInsecure") && json.flag("etcdInsecure"));
   }
 
   String text() {
@@ -198,6 +209,12 @@ public record ClusterFile(
     }
     if (!state.isEmpty()) {
       json.put("state", state);
+    }
+    if (etcd > 0) {
+      json.put("etcd", etcd);
+    }
+    if (etcdInsecure) {
+      json.put("etcdInsecure", true);
     }
     return json;
   }
@@ -252,6 +269,10 @@ public record ClusterFile(
     return with("dns", port);
   }
 
+  public ClusterFile withEtcd(int port, boolean insecure) {
+    return with("etcd", port).with("etcdInsecure", insecure);
+  }
+
   /// @param names of copies in the data directory
   public ClusterFile withApplications(List<String> names) {
     return with("applications", names);
@@ -260,6 +281,11 @@ public record ClusterFile(
   /// The port at which a node answers DNS queries, or 0.
   public int dnsPort(String node) {
     return dns == 0 ? 0 : dns + names().indexOf(node);
+  }
+
+  /// The port at which a node serves etcd's API, or 0.
+  public int etcdPort(String node) {
+    return etcd == 0 ? 0 : etcd + names().indexOf(node);
   }
 
   /// Arguments that an agent gets beside its own.

@@ -82,6 +82,7 @@ public final class AgentCommand implements Callable<Integer> {
   @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
   @Mixin private TelemetryOptions telemetry = new TelemetryOptions();
+  @Mixin private AgentEtcd etcd = new AgentEtcd();
 
   @Option(
       names = "--expect-nodes",
@@ -333,8 +334,10 @@ public final class AgentCommand implements Callable<Integer> {
     CompletableFuture<Agent> started = new CompletableFuture<>();
     // From the beginning: a signal may come between the node's first message and the rest.
     try (Interrupts _ = Interrupts.to(() -> end(started));
-        DnsPort names = dnsPort()) {
+        DnsPort names = dnsPort();
+        AgentEtcd door = etcd.listen(coordinator)) {
       Agent agent = start();
+      door.serve(agent);
       if (names != null) {
         agent.answer(names);
       }
@@ -410,6 +413,7 @@ public final class AgentCommand implements Callable<Integer> {
       if (stopTimeout != null) {
         builder.stopTimeout(stopTimeout);
       }
+      etcd.nameInCertificate(builder);
       joinFiles.forEach(builder::seedFile);
       joinNames.forEach(builder::seedName);
       String advertised = advertise;

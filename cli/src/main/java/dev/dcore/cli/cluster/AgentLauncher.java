@@ -104,6 +104,11 @@ final class AgentLauncher {
     if (dns > 0) {
       command.addAll(List.of("--dns", String.valueOf(dns)));
     }
+    int etcd = cluster.etcdPort(node.name());
+    if (etcd > 0) {
+      command.addAll(List.of("--etcd", String.valueOf(etcd)));
+      command.addAll(cluster.etcdInsecure() ? List.of("--etcd-insecure") : List.of());
+    }
     Path copies = dataDirectory.toAbsolutePath().resolve(ApplicationFiles.FOLDER);
     for (String each : cluster.applications()) {
       command.addAll(List.of("--app", copies.resolve(each).toString()));

@@ -106,7 +106,9 @@ public record ClusterPlan(
             servers,
             dns,
             recorded.map(ClusterFile::applications).orElse(List.of()),
-            recorded.map(ClusterFile::state).orElse("")),
+            recorded.map(ClusterFile::state).orElse(""),
+            recorded.map(ClusterFile::etcd).orElse(0),
+            recorded.map(ClusterFile::etcdInsecure).orElse(false)),
         missing,
         List.copyOf(nodes.subList(Math.min(count, known.size()), nodes.size())),
         List.copyOf(known.subList(Math.min(count, known.size()), known.size())));

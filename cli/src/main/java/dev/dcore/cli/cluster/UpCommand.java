@@ -45,6 +45,7 @@ public final class UpCommand extends AskingCommand {
 
   @Mixin private DetectionOptions detection = new DetectionOptions();
   @Mixin private ServerOptions servers = new ServerOptions();
+  @Mixin private ClusterEtcd etcd = new ClusterEtcd();
 
   @Option(
       names = "--nodes",
@@ -175,6 +176,7 @@ public final class UpCommand extends AskingCommand {
       throw CommandFailed.usage(
           "--dns takes a port from 1 to " + (PORT_MAX - ClusterPlan.NODES_MAX) + ", not " + port);
     }
+    etcd.check();
     String kind = state;
     if (kind != null && !AgentCommand.STATES.contains(kind)) {
       throw CommandFailed.unknown("kind of state", kind, AgentCommand.STATES);
@@ -247,6 +249,7 @@ public final class UpCommand extends AskingCommand {
     }
     ClusterStatus status = ClusterStatus.look(agents, agents.recorded()).justStarted();
     System.out.print(status.render(output.json(), dataDirectory));
+    ClusterEtcd.announce(dataDirectory, output.json() ? System.err : System.out);
     System.out.flush();
     return startsSome;
   }
@@ -348,7 +351,7 @@ public final class UpCommand extends AskingCommand {
     if (port != null && port != cluster.dns()) {
       cluster = answeringDns(cluster, plan, port);
     }
-    return cluster;
+    return etcd.applyTo(cluster, plan, secure);
   }
 
   private static ClusterFile answeringDns(ClusterFile cluster, ClusterPlan plan, int port)

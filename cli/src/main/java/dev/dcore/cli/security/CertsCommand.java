@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "certs",
     description = {
-      "Shows, issues, renews and revokes agent certificates.",
+      "Shows, issues, renews and revokes certificates of agents and clients.",
       "Most clusters need only `dcore up` and `dcore join-token`. Use `init` and `issue` to "
           + "keep the certificate authority outside the cluster."
     },
@@ -38,11 +38,12 @@ import picocli.CommandLine.Parameters;
       CertsCommand.Admit.class,
       ReplaceAuthorityCommand.class,
       CertsCommand.Init.class,
-      CertsCommand.Issue.class
+      CertsCommand.Issue.class,
+      ClientCertificateCommand.class
     })
 public final class CertsCommand extends CommandGroup {
   CertsCommand() {
-    super("choose a command: show, renew, revoke, admit, replace-authority, init or issue");
+    super("choose a command: show, renew, revoke, admit, replace-authority, init, issue or client");
   }
 
   /// `dcore certs show`.
@@ -113,7 +114,7 @@ public final class CertsCommand extends CommandGroup {
 
     @Option(
         names = "--unseen",
-        description = "Revokes NAME even if `dcore certs show` does not list it.")
+        description = "Revokes NAME even if `dcore certs show` does not list it, as for a client.")
     private boolean unseen;
 
     @Override

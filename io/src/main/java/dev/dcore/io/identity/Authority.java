@@ -175,7 +175,7 @@ public final class Authority {
 
   /// The label of the cluster that it was made for; empty for an authority that others have made.
   public String cluster() {
-    String name = Peer.attribute(certificate, "CN");
+    String name = Peer.commonName(certificate);
     return name.endsWith(NAME_SUFFIX)
         ? name.substring(0, name.length() - NAME_SUFFIX.length())
         : "";
@@ -215,13 +215,8 @@ public final class Authority {
   }
 
   X509Certificate issue(Client client, PublicKey of, Duration valid) throws IOException {
-    X500Name subject =
-        new X500NameBuilder(BCStyle.INSTANCE)
-            .addRDN(BCStyle.OU, client.role())
-            .addRDN(BCStyle.CN, client.name())
-            .build();
     GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
-    return issue(subject, List.of(uri), of, valid, KeyPurposeId.id_kp_clientAuth);
+    return issue(name(client.name()), List.of(uri), of, valid, KeyPurposeId.id_kp_clientAuth);
   }
 
   private X509Certificate issue(

@@ -1,6 +1,8 @@
 package dev.dcore.io.identity;
 
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -14,10 +16,10 @@ import java.util.List;
 
 /// The program or person that a client's certificate is for. A client is no member.
 ///
-/// The certificate's subject is `OU=ROLE, CN=NAME`, and its only purpose is client authentication,
-/// which members do not accept from each other. Certificates of [Authority] also have the
-/// alternative name `dcore://CLUSTER/NAME`, which [Peer] refuses for its missing id. A client's
-/// directory has these files:
+/// The certificate's subject is `CN=NAME`, and its only purpose is client authentication, which
+/// members do not accept from each other. Certificates of [Authority] also have the alternative
+/// name `dcore://CLUSTER/NAME`, which [Peer] refuses for its missing id. A client's directory has
+/// these files:
 ///
 /// ```text
 /// client.pem        its certificate
@@ -26,20 +28,31 @@ import java.util.List;
 /// ```
 ///
 /// @param cluster the label, or empty for any
-/// @param role empty if the certificate names none
-public record Client(String cluster, String name, String role) {
+public record Client(String cluster, String name) {
+  /// The folder of a data directory in which each client has its directory.
+  public static final String DIRECTORY = "clients";
+
   public static final String CERTIFICATE = "client.pem";
   public static final String KEY = "client-key.pem";
   public static final String AUTHORITY = Authority.CERTIFICATE;
 
+  /// The cluster and the name. A member's alternative name has its id as well.
+  static final int URI_PARTS = 2;
+
+  /// @throws IllegalArgumentException if the name is not valid for a member either
+  public Client {
+    MemberName.require("a client's name", name);
+  }
+
+  /// Returns whom a certificate names, a member or a client, in the form that revocations use. A
+  /// client has no id.
+  ///
   /// @throws CertificateParsingException in one sentence, when it names nobody
-  static Client of(X509Certificate certificate) throws CertificateParsingException {
-    String name = Peer.attribute(certificate, "CN");
-    if (name.isEmpty()) {
-      throw new CertificateParsingException("the certificate has no common name");
-    }
-    String cluster = Peer.uri(certificate).map(parts -> parts.getFirst()).orElse("");
-    return new Client(cluster, name, Peer.attribute(certificate, "OU"));
+  static Peer holder(X509Certificate certificate) throws CertificateParsingException {
+    List<String> parts = Peer.uri(certificate).orElse(List.of());
+    return parts.size() == URI_PARTS
+        ? new Peer(parts.getFirst(), parts.getLast(), NodeId.NONE)
+        : Peer.of(certificate);
   }
 
   /// Writes the client's files, in place of those that the directory has.

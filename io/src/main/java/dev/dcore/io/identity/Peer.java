@@ -38,7 +38,7 @@ public record Peer(String cluster, String name, NodeId id) {
     if (uri.isPresent()) {
       return parse(uri.get());
     }
-    String common = attribute(certificate, "CN");
+    String common = commonName(certificate);
     List<String> hosts = names(certificate, DNS_NAME);
     if (common.isEmpty() && hosts.isEmpty()) {
       throw new CertificateParsingException("the certificate names no node");
@@ -68,7 +68,7 @@ public record Peer(String cluster, String name, NodeId id) {
   }
 
   private static Peer parse(List<String> parts) throws CertificateParsingException {
-    if (parts.size() == 2) {
+    if (parts.size() == Client.URI_PARTS) {
       throw new CertificateParsingException(
           "the certificate is for a client, not for a member: " + parts.getLast());
     }
@@ -92,19 +92,19 @@ public record Peer(String cluster, String name, NodeId id) {
     }
   }
 
-  /// The most specific attribute of this type in the subject, or empty.
-  static String attribute(X509Certificate certificate, String type) {
-    String found = "";
+  /// The most specific one, or empty.
+  static String commonName(X509Certificate certificate) {
+    String common = "";
     try {
       for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-        if (rdn.getType().equalsIgnoreCase(type)) {
-          found = rdn.getValue().toString();
+        if (rdn.getType().equalsIgnoreCase("CN")) {
+          common = rdn.getValue().toString();
         }
       }
     } catch (InvalidNameException _) {
       // It has none.
     }
-    return found;
+    return common;
   }
 
   /// Whether the certificate is good for this id.

@@ -1,6 +1,5 @@
 package dev.dcore.io.identity;
 
-import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Revocations;
 import dev.dcore.kernel.secrets.Secrets;
 import java.io.IOException;
@@ -39,6 +38,7 @@ public final class Tls {
   /// Of certificates that name their purposes (RFC 5280, 4.2.1.12): to be called, and to call.
   private static final List<String> PURPOSES = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
+  private static final String CLIENT_PURPOSE = PURPOSES.getLast();
   private static final String ANY_PURPOSE = "2.5.29.37.0";
   private static final String REVOKED = "the certificate is revoked";
 
@@ -147,24 +147,19 @@ public final class Tls {
 
   /// Checks the certificate of a client, or of a member that calls as one.
   ///
-  /// @param ofMembers the role that a member has
+  /// @return when the certificate expires
   /// @throws CertificateException in one sentence, if it is refused
-  public Client admit(SSLSession session, String ofMembers) throws CertificateException {
+  public Instant admit(SSLSession session) throws CertificateException {
     X509Certificate[] chain;
     try {
       chain = (X509Certificate[]) session.getPeerCertificates();
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException("the client has shown no certificate", e);
     }
-    if (defect(chain).isEmpty()) {
-      members.check(chain);
-      return new Client(cluster, Peer.of(chain[0]).name(), ofMembers);
-    }
-    Client client = Client.of(chain[0]);
-    Peer named = new Peer(client.cluster(), client.name(), members.boundId(chain[0]));
-    members.checkCertificate(chain, named, PURPOSES.subList(1, 2));
-    members.checkName(chain[0], named);
-    return client;
+    Peer holder = Client.holder(chain[0]);
+    members.checkCertificate(chain, holder, List.of(CLIENT_PURPOSE));
+    members.checkName(chain[0], holder);
+    return chain[0].getNotAfter().toInstant();
   }
 
   /// The node at the other end.
@@ -289,15 +284,6 @@ public final class Tls {
     void check(X509Certificate[] chain) throws CertificateException {
       checkCertificate(chain);
       checkName(chain[0], Peer.of(chain[0]));
-    }
-
-    /// The id of a member's certificate, which may be revoked; none for that of a client.
-    NodeId boundId(X509Certificate own) {
-      try {
-        return Peer.of(own).id();
-      } catch (CertificateException _) {
-        return NodeId.NONE;
-      }
     }
 
     void checkName(X509Certificate own, Peer peer) throws CertificateException {

@@ -1,7 +1,7 @@
 package dev.dcore.io.runtime;
 
-import dev.dcore.io.identity.Tls;
 import dev.dcore.io.identity.SystemEntropy;
+import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.DirectoryLock;
 import dev.dcore.io.platform.NodeDisk;
 import dev.dcore.io.platform.Platform;
@@ -348,7 +348,8 @@ public final class NodeLoop implements AutoCloseable {
     return tls().server();
   }
 
-  /// The node's certificate and the revocations of now. Another object replaces it when they change.
+  /// The node's certificate and the revocations of now. Another object replaces it when they
+  /// change.
   ///
   /// @throws IllegalStateException when the node has no credentials
   public Tls tls() {

@@ -1,0 +1,118 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Word;
+import dev.dcore.etcd.EtcdDoor;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.agent.Agent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of `dcore agent` for etcd's API, and the door that they open. Without them, the door
+/// is never initialised and starts no thread.
+final class AgentEtcd implements AutoCloseable {
+  @Option(
+      names = "--etcd",
+      paramLabel = "[ADDRESS:]PORT",
+      converter = Word.class,
+      description = {
+        "Serves etcd's v3 API on this port (default: off). ADDRESS defaults to 127.0.0.1.",
+        "Clients need TLS and a certificate from `dcore certs client`."
+      })
+  private @Nullable String typed;
+
+  @Option(
+      names = "--etcd-insecure",
+      description =
+          "Serves etcd's API without TLS, on loopback only. Any user of this machine can read "
+              + "and write all keys.")
+  private boolean insecure;
+
+  private @Nullable EtcdDoor door;
+
+  /// Takes the port, so that a port in use is reported before there is a node.
+  ///
+  /// @param coordinator the value of `--coordinator`
+  AgentEtcd listen(@Nullable String coordinator) throws CommandFailed {
+    String given = typed;
+    if (given == null) {
+      if (insecure) {
+        throw CommandFailed.usage("--etcd-insecure goes with --etcd");
+      }
+      return this;
+    }
+    if (coordinator != null) {
+      throw CommandFailed.usage(
+          "--etcd serves the agents' own replicated store, so it excludes --coordinator");
+    }
+    InetSocketAddress address = address(given);
+    if (insecure && !address.getAddress().isLoopbackAddress()) {
+      throw CommandFailed.usage(
+          "--etcd-insecure is for loopback only: use 127.0.0.1 instead of "
+              + address.getHostString()
+              + ", or use certificates");
+    }
+    try {
+      door = EtcdDoor.listen(address);
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "the etcd port "
+              + given
+              + " is in use or not an address of this machine: choose another with --etcd",
+          e);
+    }
+    return this;
+  }
+
+  private static InetSocketAddress address(String given) throws CommandFailed {
+    InetSocketAddress address;
+    try {
+      address = NodeBuilder.listenAddress(given.contains(":") ? given : "127.0.0.1:" + given);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage("--etcd: " + e.getMessage());
+    }
+    if (address.isUnresolved()) {
+      throw CommandFailed.usage("the host of --etcd " + given + " is not known");
+    }
+    return address;
+  }
+
+  /// Clients check that the agent's certificate names the host that they call.
+  void nameInCertificate(NodeBuilder builder) throws CommandFailed {
+    String given = typed;
+    if (given != null && !insecure) {
+      builder.hosts(address(given).getHostString());
+    }
+  }
+
+  /// Begins to answer. If the agent cannot serve the API, it is closed.
+  void serve(Agent agent) throws CommandFailed {
+    EtcdDoor open = door;
+    if (open == null) {
+      return;
+    }
+    try {
+      if (insecure) {
+        open.serveInsecure(agent.node());
+      } else if (agent.node().credentials().isPresent()) {
+        open.serveSecure(agent.node());
+      } else {
+        throw new IllegalStateException(
+            "the agent has no certificate: give it one as docs/security.md says, or add"
+                + " --etcd-insecure");
+      }
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      agent.close();
+      throw new CommandFailed("--etcd: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (door != null) {
+      door.close();
+    }
+  }
+}

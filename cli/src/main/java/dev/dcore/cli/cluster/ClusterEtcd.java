@@ -1,0 +1,136 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.cli.agents.ClusterFile;
+import dev.dcore.cli.agents.ClusterFile.RecordedNode;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Client;
+import dev.dcore.io.identity.Credentials;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of `dcore up` for etcd's API, and the etcdctl command that reaches the cluster.
+final class ClusterEtcd {
+  private static final int FIRST_PORT_MAX = 65_535 - ClusterPlan.NODES_MAX;
+
+  /// The client for which `up` keeps a certificate.
+  private static final String CLIENT = "local";
+
+  @Option(
+      names = "--etcd",
+      paramLabel = "PORT",
+      description = {
+        "Serves etcd's v3 API on 127.0.0.1: n1 on this port, n2 on the next, and so on; 0 turns "
+            + "it off (default: the previous setting, initially off).",
+        "Clients need TLS and a certificate. `up` issues one and prints the etcdctl command."
+      })
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--etcd-insecure",
+      description =
+          "Serves etcd's API without TLS. Any user of this machine can read and write all keys.")
+  private boolean insecure;
+
+  void check() throws CommandFailed {
+    Integer given = port;
+    if (given != null && (given < 0 || given > FIRST_PORT_MAX)) {
+      throw CommandFailed.usage(
+          "--etcd takes a port from 1 to " + FIRST_PORT_MAX + ", or 0 for none, not " + given);
+    }
+    if (insecure && (given == null || given == 0)) {
+      throw CommandFailed.usage("--etcd-insecure goes with --etcd PORT");
+    }
+  }
+
+  /// Returns the cluster with these options.
+  ///
+  /// @param securing whether the agents are about to get certificates
+  ClusterFile applyTo(ClusterFile cluster, ClusterPlan plan, boolean securing)
+      throws CommandFailed {
+    Integer given = port;
+    if (given == null || (given == cluster.etcd() && insecure == cluster.etcdInsecure())) {
+      return cluster;
+    }
+    if (given > 0 && !cluster.coordinator().equals("raft")) {
+      throw CommandFailed.usage(
+          "--etcd serves the agents' own replicated store: use the coordinator raft, not "
+              + cluster.coordinator());
+    }
+    if (given > 0 && !insecure && !cluster.guarded() && !securing) {
+      throw CommandFailed.usage(
+          "--etcd needs certificates, and these agents have none: add --etcd-insecure");
+    }
+    if (plan.missing().size() < cluster.nodes().size()) {
+      throw new CommandFailed(
+          "the running agents " + served(cluster) + ": to change that, run `dcore down` first");
+    }
+    ClusterFile changed = cluster.withEtcd(given, insecure);
+    for (RecordedNode node : changed.nodes()) {
+      int own = changed.etcdPort(node.name());
+      if (own > 0 && !FreePorts.isFree(own)) {
+        throw new CommandFailed("the etcd port " + own + " is in use: choose another with --etcd");
+      }
+    }
+    return changed;
+  }
+
+  private static String served(ClusterFile cluster) {
+    return cluster.etcd() == 0
+        ? "do not serve etcd's API"
+        : "serve etcd's API from port "
+            + cluster.etcd()
+            + (cluster.etcdInsecure() ? " without TLS" : " with TLS");
+  }
+
+  /// Prints the etcdctl command for a cluster that serves the API.
+  static void announce(Path dataDirectory, PrintStream out) throws CommandFailed {
+    ClusterFile cluster = ClusterFile.read(dataDirectory).orElse(null);
+    if (cluster == null || cluster.etcd() == 0) {
+      return;
+    }
+    String start = (cluster.etcdInsecure() ? "http://" : "https://") + FreePorts.HOST + ":";
+    String command =
+        cluster.names().stream()
+            .map(name -> start + cluster.etcdPort(name))
+            .collect(Collectors.joining(",", "etcdctl --endpoints ", ""));
+    if (cluster.etcdInsecure()) {
+      System.err.println(
+          "warning: etcd's API has no TLS, so any user of this machine can read and write all keys");
+    } else {
+      Path files = certify(cluster, dataDirectory);
+      command +=
+          option("--cacert", files.resolve(Client.AUTHORITY))
+              + option("--cert", files.resolve(Client.CERTIFICATE))
+              + option("--key", files.resolve(Client.KEY));
+    }
+    out.println();
+    out.println(command + " endpoint status");
+  }
+
+  private static String option(String name, Path file) {
+    return " " + name + " " + Output.quoted(file.toString());
+  }
+
+  /// Issues the local client's certificate, unless it has a third of its lifetime left.
+  private static Path certify(ClusterFile cluster, Path dataDirectory) throws CommandFailed {
+    Path authority = dataDirectory.resolve(Credentials.DIRECTORY);
+    Path files = dataDirectory.resolve(Client.DIRECTORY).resolve(CLIENT);
+    try {
+      Instant later = Instant.now().plus(Authority.VALID.dividedBy(3));
+      if (!Client.isIn(files, Authority.load(authority), later)) {
+        var _ = new Client(cluster.cluster(), CLIENT).issue(authority, Authority.VALID, files);
+      }
+      return files;
+    } catch (IOException e) {
+      throw new CommandFailed(
+          "the agents run, but etcd's clients get no certificate: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.dcore.cli.security;
+
+import dev.dcore.cli.agents.DataDirectory;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.cli.command.Word;
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Client;
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.node.admin.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `dcore certs client`.
+@Command(
+    name = "client",
+    description = {
+      "Issues or renews a certificate for a client of etcd's API.",
+      "Writes client.pem, client-key.pem and authority.pem. The holder can read and write all "
+          + "keys, but cannot join the cluster or use the admin API. To revoke it, run "
+          + "`dcore certs revoke NAME --unseen`."
+    })
+final class ClientCertificateCommand implements Callable<Integer> {
+  /// An authority lives for ten years.
+  private static final Duration VALID_MAX = Duration.ofDays(3650);
+
+  @Mixin private Output output = new Output();
+  @Mixin private DataDirectory data = new DataDirectory();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      converter = Word.class,
+      description = "The client's name, which should differ from those of the agents.")
+  private String name = "";
+
+  @Option(
+      names = "--authority",
+      paramLabel = "DIR",
+      description =
+          "Directory with the authority's key (default: credentials in the data directory).")
+  private @Nullable Path authority;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Directory for the files (default: clients/NAME in the data directory).")
+  private @Nullable Path out;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description = "How long the certificate is valid (default: 365d).")
+  private Duration valid = Authority.VALID;
+
+  @Override
+  public Integer call() throws CommandFailed {
+    if (!valid.isPositive() || valid.compareTo(VALID_MAX) > 0) {
+      throw CommandFailed.usage("--ttl takes a positive time of at most 3650d");
+    }
+    Path issuer = authority == null ? data.path().resolve(Credentials.DIRECTORY) : authority;
+    if (!Authority.isIn(issuer)) {
+      throw new CommandFailed(
+          issuer
+              + " does not hold the authority's key: run this on an agent that `dcore certs show`"
+              + " marks as an issuer, or name the directory with --authority");
+    }
+    try {
+      Client client = new Client(Authority.load(issuer).cluster(), name);
+      Path to = out == null ? data.path().resolve(Client.DIRECTORY).resolve(name) : out;
+      X509Certificate issued = client.issue(issuer, valid, to);
+      Instant ends = issued.getNotAfter().toInstant();
+      return output.line(
+          new JsonObject()
+              .with("name", name)
+              .with("directory", to.toString())
+              .with("ends", ends.toString()),
+          _ -> "wrote the certificate of " + name + " into " + to + "; it expires at " + ends);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

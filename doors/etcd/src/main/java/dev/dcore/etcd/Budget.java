@@ -1,0 +1,31 @@
+package dev.dcore.etcd;
+
+/// Counts the bytes that all calls hold: requests until they are answered, and responses until the
+/// socket has taken them. Confined to the port's loop.
+final class Budget {
+  /// A message of at most this size is always let through, so that large ones cannot starve the
+  /// renewals of leases. The number of calls bounds their sum.
+  static final int SMALL_BYTES = 1 << 10;
+
+  private final long bytesMax;
+  private long bytes;
+
+  Budget(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// Returns whether a message of this size may be held. The last one may exceed the budget, so
+  /// that no size is refused forever.
+  boolean admits(int size) {
+    return size <= SMALL_BYTES || !isSpent();
+  }
+
+  boolean isSpent() {
+    return bytes >= bytesMax;
+  }
+
+  /// @param more negative to give bytes back
+  void add(long more) {
+    bytes += more;
+  }
+}

@@ -1,0 +1,245 @@
+package dev.dcore.etcd;
+
+import com.google.protobuf.Message;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.node.etcd.EtcdService;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One call of a [Method]. It turns the request's bytes into messages for the method's handler, and
+/// accounts for the memory that the call holds. Confined to the port's loop, except for [#later].
+final class Call {
+  private final Port port;
+  private final Exchange exchange;
+  private final Encoding encoding;
+  private final Method.Kind kind;
+  private final boolean requiresLeader;
+  private Method.@Nullable Handler handler;
+
+  /// On the heap, so it needs no release.
+  private ByteBuf input = Unpooled.EMPTY_BUFFER;
+
+  /// The bytes of requests that count against the budget.
+  private int held;
+
+  private boolean requested;
+  private boolean inputEnded;
+  private boolean paused;
+  private boolean finished;
+
+  /// The responses that the socket has not taken yet.
+  private int unsent;
+
+  /// The number of sweeps since the socket last took a response.
+  private int stalledSweeps;
+
+  private Call(
+      Port port, Exchange exchange, Encoding encoding, Method.Kind kind, boolean requiresLeader) {
+    this.port = port;
+    this.exchange = exchange;
+    this.encoding = encoding;
+    this.kind = kind;
+    this.requiresLeader = requiresLeader;
+  }
+
+  /// @param requiresLeader whether the client wants a stream to end when there is no leader
+  static Call start(
+      Port port, Exchange exchange, Encoding encoding, Method method, boolean requiresLeader) {
+    Call call = new Call(port, exchange, encoding, method.kind(), requiresLeader);
+    try {
+      call.handler = method.handler().apply(call);
+    } catch (RuntimeException e) {
+      call.finish(Status.of(e));
+    }
+    return call;
+  }
+
+  // ------------------------------------------------------------------------- from the connection
+
+  /// @param last whether the request ends with these bytes
+  void onData(ByteBuf data, boolean last) {
+    if (finished || (requested && kind != Method.Kind.BOTH_STREAM)) {
+      return;
+    }
+    int size = data.readableBytes();
+    if (size > 0 && !port.budget().admits(input.readableBytes() + size)) {
+      finish(Status.of(EtcdError.TOO_MANY_REQUESTS));
+      return;
+    }
+    if (size > 0) {
+      input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(size);
+      input.writeBytes(data, data.readerIndex(), size);
+      hold(held + size);
+    }
+    inputEnded = last;
+    deliver();
+  }
+
+  /// The stream or its connection is closed.
+  void onClosed() {
+    release();
+    port.forget(this);
+  }
+
+  private void deliver() {
+    try {
+      while (!finished && !paused) {
+        Method.Handler current = Objects.requireNonNull(handler);
+        Message request = encoding.read(input, inputEnded);
+        if (request == null) {
+          onDrained(current);
+          return;
+        }
+        requested = true;
+        current.onRequest(request);
+        if (kind != Method.Kind.BOTH_STREAM) {
+          // The request counts against the budget until it is answered.
+          input = Unpooled.EMPTY_BUFFER;
+          return;
+        }
+      }
+    } catch (Status.Refusal | RuntimeException e) {
+      finish(Status.of(e));
+    }
+  }
+
+  private void onDrained(Method.Handler current) throws Status.Refusal {
+    if (!input.isReadable()) {
+      input = Unpooled.EMPTY_BUFFER;
+    }
+    hold(input.readableBytes());
+    exchange.setReading(true);
+    if (inputEnded && kind != Method.Kind.BOTH_STREAM) {
+      throw new Status.Refusal(Status.INTERNAL, "grpc: the call has no request");
+    }
+    if (inputEnded) {
+      current.onLastRequest();
+    }
+  }
+
+  private void hold(int bytes) {
+    port.budget().add(bytes - held);
+    held = bytes;
+  }
+
+  // ---------------------------------------------------------------------------- from the handler
+
+  /// Runs a task on the port's loop, unless the call has ended by then. Thread-safe.
+  void later(Runnable task) {
+    port.later(
+        () -> {
+          try {
+            if (!finished) {
+              task.run();
+            }
+          } catch (RuntimeException e) {
+            finish(Status.of(e));
+          }
+        });
+  }
+
+  /// Continues on the port's loop with the service's answer. A failure ends the call.
+  <A> void await(CompletableFuture<A> answer, Consumer<A> then) {
+    var _ =
+        answer.whenComplete(
+            (value, failure) ->
+                later(
+                    failure == null
+                        ? () -> then.accept(value)
+                        : () -> finish(Status.of(EtcdService.failure(failure)))));
+  }
+
+  /// Holds back further requests until [#resume].
+  void pause() {
+    paused = true;
+    exchange.setReading(false);
+  }
+
+  void resume() {
+    if (paused) {
+      paused = false;
+      deliver();
+    }
+  }
+
+  /// Returns whether there is memory for this response.
+  boolean admits(Message response) {
+    return port.budget().admits(response.getSerializedSize());
+  }
+
+  /// Sends a response.
+  ///
+  /// @param sent runs later, when the socket has taken the response and the call has not ended
+  void send(Message response, @Nullable Runnable sent) {
+    if (finished) {
+      return;
+    }
+    int size = response.getSerializedSize();
+    ChannelFuture written = encoding.write(response);
+    port.budget().add(size);
+    unsent++;
+    written.addListener(
+        _ -> {
+          port.budget().add(-size);
+          unsent--;
+          stalledSweeps = 0;
+          if (sent != null) {
+            later(sent);
+          }
+        });
+  }
+
+  /// Ends the call after the responses that were sent. Does nothing if it has ended.
+  void finish(Status status) {
+    if (!finished) {
+      release();
+      encoding.finish(status);
+      exchange.setReading(true);
+    }
+  }
+
+  private void release() {
+    if (!finished) {
+      finished = true;
+      input = Unpooled.EMPTY_BUFFER;
+      hold(0);
+      if (handler != null) {
+        handler.onClose();
+      }
+    }
+  }
+
+  // ------------------------------------------------------------------------------- from the port
+
+  /// The member has had no leader for a while. As in etcd, this ends the streams whose clients
+  /// asked for it, so that they move to another member.
+  void onLeaderLost() {
+    if (requiresLeader && kind != Method.Kind.UNARY) {
+      finish(Status.of(EtcdError.NO_LEADER));
+    }
+  }
+
+  /// The door closes. A write in flight may still take effect, which only a timeout expresses.
+  void onStop() {
+    boolean inFlight = kind == Method.Kind.UNARY && requested;
+    finish(Status.of(inFlight ? EtcdError.TIMEOUT : EtcdError.STOPPED));
+  }
+
+  /// Counts a sweep, and returns for how many the call has held memory while waiting for its
+  /// client.
+  int sweep() {
+    boolean waits = unsent > 0 || input.isReadable();
+    stalledSweeps = waits ? stalledSweeps + 1 : 0;
+    return stalledSweeps;
+  }
+
+  void abort() {
+    release();
+    exchange.abort();
+  }
+}

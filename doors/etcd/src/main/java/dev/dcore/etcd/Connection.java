@@ -1,0 +1,150 @@
+package dev.dcore.etcd;
+
+import dev.dcore.io.identity.Tls;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection. It admits the client, finds out which HTTP it speaks, and gathers the
+/// responses of one turn of the loop into one write. Confined to the port's loop.
+final class Connection extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  /// `PRI `, with which the preface of HTTP/2 begins, and no request of HTTP/1.1.
+  private static final int HTTP2_START = 0x50524920;
+
+  private final Port port;
+  private final Channel channel;
+  private final long openedNanos = System.nanoTime();
+  private @Nullable SslHandler encryption;
+
+  /// The certificates and revocations by which the client was last checked.
+  private @Nullable Tls checkedBy;
+
+  private Instant admittedUntil = Instant.MAX;
+  private @Nullable Status refusal;
+  private boolean speaks;
+  private boolean flushing;
+
+  Connection(Port port, Channel channel) {
+    this.port = port;
+    this.channel = channel;
+  }
+
+  /// @param tls null for a plain connection
+  void open(@Nullable Tls tls) {
+    if (tls != null) {
+      refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client has shown no certificate");
+      SSLEngine engine = tls.serverOfClients();
+      engine.setHandshakeApplicationProtocolSelector(
+          (_, offered) -> offered.contains("h2") ? "h2" : "");
+      encryption = new SslHandler(engine);
+      channel.pipeline().addLast(encryption);
+    }
+    channel.pipeline().addLast(this, new Closing());
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    if (in.readableBytes() < Integer.BYTES) {
+      return;
+    }
+    Tls tls = port.tls();
+    if (tls != null) {
+      check(tls);
+    }
+    if (in.getInt(in.readerIndex()) == HTTP2_START) {
+      ctx.pipeline().addAfter(ctx.name(), null, new Http2Calls(this).handler());
+    } else {
+      ctx.pipeline()
+          .addAfter(ctx.name(), null, new Http1Calls(this))
+          .addAfter(ctx.name(), null, new HttpServerExpectContinueHandler())
+          .addAfter(ctx.name(), null, new HttpServerCodec());
+    }
+    speaks = true;
+    ctx.pipeline().remove(this);
+  }
+
+  /// A refused client stays connected for a moment, so that its calls can tell it the reason.
+  private void check(Tls tls) {
+    checkedBy = tls;
+    try {
+      admittedUntil = tls.admit(Objects.requireNonNull(encryption).engine().getSession());
+      refusal = null;
+    } catch (CertificateException e) {
+      refusal = new Status(Status.UNAUTHENTICATED, "dcore: " + e.getMessage());
+    }
+  }
+
+  /// Closes the connection if its certificate has been revoked or has expired.
+  @SuppressWarnings("ReferenceEquality") // Another object means other revocations.
+  void recheck(Tls tls, Instant now) {
+    if (isAdmitted() && (tls != checkedBy || now.isAfter(admittedUntil))) {
+      check(tls);
+      if (refusal != null) {
+        close();
+      }
+    }
+  }
+
+  boolean isAdmitted() {
+    return speaks && refusal == null;
+  }
+
+  long openedNanos() {
+    return openedNanos;
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
+  /// Begins to serve a request.
+  ///
+  /// @return the call that gets the request's body, or null if the request has been answered
+  @Nullable Call begin(Exchange exchange) {
+    return port.begin(exchange, refusal);
+  }
+
+  /// Flushes after the tasks that are already queued, which often write more.
+  void flushSoon() {
+    if (!flushing) {
+      flushing = true;
+      port.later(
+          () -> {
+            flushing = false;
+            channel.flush();
+          });
+    }
+  }
+
+  /// Closes at once, without waiting for calls or for unsent bytes.
+  void close() {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    if (first != null) {
+      var _ = first.close();
+    }
+  }
+
+  /// The end of the pipeline.
+  private final class Closing extends ChannelInboundHandlerAdapter {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      LOG.debug("closing the connection of {}: {}", channel.remoteAddress(), cause.toString());
+      Connection.this.close();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package dev.dcore.etcd;
+
+import dev.dcore.io.identity.Tls;
+import dev.dcore.node.Node;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.etcd.EtcdMembers;
+import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.security.SecurityFeature;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves a node's replicated store to etcd's clients: gRPC, the JSON gateway, `/version` and
+/// `/health`, all on one port. Thread-safe.
+///
+/// ```java
+/// try (EtcdDoor door = EtcdDoor.secure(node, new InetSocketAddress("10.0.0.1", 2379))) {
+///   node.whenDown().get();
+/// }
+/// ```
+///
+/// The door closes when its node stops. While it is open, the node's tag `etcd` holds its
+/// [#endpoint], which clients find in the list of members.
+public final class EtcdDoor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdDoor.class);
+
+  private final Port port;
+  private final String host;
+
+  // Guarded by this.
+  private @Nullable Node node;
+  private @Nullable EtcdService service;
+  private @Nullable URI endpoint;
+  private boolean closed;
+
+  EtcdDoor(InetSocketAddress address, Port.Limits limits) throws IOException {
+    if (address.isUnresolved()) {
+      throw new IOException("the host " + address.getHostString() + " is not known");
+    }
+    this.port = new Port(address, limits);
+    this.host = address.getHostString();
+  }
+
+  /// Takes a port and [serves it with TLS][#serveSecure].
+  public static EtcdDoor secure(Node node, InetSocketAddress address) throws IOException {
+    return open(address, door -> door.serveSecure(node));
+  }
+
+  /// Takes a port and [serves it without TLS][#serveInsecure].
+  public static EtcdDoor insecure(Node node, InetSocketAddress address) throws IOException {
+    return open(address, door -> door.serveInsecure(node));
+  }
+
+  private static EtcdDoor open(InetSocketAddress address, Consumer<EtcdDoor> serve)
+      throws IOException {
+    EtcdDoor door = listen(address);
+    try {
+      serve.accept(door);
+      return door;
+    } catch (RuntimeException e) {
+      door.close();
+      throw e;
+    }
+  }
+
+  /// Takes a port before there is a node. Clients wait until the door serves one.
+  ///
+  /// @param address port 0 picks a free port
+  /// @throws IOException if the port is in use, or the address is not one of this machine
+  public static EtcdDoor listen(InetSocketAddress address) throws IOException {
+    return new EtcdDoor(address, Port.Limits.DEFAULT);
+  }
+
+  /// Serves clients that show a certificate of the cluster's authority. The door uses the node's
+  /// own certificate, which must name the host that clients call: see [NodeBuilder#hosts].
+  ///
+  /// @throws IllegalStateException if the node has no credentials or no replicated store, or if
+  ///   this door has served a node before
+  public void serveSecure(Node node) {
+    SecurityFeature security =
+        Handles.make().features(node).stream()
+            .filter(SecurityFeature.class::isInstance)
+            .map(SecurityFeature.class::cast)
+            .findFirst()
+            .orElseThrow();
+    Tls _ = security.tls();
+    serve(node, security::tls);
+  }
+
+  /// Serves every client, without TLS. Any user of this machine can read and write all keys.
+  ///
+  /// @throws IllegalArgumentException if the door's address is not a loopback address
+  /// @throws IllegalStateException if the node has no replicated store, or if this door has served
+  ///   a node before
+  public void serveInsecure(Node node) {
+    if (!port.address().getAddress().isLoopbackAddress()) {
+      throw new IllegalArgumentException(
+          "without TLS, etcd's API is served on loopback only, not on " + host);
+    }
+    serve(node, null);
+    LOG.warn(
+        "etcd's API at {} has no TLS, so any user of this machine can read and write all keys",
+        endpoint());
+  }
+
+  private synchronized void serve(Node served, @Nullable Supplier<Tls> tls) {
+    if (closed || service != null) {
+      throw new IllegalStateException("a door serves one node, once: open another");
+    }
+    EtcdService started = EtcdService.of(served);
+    service = started;
+    InetSocketAddress bound = port.address();
+    String named = bound.getAddress().isAnyLocalAddress() ? served.address().host() : host;
+    URI uri =
+        URI.create(
+            (tls == null ? "http://" : "https://")
+                + (named.contains(":") ? "[" + named + "]" : named)
+                + ":"
+                + bound.getPort());
+    var _ = served.changeTags(Map.of(EtcdMembers.URL_TAG, uri.toString()), List.of());
+    node = served;
+    endpoint = uri;
+    port.serve(new Routes(started), tls);
+    var _ = served.whenDown().whenComplete((_, _) -> port.stop());
+  }
+
+  /// Returns the URL for clients, such as `https://10.0.0.1:2379`.
+  ///
+  /// @throws IllegalStateException if the door does not serve a node yet
+  public synchronized URI endpoint() {
+    if (endpoint == null) {
+      throw new IllegalStateException("the door does not serve a node yet");
+    }
+    return endpoint;
+  }
+
+  /// Ends all calls and frees the port. The node keeps running.
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    // First, so that those who wait for a lock keep their places.
+    if (service != null) {
+      service.close();
+    }
+    port.close();
+    if (node != null && !node.whenDown().isDone()) {
+      try {
+        var _ = node.changeTags(Map.of(), List.of(EtcdMembers.URL_TAG));
+      } catch (IllegalStateException e) {
+        LOG.debug("the node stops, and keeps its tag", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.dcore.etcd;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/// One HTTP request and its response, over HTTP/1.1 or HTTP/2. Confined to the port's loop.
+interface Exchange {
+  /// Returns the request's method, such as `POST`.
+  String method();
+
+  /// Returns the request's path, with its query.
+  String path();
+
+  /// Returns a request header, or an empty string.
+  ///
+  /// @param name in lower case
+  String header(String name);
+
+  /// Sends a whole response.
+  ChannelFuture respond(HttpResponseStatus status, String contentType, byte[] body);
+
+  /// Begins a response whose body follows in parts.
+  void begin(String contentType);
+
+  /// Sends a part of the body. The future completes when the socket has taken it.
+  ChannelFuture write(byte[] part);
+
+  /// Ends a response that was begun.
+  void end();
+
+  /// Drops the response, including the parts that are still queued.
+  void abort();
+
+  /// Stops or resumes reading the request. Data that is already in flight still arrives.
+  void setReading(boolean reading);
+}

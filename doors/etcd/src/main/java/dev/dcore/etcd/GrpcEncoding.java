@@ -1,0 +1,132 @@
+package dev.dcore.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.dcore.kernel.etcd.EtcdRules;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/// gRPC over HTTP/2. The status travels in trailers, and each message is framed:
+///
+/// ```text
+/// 0       1 if the message is compressed
+/// 1..4    length of the message, big-endian
+/// 5..     the message
+/// ```
+final class GrpcEncoding implements Encoding {
+  static final String CONTENT_TYPE = "application/grpc";
+
+  private static final int FRAME_BYTES = 5;
+
+  /// Each nested transaction adds two levels, and its innermost operation two more.
+  private static final int DEPTH_MAX = 2 * (EtcdRules.OPERATIONS_MAX + 2);
+
+  private static final AsciiString STATUS = AsciiString.cached("grpc-status");
+  private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
+
+  private final Http2Exchange exchange;
+  private final Message prototype;
+  private boolean begun;
+
+  GrpcEncoding(Http2Exchange exchange, Message prototype) {
+    this.exchange = exchange;
+    this.prototype = prototype;
+  }
+
+  @Override
+  public @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal {
+    if (input.readableBytes() >= FRAME_BYTES) {
+      long length = input.getUnsignedInt(input.readerIndex() + 1);
+      if (input.getByte(input.readerIndex()) != 0) {
+        throw new Status.Refusal(
+            Status.UNIMPLEMENTED, "grpc: compressed messages are not supported");
+      }
+      if (length > MESSAGE_BYTES_MAX) {
+        throw new Status.Refusal(
+            Status.RESOURCE_EXHAUSTED,
+            "grpc: received message larger than max ("
+                + length
+                + " vs. "
+                + MESSAGE_BYTES_MAX
+                + ")");
+      }
+      if (input.readableBytes() >= FRAME_BYTES + length) {
+        int start = input.arrayOffset() + input.readerIndex() + FRAME_BYTES;
+        input.skipBytes(FRAME_BYTES + (int) length);
+        return parse(UnsafeByteOperations.unsafeWrap(input.array(), start, (int) length));
+      }
+    }
+    if (ended && input.isReadable()) {
+      throw new Status.Refusal(Status.INTERNAL, "grpc: the request ends within a message");
+    }
+    return null;
+  }
+
+  private Message parse(ByteString bytes) throws Status.Refusal {
+    CodedInputStream in = bytes.newCodedInput();
+    in.enableAliasing(true);
+    in.setRecursionLimit(DEPTH_MAX);
+    try {
+      return prototype.getParserForType().parseFrom(in);
+    } catch (InvalidProtocolBufferException e) {
+      throw new Status.Refusal(
+          Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public ChannelFuture write(Message response) {
+    int length = response.getSerializedSize();
+    byte[] frame = new byte[FRAME_BYTES + length];
+    ByteBuffer.wrap(frame).putInt(1, length);
+    try {
+      response.writeTo(CodedOutputStream.newInstance(frame, FRAME_BYTES, length));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message is larger than its own size", e);
+    }
+    if (!begun) {
+      begun = true;
+      exchange.begin(CONTENT_TYPE);
+    }
+    return exchange.write(frame);
+  }
+
+  @Override
+  public void finish(Status status) {
+    Http2Headers trailers =
+        begun
+            ? new DefaultHttp2Headers(false, 2)
+            : Http2Exchange.headers(HttpResponseStatus.OK, CONTENT_TYPE);
+    trailers.addInt(STATUS, status.code());
+    if (!status.isOk()) {
+      trailers.add(MESSAGE, percentEncoded(status.text()));
+    }
+    exchange.end(trailers);
+  }
+
+  private static String percentEncoded(String text) {
+    StringBuilder encoded = new StringBuilder();
+    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+      if (each >= ' ' && each <= '~' && each != '%') {
+        encoded.append((char) each);
+      } else {
+        HexFormat.of().withUpperCase().toHexDigits(encoded.append('%'), each);
+      }
+    }
+    return encoded.toString();
+  }
+}

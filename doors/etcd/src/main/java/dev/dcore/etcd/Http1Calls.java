@@ -1,0 +1,164 @@
+package dev.dcore.etcd;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of an HTTP/1.1 connection, one after another. A pipelined request is not served: the
+/// connection closes after the current response, and the client repeats the request.
+final class Http1Calls extends ChannelInboundHandlerAdapter {
+  private final Connection connection;
+  private final Channel channel;
+  private @Nullable Current current;
+  private boolean closing;
+
+  Http1Calls(Connection connection) {
+    this.connection = connection;
+    this.channel = connection.channel();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    try {
+      if (message instanceof HttpObject part && part.decoderResult().isFailure()) {
+        connection.close();
+        return;
+      }
+      if (message instanceof HttpRequest request) {
+        onRequest(request);
+      }
+      Call call = closing || current == null ? null : current.call;
+      if (call != null && message instanceof HttpContent content) {
+        call.onData(content.content(), content instanceof LastHttpContent);
+      }
+    } finally {
+      ReferenceCountUtil.release(message);
+    }
+  }
+
+  private void onRequest(HttpRequest request) {
+    // A client that sends requests without reading the responses would fill the memory.
+    if (closing || !channel.isWritable() || (current != null && !current.ended)) {
+      closing = true;
+      if (current != null && current.ended) {
+        var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> connection.close());
+      }
+      return;
+    }
+    release();
+    Current next = new Current(request);
+    current = next;
+    next.call = connection.begin(next);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    release();
+  }
+
+  private void release() {
+    if (current != null && current.call != null) {
+      current.call.onClosed();
+    }
+  }
+
+  private final class Current implements Exchange {
+    private final HttpRequest request;
+    private @Nullable Call call;
+    private boolean keepsAlive;
+    private boolean ended;
+
+    Current(HttpRequest request) {
+      this.request = request;
+      this.keepsAlive = HttpUtil.isKeepAlive(request);
+    }
+
+    @Override
+    public String method() {
+      return request.method().name();
+    }
+
+    @Override
+    public String path() {
+      return request.uri();
+    }
+
+    @Override
+    public String header(String name) {
+      return request.headers().get(name, "");
+    }
+
+    @Override
+    public ChannelFuture respond(HttpResponseStatus status, String contentType, byte[] body) {
+      HttpResponse response =
+          new DefaultFullHttpResponse(
+              request.protocolVersion(), status, Unpooled.wrappedBuffer(body));
+      HttpUtil.setContentLength(response, body.length);
+      return last(described(response, contentType));
+    }
+
+    @Override
+    public void begin(String contentType) {
+      HttpResponse response =
+          new DefaultHttpResponse(request.protocolVersion(), HttpResponseStatus.OK);
+      boolean hasChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+      HttpUtil.setTransferEncodingChunked(response, hasChunks);
+      keepsAlive &= hasChunks;
+      var _ = send(described(response, contentType));
+    }
+
+    private HttpResponse described(HttpResponse response, String contentType) {
+      response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
+      HttpUtil.setKeepAlive(response, keepsAlive && !closing);
+      return response;
+    }
+
+    @Override
+    public ChannelFuture write(byte[] part) {
+      return send(new DefaultHttpContent(Unpooled.wrappedBuffer(part)));
+    }
+
+    @Override
+    public void end() {
+      var _ = last(LastHttpContent.EMPTY_LAST_CONTENT);
+    }
+
+    private ChannelFuture last(Object part) {
+      ended = true;
+      ChannelFuture sent = send(part);
+      return keepsAlive && !closing ? sent : sent.addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private ChannelFuture send(Object part) {
+      connection.flushSoon();
+      return channel.write(part);
+    }
+
+    @Override
+    public void abort() {
+      connection.close();
+    }
+
+    @Override
+    public void setReading(boolean reading) {
+      channel.config().setAutoRead(reading);
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package dev.dcore.etcd;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A stream of an HTTP/2 connection. It stops reading by not replenishing the stream's window.
+final class Http2Exchange implements Exchange {
+  private final Connection connection;
+  private final Http2ConnectionHandler handler;
+  private final ChannelHandlerContext ctx;
+  private final Http2Stream stream;
+  private final Http2Headers request;
+  private @Nullable Call call;
+  private boolean reading = true;
+  private boolean closed;
+
+  /// The bytes that arrived while reading was stopped.
+  private int withheld;
+
+  Http2Exchange(
+      Connection connection,
+      Http2ConnectionHandler handler,
+      ChannelHandlerContext ctx,
+      Http2Stream stream,
+      Http2Headers request) {
+    this.connection = connection;
+    this.handler = handler;
+    this.ctx = ctx;
+    this.stream = stream;
+    this.request = request;
+  }
+
+  void start() {
+    call = connection.begin(this);
+  }
+
+  /// @return the bytes to return to the stream's window now
+  int onData(ByteBuf data, boolean last) {
+    int size = data.readableBytes();
+    if (call != null) {
+      call.onData(data, last);
+    }
+    if (reading) {
+      return size;
+    }
+    withheld += size;
+    return 0;
+  }
+
+  void onClosed() {
+    closed = true;
+    if (call != null) {
+      call.onClosed();
+    }
+  }
+
+  @Override
+  public String method() {
+    return Objects.toString(request.method(), "");
+  }
+
+  @Override
+  public String path() {
+    return Objects.toString(request.path(), "");
+  }
+
+  @Override
+  public String header(String name) {
+    return Objects.toString(request.get(name), "");
+  }
+
+  static Http2Headers headers(HttpResponseStatus status, String contentType) {
+    return new DefaultHttp2Headers(false, 4)
+        .status(status.codeAsText())
+        .add(HttpHeaderNames.CONTENT_TYPE, contentType);
+  }
+
+  @Override
+  public ChannelFuture respond(HttpResponseStatus status, String contentType, byte[] body) {
+    write(headers(status, contentType), false);
+    return write(method().equals("HEAD") ? new byte[0] : body, true);
+  }
+
+  @Override
+  public void begin(String contentType) {
+    write(headers(HttpResponseStatus.OK, contentType), false);
+  }
+
+  @Override
+  public ChannelFuture write(byte[] part) {
+    return write(part, false);
+  }
+
+  private ChannelFuture write(byte[] part, boolean last) {
+    connection.flushSoon();
+    return handler
+        .encoder()
+        .writeData(ctx, stream.id(), Unpooled.wrappedBuffer(part), 0, last, ctx.newPromise());
+  }
+
+  private void write(Http2Headers headers, boolean last) {
+    connection.flushSoon();
+    var _ = handler.encoder().writeHeaders(ctx, stream.id(), headers, 0, last, ctx.newPromise());
+  }
+
+  @Override
+  public void end() {
+    var _ = write(new byte[0], true);
+  }
+
+  /// Ends the response with trailers.
+  void end(Http2Headers trailers) {
+    write(trailers, true);
+  }
+
+  /// A reset would wait behind the unsent bytes of a connection that its client does not read.
+  @Override
+  public void abort() {
+    if (connection.channel().isWritable()) {
+      connection.flushSoon();
+      var _ =
+          handler.resetStream(
+              ctx, stream.id(), Http2Error.ENHANCE_YOUR_CALM.code(), ctx.newPromise());
+    } else {
+      connection.close();
+    }
+  }
+
+  @Override
+  public void setReading(boolean reading) {
+    this.reading = reading;
+    if (reading && withheld > 0 && !closed) {
+      int bytes = withheld;
+      withheld = 0;
+      try {
+        if (handler.decoder().flowController().consumeBytes(stream, bytes)) {
+          connection.flushSoon();
+        }
+      } catch (Http2Exception e) {
+        handler.onError(ctx, false, e);
+      }
+    }
+  }
+}

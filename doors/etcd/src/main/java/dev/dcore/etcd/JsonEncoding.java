@@ -1,0 +1,165 @@
+package dev.dcore.etcd;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// The JSON of etcd's gateway. A request body is a sequence of objects. A response stream has one
+/// line for each message, `{"result":…}`, and `{"error":…}` last if it fails.
+final class JsonEncoding implements Encoding {
+  static final String CONTENT_TYPE = "application/json";
+
+  /// Base64 makes bytes a third longer, and field names add to that.
+  private static final int TEXT_BYTES_MAX = 2 * MESSAGE_BYTES_MAX;
+
+  /// The parser recurses, so the depth is checked first. It allows 32 nested transactions.
+  private static final int DEPTH_MAX = 100;
+
+  /// The parser's messages quote the request.
+  private static final int REASON_CHARS_MAX = 200;
+
+  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+  private static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+  private final Exchange exchange;
+  private final Method method;
+  private boolean begun;
+  private boolean anyRead;
+
+  // The search for the end of the current object, which continues when more bytes arrive.
+  private int scanned;
+  private int depth;
+  private boolean quoted;
+  private boolean escaped;
+
+  JsonEncoding(Exchange exchange, Method method) {
+    this.exchange = exchange;
+    this.method = method;
+  }
+
+  @Override
+  public @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal {
+    while (scanned < input.readableBytes()) {
+      byte next = input.getByte(input.readerIndex() + scanned);
+      if (depth == 0 && Character.isWhitespace(next)) {
+        input.skipBytes(1);
+      } else if (closes(next)) {
+        String text = input.readCharSequence(scanned, StandardCharsets.UTF_8).toString();
+        scanned = 0;
+        return parse(text);
+      }
+    }
+    if (ended && scanned > 0) {
+      throw new Status.Refusal(Status.INVALID_ARGUMENT, "unexpected EOF");
+    }
+    return ended && !anyRead && method.kind() != Method.Kind.BOTH_STREAM ? parse("{}") : null;
+  }
+
+  /// Scans one byte, and returns whether it ends the object.
+  private boolean closes(byte next) throws Status.Refusal {
+    if (++scanned > TEXT_BYTES_MAX) {
+      throw new Status.Refusal(EtcdError.REQUEST_TOO_LARGE);
+    }
+    if (depth == 0 && next != '{') {
+      throw new Status.Refusal(Status.INVALID_ARGUMENT, "the request is not a JSON object");
+    }
+    if (quoted) {
+      quoted = escaped || next != '"';
+      escaped = !escaped && next == '\\';
+    } else if (next == '"') {
+      quoted = true;
+    } else if (next == '{' || next == '[') {
+      depth++;
+    } else if (next == '}' || next == ']') {
+      depth--;
+    }
+    if (depth > DEPTH_MAX) {
+      throw new Status.Refusal(Status.INVALID_ARGUMENT, "the request is nested too deeply");
+    }
+    return depth == 0;
+  }
+
+  private Message parse(String text) throws Status.Refusal {
+    anyRead = true;
+    Message.Builder request = method.request().newBuilderForType();
+    try {
+      PARSER.merge(text, request);
+    } catch (InvalidProtocolBufferException e) {
+      String reason = String.valueOf(e.getMessage());
+      throw new Status.Refusal(
+          Status.INVALID_ARGUMENT,
+          reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
+    }
+    return request.build();
+  }
+
+  @Override
+  public ChannelFuture write(Message response) {
+    boolean first = !begun;
+    begun = true;
+    if (method.kind() == Method.Kind.UNARY) {
+      return exchange.respond(HttpResponseStatus.OK, CONTENT_TYPE, bytes(print(response)));
+    }
+    if (first) {
+      exchange.begin(CONTENT_TYPE);
+    }
+    return exchange.write(bytes("{\"result\":" + print(response) + "}\n"));
+  }
+
+  @Override
+  public void finish(Status status) {
+    if (method.kind() == Method.Kind.UNARY) {
+      if (!begun) {
+        refuse(exchange, status);
+      }
+    } else if (!begun) {
+      var _ = exchange.respond(status.http(), CONTENT_TYPE, lastLine(status));
+    } else {
+      if (!status.isOk()) {
+        var _ = exchange.write(lastLine(status));
+      }
+      exchange.end();
+    }
+  }
+
+  /// Answers a request with an error in the gateway's format.
+  static void refuse(Exchange exchange, Status status) {
+    Wire.GatewayError.Builder error =
+        Wire.GatewayError.newBuilder()
+            .setError(status.text())
+            .setMessage(status.text())
+            .setCode(status.code());
+    var _ = exchange.respond(status.http(), CONTENT_TYPE, bytes(print(error.build())));
+  }
+
+  private static byte[] lastLine(Status status) {
+    Wire.GatewayStreamError.Builder error =
+        Wire.GatewayStreamError.newBuilder()
+            .setGrpcCode(status.code())
+            .setHttpCode(status.http().code())
+            .setMessage(status.text())
+            .setHttpStatus(status.http().reasonPhrase());
+    return bytes(status.isOk() ? "" : "{\"error\":" + print(error.build()) + "}\n");
+  }
+
+  static String print(Message message) {
+    try {
+      return PRINTER.print(message);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException("only messages with an Any can fail to print", e);
+    }
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

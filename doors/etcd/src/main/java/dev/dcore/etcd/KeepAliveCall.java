@@ -1,0 +1,64 @@
+package dev.dcore.etcd;
+
+import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.node.etcd.EtcdService;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/// A stream of lease renewals. They run concurrently, and are answered in the order of the
+/// requests.
+final class KeepAliveCall implements Method.Handler {
+  /// A client with thousands of leases renews them all within a few round trips to the leader.
+  private static final int IN_FLIGHT_MAX = 512;
+
+  private final Call call;
+  private final EtcdService service;
+  private final Responses responses;
+  private final Deque<CompletableFuture<EtcdResponse.Lease>> renewals = new ArrayDeque<>();
+
+  /// The requests whose response the socket has not taken yet.
+  private int inFlight;
+
+  private boolean last;
+
+  KeepAliveCall(Call call, EtcdService service, Responses responses) {
+    this.call = call;
+    this.service = service;
+    this.responses = responses;
+  }
+
+  @Override
+  public void onRequest(Message request) {
+    CompletableFuture<EtcdResponse.Lease> renewal =
+        service.leaseKeepAlive(((Wire.Lease) request).getID());
+    renewals.add(renewal);
+    if (++inFlight == IN_FLIGHT_MAX) {
+      call.pause();
+    }
+    call.await(renewal, _ -> answer());
+  }
+
+  @Override
+  public void onLastRequest() {
+    last = true;
+    answer();
+  }
+
+  private void answer() {
+    while (!renewals.isEmpty() && renewals.getFirst().state() == Future.State.SUCCESS) {
+      call.send(responses.lease(renewals.removeFirst().join()), this::onSent);
+    }
+    if (last && renewals.isEmpty()) {
+      call.finish(Status.OK);
+    }
+  }
+
+  private void onSent() {
+    inFlight--;
+    call.resume();
+  }
+}

@@ -1,0 +1,111 @@
+package dev.dcore.etcd;
+
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.NodeFailed;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// A cluster in this JVM that serves etcd's API on loopback, without TLS, for tests. Thread-safe.
+///
+/// ```java
+/// try (LocalEtcd etcd = LocalEtcd.start(1);
+///     Client client = Client.builder().endpoints(etcd.endpoints()).build()) {
+///   client.getKVClient().put(key, value).get();
+/// }
+/// ```
+///
+/// In a JUnit test, use `@EtcdCluster` to get one as a parameter.
+public final class LocalEtcd implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+
+  private final LocalCluster cluster;
+
+  /// Guarded by this.
+  private final List<EtcdDoor> doors = new ArrayList<>();
+
+  private LocalEtcd(LocalCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /// Starts this many members on free ports, and waits until they have a leader.
+  ///
+  /// @throws NodeFailed if a member does not start
+  public static LocalEtcd start(int members) throws NodeFailed, InterruptedException {
+    return start(members, _ -> {});
+  }
+
+  /// Like [#start(int)], with settings as for [LocalCluster#start(int, Consumer)].
+  public static LocalEtcd start(int members, Consumer<NodeBuilder> more)
+      throws NodeFailed, InterruptedException {
+    LocalEtcd etcd = new LocalEtcd(LocalCluster.start(members, more));
+    try {
+      for (Node node : etcd.cluster.nodes()) {
+        etcd.doors.add(open(node, 0));
+      }
+      etcd.cluster.awaitHealthy();
+      return etcd;
+    } catch (NodeFailed | InterruptedException | RuntimeException e) {
+      etcd.close();
+      throw e;
+    }
+  }
+
+  private static EtcdDoor open(Node node, int port) throws NodeFailed {
+    try {
+      return EtcdDoor.insecure(node, new InetSocketAddress(LOOPBACK, port));
+    } catch (IOException e) {
+      throw new NodeFailed(node.name() + " cannot serve etcd's API: " + e.getMessage(), e);
+    }
+  }
+
+  /// Returns the URL of each member, ordered by number. A restart does not change them.
+  public synchronized List<URI> endpoints() {
+    return doors.stream().map(EtcdDoor::endpoint).toList();
+  }
+
+  /// Returns the URL of the first member.
+  public URI endpoint() {
+    return endpoints().getFirst();
+  }
+
+  /// Returns the nodes, to kill or partition them. Restart them with [#restart].
+  public LocalCluster cluster() {
+    return cluster;
+  }
+
+  /// Restarts a member with its data and its port. A running member is killed first.
+  ///
+  /// @param number the member's number, starting at 1
+  public synchronized void restart(int number) throws NodeFailed, InterruptedException {
+    cluster.kill(number);
+    EtcdDoor old = doors.get(number - 1);
+    old.close();
+    doors.set(number - 1, open(cluster.restart(number), old.endpoint().getPort()));
+  }
+
+  /// Ends all faults, restarts the members that have stopped, and waits until all follow one
+  /// leader.
+  public synchronized void recover() throws NodeFailed, InterruptedException {
+    cluster.heal();
+    for (int i = 1; i <= doors.size(); i++) {
+      if (!cluster.works(i)) {
+        restart(i);
+      }
+    }
+    cluster.awaitHealthy();
+  }
+
+  /// Stops all members and deletes their data.
+  @Override
+  public synchronized void close() {
+    doors.forEach(EtcdDoor::close);
+    cluster.close();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.dcore.etcd;
+
+import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.node.etcd.ElectionObserver;
+import dev.dcore.node.etcd.EtcdElections;
+import org.jspecify.annotations.Nullable;
+
+/// A stream of an election's leaders. It asks for the next one when the socket has taken the last.
+final class ObserveCall implements Method.Handler {
+  private final Call call;
+  private final EtcdElections elections;
+  private final Responses responses;
+  private @Nullable ElectionObserver observer;
+
+  ObserveCall(Call call, EtcdElections elections, Responses responses) {
+    this.call = call;
+    this.elections = elections;
+    this.responses = responses;
+  }
+
+  @Override
+  public void onRequest(Message request) {
+    observer = elections.observe(((Wire.LeaderRequest) request).getName().toByteArray());
+    follow(observer);
+  }
+
+  private void follow(ElectionObserver election) {
+    call.await(
+        election.next(), leader -> call.send(responses.leader(leader), () -> follow(election)));
+  }
+
+  @Override
+  public void onClose() {
+    if (observer != null) {
+      observer.close();
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package dev.dcore.etcd;
+
+import dev.dcore.io.identity.Tls;
+import dev.dcore.io.transport.LoopThread;
+import dev.dcore.kernel.etcd.EtcdError;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The listening socket, its connections and their calls, all on one thread of their own. The
+/// thread never waits for the store.
+final class Port {
+  /// Bounds the door's memory.
+  ///
+  /// @param bytesMax for the [Budget]
+  /// @param callsMax each call takes about a kilobyte beyond its messages
+  /// @param sweepPeriod how often certificates, the leader and stalled clients are checked
+  record Limits(long bytesMax, int connectionsMax, int callsMax, Duration sweepPeriod) {
+    /// The store may take a third of the memory, and its history needs room as well.
+    static final Limits DEFAULT =
+        new Limits(Runtime.getRuntime().maxMemory() / 8, 8_192, 65_536, Duration.ofSeconds(1));
+  }
+
+  /// A client has this long for its handshake and its first bytes.
+  private static final Duration OPENING_MAX = Duration.ofSeconds(10);
+
+  /// etcd waits three election timeouts, so that an ordinary election ends no stream.
+  private static final int LEADERLESS_SWEEPS_MAX = 3;
+
+  /// When memory is short, a client that has not read for this many sweeps loses its call.
+  private static final int STALLED_SWEEPS_MAX = 5;
+
+  /// Lets many small responses go out in one write.
+  private static final WriteBufferWaterMark UNSENT_BYTES =
+      new WriteBufferWaterMark(128 << 10, 256 << 10);
+
+  private final LoopThread thread;
+  private final Limits limits;
+  private final Budget budget;
+  private final Channel server;
+
+  // Confined to the loop.
+  private final Set<Connection> connections = new LinkedHashSet<>();
+  private final Set<Call> calls = new LinkedHashSet<>();
+  private @Nullable Routes routes;
+  private @Nullable Supplier<Tls> certificates;
+  private int leaderlessSweeps;
+
+  /// Takes the port. Clients wait until it [serves][#serve].
+  Port(InetSocketAddress address, Limits limits) throws IOException {
+    this.limits = limits;
+    this.budget = new Budget(limits.bytesMax());
+    this.thread = LoopThread.start("etcd");
+    // One arena with chunks of a mebibyte: the default pool holds far more for one thread.
+    ByteBufAllocator allocator = new PooledByteBufAllocator(true, 1, 1, 8 << 10, 7, 256, 64, true);
+    try {
+      server =
+          LoopThread.bound(
+              thread
+                  .server(allocator, this::onAccepted)
+                  .childOption(ChannelOption.SO_KEEPALIVE, true)
+                  .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
+                  .bind(address));
+    } catch (IOException e) {
+      thread.stop();
+      throw e;
+    }
+  }
+
+  InetSocketAddress address() {
+    return (InetSocketAddress) server.localAddress();
+  }
+
+  /// Begins to accept clients. Thread-safe.
+  ///
+  /// @param tls gives the node's current certificates; null for plain connections
+  void serve(Routes served, @Nullable Supplier<Tls> tls) {
+    long period = limits.sweepPeriod().toNanos();
+    later(
+        () -> {
+          routes = served;
+          certificates = tls;
+          server.config().setAutoRead(true);
+          var _ =
+              thread
+                  .loop()
+                  .scheduleWithFixedDelay(this::sweep, period, period, TimeUnit.NANOSECONDS);
+        });
+  }
+
+  /// Runs a task on the loop, unless the port is closed. Thread-safe.
+  void later(Runnable task) {
+    boolean _ = thread.later(task);
+  }
+
+  Budget budget() {
+    return budget;
+  }
+
+  /// Returns null if connections are plain.
+  @Nullable Tls tls() {
+    return certificates == null ? null : certificates.get();
+  }
+
+  private void onAccepted(Channel channel) {
+    Connection connection = new Connection(this, channel);
+    if (connections.size() >= limits.connectionsMax()) {
+      // Whoever has no certificate must not keep others out.
+      Connection oldest =
+          connections.stream().filter(each -> !each.isAdmitted()).findFirst().orElse(null);
+      if (oldest == null) {
+        var _ = channel.close();
+        return;
+      }
+      connections.remove(oldest);
+      oldest.close();
+    }
+    connections.add(connection);
+    var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
+    connection.open(tls());
+  }
+
+  /// As [Connection#begin].
+  ///
+  /// @param refusal why the client is not admitted, or null if it is
+  @Nullable Call begin(Exchange exchange, @Nullable Status refusal) {
+    boolean full = refusal == null && calls.size() >= limits.callsMax();
+    Call call =
+        Objects.requireNonNull(routes)
+            .begin(this, exchange, full ? Status.of(EtcdError.TOO_MANY_REQUESTS) : refusal);
+    if (call != null) {
+      calls.add(call);
+    }
+    return call;
+  }
+
+  void forget(Call call) {
+    calls.remove(call);
+  }
+
+  private void sweep() {
+    Tls tls = tls();
+    Instant now = Instant.now();
+    for (Connection each : List.copyOf(connections)) {
+      if (!each.isAdmitted() && System.nanoTime() - each.openedNanos() > OPENING_MAX.toNanos()) {
+        each.close();
+      } else if (tls != null) {
+        each.recheck(tls, now);
+      }
+    }
+    leaderlessSweeps = Objects.requireNonNull(routes).hasLeader() ? 0 : leaderlessSweeps + 1;
+    boolean spent = budget.isSpent();
+    for (Call each : List.copyOf(calls)) {
+      if (each.sweep() > STALLED_SWEEPS_MAX && spent) {
+        each.abort();
+      } else if (leaderlessSweeps >= LEADERLESS_SWEEPS_MAX) {
+        each.onLeaderLost();
+      }
+    }
+  }
+
+  /// Ends all calls and closes all connections, without waiting. Thread-safe.
+  void stop() {
+    later(
+        () -> {
+          var _ = server.close();
+          for (Call each : List.copyOf(calls)) {
+            each.onStop();
+          }
+          for (Connection each : List.copyOf(connections)) {
+            each.channel().flush();
+            each.close();
+          }
+        });
+    thread.stop();
+  }
+
+  /// As [#stop], but returns when the port is free. Not to be called on the loop.
+  void close() {
+    stop();
+    thread.stopAndWait();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.dcore.etcd;
+
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.WatchRequest;
+import dev.dcore.node.etcd.EtcdElections;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Converts requests from the wire to the service's records. Each key and value is copied once.
+final class Requests {
+  private static final List<EtcdRequest.SortOrder> ORDERS = List.of(EtcdRequest.SortOrder.values());
+  private static final List<EtcdRequest.SortTarget> SORT_TARGETS =
+      List.of(EtcdRequest.SortTarget.values());
+  private static final List<EtcdRequest.Compare.Target> TARGETS =
+      List.of(EtcdRequest.Compare.Target.values());
+  private static final List<EtcdRequest.Compare.Result> RESULTS =
+      List.of(EtcdRequest.Compare.Result.values());
+
+  private Requests() {}
+
+  static EtcdRequest.Range range(Wire.RangeRequest in) throws Status.Refusal {
+    if (!isIn(ORDERS, in.getSortOrderValue()) || !isIn(SORT_TARGETS, in.getSortTargetValue())) {
+      throw new Status.Refusal(EtcdError.INVALID_SORT_OPTION);
+    }
+    return new EtcdRequest.Range(
+        in.getKey().toByteArray(),
+        in.getRangeEnd().toByteArray(),
+        in.getLimit(),
+        in.getRevision(),
+        ORDERS.get(in.getSortOrderValue()),
+        SORT_TARGETS.get(in.getSortTargetValue()),
+        in.getSerializable(),
+        in.getKeysOnly(),
+        in.getCountOnly(),
+        new EtcdRequest.Filter(
+            in.getMinModRevision(),
+            in.getMaxModRevision(),
+            in.getMinCreateRevision(),
+            in.getMaxCreateRevision()));
+  }
+
+  static EtcdRequest.Put put(Wire.PutRequest in) {
+    return new EtcdRequest.Put(
+        in.getKey().toByteArray(),
+        in.getValue().toByteArray(),
+        in.getLease(),
+        in.getPrevKv(),
+        in.getIgnoreValue(),
+        in.getIgnoreLease());
+  }
+
+  static EtcdRequest.DeleteRange delete(Wire.DeleteRequest in) {
+    return new EtcdRequest.DeleteRange(
+        in.getKey().toByteArray(), in.getRangeEnd().toByteArray(), in.getPrevKv());
+  }
+
+  static EtcdRequest.Txn txn(Wire.TxnRequest in) throws Status.Refusal {
+    List<EtcdRequest.Compare> compares = new ArrayList<>(in.getCompareCount());
+    for (Wire.Compare each : in.getCompareList()) {
+      compares.add(compare(each));
+    }
+    return new EtcdRequest.Txn(compares, branch(in.getSuccessList()), branch(in.getFailureList()));
+  }
+
+  private static List<EtcdRequest.Op> branch(List<Wire.Operation> in) throws Status.Refusal {
+    List<EtcdRequest.Op> branch = new ArrayList<>(in.size());
+    for (Wire.Operation each : in) {
+      branch.add(
+          switch (each.getKindCase()) {
+            case REQUEST_RANGE -> range(each.getRequestRange());
+            case REQUEST_PUT -> put(each.getRequestPut());
+            case REQUEST_DELETE_RANGE -> delete(each.getRequestDeleteRange());
+            case REQUEST_TXN -> txn(each.getRequestTxn());
+            // etcd's answer to an empty operation.
+            case KIND_NOT_SET -> throw new Status.Refusal(EtcdError.KEY_NOT_FOUND);
+          });
+    }
+    return branch;
+  }
+
+  /// As in etcd, an operand that does not belong to the target counts as zero.
+  private static EtcdRequest.Compare compare(Wire.Compare in) throws Status.Refusal {
+    if (!isIn(TARGETS, in.getTargetValue()) || !isIn(RESULTS, in.getResultValue())) {
+      throw new Status.Refusal(
+          Status.INVALID_ARGUMENT, "dcore: a comparison has an unknown target or result");
+    }
+    EtcdRequest.Compare.Target target = TARGETS.get(in.getTargetValue());
+    long number =
+        switch (target) {
+          case VERSION -> in.getVersion();
+          case CREATE -> in.getCreateRevision();
+          case MOD -> in.getModRevision();
+          case LEASE -> in.getLease();
+          case VALUE -> 0;
+        };
+    return new EtcdRequest.Compare(
+        in.getKey().toByteArray(),
+        in.getRangeEnd().toByteArray(),
+        target,
+        RESULTS.get(in.getResultValue()),
+        number,
+        in.getValue().toByteArray());
+  }
+
+  private static boolean isIn(List<?> constants, int number) {
+    return number >= 0 && number < constants.size();
+  }
+
+  static EtcdElections.LeaderKey leader(Wire.LeaderKey in) {
+    return new EtcdElections.LeaderKey(
+        in.getName().toByteArray(), in.getKey().toByteArray(), in.getRev(), in.getLease());
+  }
+
+  /// Returns null for a request of an unknown kind, which etcd ignores.
+  static @Nullable WatchRequest watch(Wire.WatchRequest in) {
+    return switch (in.getKindCase()) {
+      case CREATE_REQUEST -> create(in.getCreateRequest());
+      case CANCEL_REQUEST -> new WatchRequest.Cancel(in.getCancelRequest().getWatchId());
+      case PROGRESS_REQUEST -> new WatchRequest.Progress();
+      case KIND_NOT_SET -> null;
+    };
+  }
+
+  private static WatchRequest create(Wire.WatchRequest.Create in) {
+    return new WatchRequest.Create(
+        in.getKey().toByteArray(),
+        in.getRangeEnd().toByteArray(),
+        in.getStartRevision(),
+        in.getProgressNotify(),
+        in.getFiltersList().contains(Wire.WatchRequest.Create.Filter.NOPUT),
+        in.getFiltersList().contains(Wire.WatchRequest.Create.Filter.NODELETE),
+        in.getPrevKv(),
+        in.getWatchId(),
+        in.getFragment());
+  }
+}

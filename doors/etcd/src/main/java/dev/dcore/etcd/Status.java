@@ -1,0 +1,78 @@
+package dev.dcore.etcd;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The outcome of a call: a gRPC status code and its message.
+record Status(int code, String text) {
+  static final int UNKNOWN = 2;
+  static final int INVALID_ARGUMENT = 3;
+  static final int NOT_FOUND = 5;
+  static final int PERMISSION_DENIED = 7;
+  static final int RESOURCE_EXHAUSTED = 8;
+  static final int FAILED_PRECONDITION = 9;
+  static final int OUT_OF_RANGE = 11;
+  static final int UNIMPLEMENTED = 12;
+  static final int INTERNAL = 13;
+  static final int UNAVAILABLE = 14;
+  static final int UNAUTHENTICATED = 16;
+
+  static final Status OK = new Status(0, "");
+
+  private static final Logger LOG = LoggerFactory.getLogger(Status.class);
+
+  /// Ends a call with a status. It has no stack trace, because it is an expected answer.
+  static final class Refusal extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final int code;
+
+    Refusal(int code, String text) {
+      super(text, null, false, false);
+      this.code = code;
+    }
+
+    Refusal(EtcdError error) {
+      this(error.code().number(), error.text());
+    }
+  }
+
+  static Status of(EtcdError error) {
+    return new Status(error.code().number(), error.text());
+  }
+
+  /// Returns what the client is told about a failure. An unexpected one is logged.
+  static Status of(Throwable failure) {
+    return switch (failure) {
+      case EtcdFailed failed -> new Status(failed.code().number(), failed.text());
+      case Refusal refusal -> new Status(refusal.code, String.valueOf(refusal.getMessage()));
+      default -> {
+        LOG.warn("a call of etcd's API failed unexpectedly", failure);
+        yield new Status(INTERNAL, "dcore: the call failed unexpectedly; see the agent's log");
+      }
+    };
+  }
+
+  boolean isOk() {
+    return code == 0;
+  }
+
+  /// Returns the HTTP status that etcd's gateway uses for this code.
+  HttpResponseStatus http() {
+    return switch (code) {
+      case 0 -> HttpResponseStatus.OK;
+      case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+      case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+      case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+      case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+      case FAILED_PRECONDITION -> HttpResponseStatus.PRECONDITION_FAILED;
+      case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+      case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+      case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+      default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+    };
+  }
+}

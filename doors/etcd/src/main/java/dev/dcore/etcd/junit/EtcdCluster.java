@@ -1,0 +1,35 @@
+package dev.dcore.etcd.junit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Injects a [dev.dcore.etcd.LocalEtcd] as a parameter of a test's methods or constructor.
+///
+/// ```java
+/// @EtcdCluster
+/// class RegistryTest {
+///   @Test
+///   void registers(LocalEtcd etcd) {
+///     try (Client client = Client.builder().endpoints(etcd.endpoints()).build()) { … }
+///   }
+/// }
+/// ```
+///
+/// On a class, all tests share one cluster and its keys, and killed members are restarted before
+/// each test. On a method, the test gets its own cluster.
+// Modules that use it require JUnit already; the other users of this module need not.
+@SuppressWarnings("exports")
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Inherited
+@ExtendWith(EtcdClusterExtension.class)
+public @interface EtcdCluster {
+  /// One member starts fastest; use three to test failover.
+  int members() default 1;
+}

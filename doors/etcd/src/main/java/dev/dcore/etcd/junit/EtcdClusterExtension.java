@@ -1,0 +1,59 @@
+package dev.dcore.etcd.junit;
+
+import dev.dcore.etcd.LocalEtcd;
+import dev.dcore.node.NodeFailed;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolutionException;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/// The JUnit extension behind [EtcdCluster]. It starts the cluster when a test first needs it.
+/// JUnit closes the cluster when the annotated class or method finishes.
+// Modules that use it require JUnit already; the other users of this module need not.
+@SuppressWarnings("exports")
+public final class EtcdClusterExtension implements ParameterResolver, BeforeEachCallback {
+  private static final Namespace NAMESPACE = Namespace.create(EtcdClusterExtension.class);
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return parameter.getParameter().getType() == LocalEtcd.class;
+  }
+
+  @Override
+  public LocalEtcd resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    ExtensionContext owner = owner(context);
+    return owner
+        .getStore(NAMESPACE)
+        .computeIfAbsent(owner.getUniqueId(), _ -> start(owner), LocalEtcd.class);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) throws NodeFailed, InterruptedException {
+    ExtensionContext owner = owner(context);
+    LocalEtcd started = owner.getStore(NAMESPACE).get(owner.getUniqueId(), LocalEtcd.class);
+    if (started != null) {
+      started.recover();
+    }
+  }
+
+  private static LocalEtcd start(ExtensionContext owner) {
+    try {
+      return LocalEtcd.start(
+          owner.getElement().map(e -> e.getAnnotation(EtcdCluster.class)).orElseThrow().members());
+    } catch (NodeFailed e) {
+      throw new ParameterResolutionException("the cluster does not start: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ParameterResolutionException("interrupted while the cluster starts", e);
+    }
+  }
+
+  /// Returns the method that has the annotation, or else the innermost class around it.
+  private static ExtensionContext owner(ExtensionContext context) {
+    boolean owns =
+        context.getElement().filter(e -> e.isAnnotationPresent(EtcdCluster.class)).isPresent();
+    return owns ? context : owner(context.getParent().orElseThrow());
+  }
+}
