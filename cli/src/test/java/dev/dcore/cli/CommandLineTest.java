@@ -349,7 +349,8 @@ public final class CommandLineTest {
   void whatIsMissingOrEmptyIsToldInOneWay() {
     run("kv", "delete").is(2, "dcore: missing required argument");
     run("tags", "--set", "=x").is(2, "it is empty: name one");
-    run("kv", "get", "k".repeat(1_025)).is(2, "the key has 1025 bytes; the limit is 1024");
+    run("kv", "put", "k".repeat(1_025), "v").is(2, "the key has 1025 bytes; the limit is 1024");
+    run("kv", "get", "k".repeat(65_537)).is(2, "the key has 65537 bytes; the limit is 65536");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchOptions;
@@ -68,7 +69,7 @@ public final class KvCommand extends CommandGroup {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        converter = Key.class,
+        converter = WrittenKey.class,
         description = "The key, up to 1,024 bytes of text. Write a binary key as base64:DATA.")
     private String key = "";
 
@@ -256,7 +257,7 @@ public final class KvCommand extends CommandGroup {
     @Parameters(
         index = "0",
         paramLabel = "KEY",
-        converter = Key.class,
+        converter = WrittenKey.class,
         description = "The key to change.")
     private String key = "";
 
@@ -569,26 +570,35 @@ public final class KvCommand extends CommandGroup {
         : key.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// An argument that is a key, or the beginning of some.
+  /// An argument that is a key, or the beginning of some. It may be one from etcd's API.
   static final class Key implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
-      byte[] bytes;
-      try {
-        bytes = bytes(text);
-      } catch (IllegalArgumentException _) {
-        throw new TypeConversionException(
-            "the part after " + PREFIX + " in the key \"" + text + "\" is not valid base64");
-      }
-      if (bytes.length > StoreLimits.DEFAULT.keyBytesMax()) {
-        throw new TypeConversionException(
-            "the key has "
-                + bytes.length
-                + " bytes; the limit is "
-                + StoreLimits.DEFAULT.keyBytesMax());
-      }
-      // Several texts mean the same bytes; answers name the key by the one that is printed.
-      return text.startsWith(PREFIX) ? PREFIX + Base64.getEncoder().encodeToString(bytes) : text;
+      return key(text, EtcdRules.KEY_BYTES_MAX);
     }
+  }
+
+  /// An argument that is a key to write.
+  static final class WrittenKey implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      return key(text, StoreLimits.DEFAULT.keyBytesMax());
+    }
+  }
+
+  private static String key(String text, int bytesMax) {
+    byte[] bytes;
+    try {
+      bytes = bytes(text);
+    } catch (IllegalArgumentException _) {
+      throw new TypeConversionException(
+          "the part after " + PREFIX + " in the key \"" + text + "\" is not valid base64");
+    }
+    if (bytes.length > bytesMax) {
+      throw new TypeConversionException(
+          "the key has " + bytes.length + " bytes; the limit is " + bytesMax);
+    }
+    // Several texts mean the same bytes; answers name the key by the one that is printed.
+    return text.startsWith(PREFIX) ? PREFIX + Base64.getEncoder().encodeToString(bytes) : text;
   }
 }

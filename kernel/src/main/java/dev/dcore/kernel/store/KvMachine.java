@@ -139,7 +139,8 @@ public final class KvMachine implements StateMachine {
     }
     List<KvAnswer.OfOp> answers = new ArrayList<>();
     long bytes = 0;
-    for (KvOp op : succeeded ? txn.then() : txn.otherwise()) {
+    List<KvOp> branch = succeeded ? txn.then() : txn.otherwise();
+    for (KvOp op : branch) {
       switch (step(op, state, writes)) {
         case KvAnswer.OfOp answer -> {
           bytes += answer instanceof KvAnswer.Found found ? KvState.bytes(found) : 0;
@@ -149,7 +150,10 @@ public final class KvMachine implements StateMachine {
           return failed;
         }
       }
-      if (bytes > KvState.ANSWER_BYTES_MAX) {
+      // A value from etcd's API may be larger than an answer, and can then be read on its own.
+      boolean oneValue =
+          state.version() >= EtcdCommands.VERSION && op instanceof KvOp.Get && branch.size() == 1;
+      if (bytes > KvState.ANSWER_BYTES_MAX && !oneValue) {
         return writes.failed(KvFailure.ANSWER_TOO_LARGE, KvState.ANSWER_BYTES_MAX);
       }
     }
@@ -309,7 +313,11 @@ public final class KvMachine implements StateMachine {
   private Refusal refusal(KvMutation mutation, StateReader state) {
     return switch (mutation) {
       case KvOp.Put put -> refusal(put).or(full(List.of(put), state, bytesMax(state)));
-      case KvOp.Delete delete -> refusal(delete);
+      case KvOp.Delete delete -> {
+        // A longer key can be written through etcd's API.
+        Refusal refusal = refusal(delete);
+        yield refusal.isEmpty() || !deletesOneKey(delete, state) ? refusal : Refusal.NONE;
+      }
       case KvMutation.Txn txn -> refusal(txn, state);
       case KvMutation.PutForTime(byte[] key, byte[] value, long _) -> {
         // Its owner does not keep it alive, so it may last as long as it likes.
@@ -338,6 +346,10 @@ public final class KvMachine implements StateMachine {
           Refusal.NONE;
       case EtcdRequest.LeaseExpire _ -> LEADER_EXPIRES;
     };
+  }
+
+  private static boolean deletesOneKey(KvOp.Delete delete, StateReader state) {
+    return KvOp.isOnly(delete.range()) && held(delete.range().from(), state) > 0;
   }
 
   private Refusal refusal(KvMutation.Txn txn, StateReader state) {

@@ -197,7 +197,16 @@ final class KvState {
   /// Each write returns its answer; one that failed may have written something, which the caller
   /// undoes.
   KvAnswer put(KvOp.Put put) {
-    return put(put.key(), put.value(), LeaseKind.NATIVE, put.lease());
+    return put(put.key(), put.value(), kindOfLease(put), put.lease());
+  }
+
+  /// A put that names the lease which its key has keeps that lease, even if it is one of etcd's
+  /// API. That is how a compare-and-set keeps it.
+  private LeaseKind kindOfLease(KvOp.Put put) {
+    Entry before = put.lease() == 0 ? null : state.head(data(put.key()), LEASE_BYTES);
+    return before != null && leaseOfData(before) == put.lease()
+        ? LeaseKind.ofData(before)
+        : LeaseKind.NATIVE;
   }
 
   KvAnswer put(byte[] key, byte[] value, LeaseKind kind, long lease) {
@@ -208,7 +217,7 @@ final class KvState {
     byte[] data = data(key);
     Entry before = state.head(data, LEASE_BYTES);
     boolean keepsLease =
-        before == null || leaseOfData(before) == 0
+        (before == null || leaseOfData(before) == 0)
             ? lease == 0
             : lease == leaseOfData(before) && kind == LeaseKind.ofData(before);
     if (!keepsLease) {

@@ -2,6 +2,7 @@ package dev.dcore.kernel.wire;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Slice;
+import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -115,6 +116,10 @@ record HostileDecoder<T>(
     all.addAll(typed("topic ", TopicMessages.QUESTIONS, TopicSamples.questions()));
     all.addAll(typed("topic ", TopicMessages.ANSWERS, TopicSamples.answers()));
     all.add(new HostileDecoder<>("secrets", HostileDecoder::secrets, Secrets::encode, secrets()));
+    all.addAll(typed("etcd command ", EtcdMessages.COMMANDS, EtcdSamples.commands()));
+    all.addAll(typed("etcd query ", EtcdMessages.QUERIES, EtcdSamples.queries()));
+    all.addAll(typed("etcd question ", EtcdMessages.LEADER_QUERIES, EtcdSamples.leaderQueries()));
+    all.addAll(typed("etcd response ", EtcdMessages.RESPONSES, EtcdSamples.responses()));
     return List.copyOf(all);
   }
 

@@ -4,6 +4,7 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -56,7 +57,7 @@ record KvRoutes(StoreFeature store) {
   private KvApi.Found get(KvApi.Get asked, Request request)
       throws RequestRefused, InterruptedException {
     byte[] key = legal(asked.key());
-    request.expectAnswer(KvApi.VALUE_BYTES_MAX);
+    request.expectAnswer(EtcdRules.REQUEST_BYTES_MAX); // The largest value that any API writes.
     KvItem found = await(keys().get(key, asked.read())).orElseThrow(() -> noKey(key));
     return new KvApi.Found(store.origin(), Item.of(found));
   }

@@ -1,0 +1,26 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.wire.EtcdSamples;
+import dev.dcore.kernel.wire.Golden;
+import org.junit.jupiter.api.Test;
+
+/// Commands stay in logs and responses in states, so their bytes never change.
+class EtcdBytesTest {
+  @Test
+  void everyMessageHasASampleWhoseBytesArePinned() throws Exception {
+    Golden.check(
+        "etcd-command-", EtcdMessages.COMMANDS, EtcdSamples.commands(), EtcdRequest.Command.class);
+    Golden.check(
+        "etcd-query-", EtcdMessages.QUERIES, EtcdSamples.queries(), EtcdRequest.Query.class);
+    Golden.check(
+        "etcd-question-",
+        EtcdMessages.LEADER_QUERIES,
+        EtcdSamples.leaderQueries(),
+        EtcdRequest.LeaderQuery.class);
+    Golden.check(
+        "etcd-response-", EtcdMessages.RESPONSES, EtcdSamples.responses(), EtcdResponse.class);
+  }
+}

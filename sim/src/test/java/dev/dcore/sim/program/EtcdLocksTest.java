@@ -1,0 +1,157 @@
+package dev.dcore.sim.program;
+
+import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.sim.program.EtcdServiceTest.assertFails;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.etcd.ElectionObserver;
+import dev.dcore.node.etcd.EtcdElections;
+import dev.dcore.node.etcd.EtcdElections.LeaderKey;
+import dev.dcore.node.etcd.EtcdLocks.Locked;
+import dev.dcore.node.etcd.EtcdService;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// etcd's locks and elections on whole nodes.
+@ExtendWith(InSimulator.class)
+class EtcdLocksTest {
+  private static final byte[] NAME = utf8("name");
+  private static final Duration A_WHILE = Duration.ofSeconds(1);
+
+  @Test
+  void waitersGetTheLockInOrderAcrossAChangeOfLeader() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int leader = cluster.leader();
+    EtcdService one = EtcdService.of(cluster.node(leader % 3 + 1));
+    EtcdService other = EtcdService.of(cluster.node((leader + 1) % 3 + 1));
+    Locked first = lock(one, 26).get();
+    CompletableFuture<Locked> second = queued(other, 2, 2);
+    CompletableFuture<Locked> third = queued(one, 1, 3);
+    assertEquals("name/1a", new String(first.key(), UTF_8));
+    cluster.kill(leader);
+
+    one.locks().unlock(first.key()).get();
+
+    assertEquals("name/2", new String(second.get().key(), UTF_8));
+    assertFalse(Awaited.within(A_WHILE, third::isDone));
+    other.leaseRevoke(2).get();
+    assertTrue(third.get().revision() > second.get().revision());
+  }
+
+  @Test
+  void aCancelledWaiterLeavesTheQueueAndTheNextKeepsWaiting() throws Exception {
+    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    Locked held = lock(etcd, 1).get();
+    CompletableFuture<Locked> cancelled = queued(etcd, 2, 2);
+    CompletableFuture<Locked> last = queued(etcd, 3, 3);
+
+    cancelled.cancel(false);
+    lock(etcd, 4).cancel(false); // Before its key exists.
+    etcd.locks().lock(NAME, 1).cancel(false); // The holder's repeated call releases nothing.
+
+    assertFalse(Awaited.within(A_WHILE, last::isDone));
+    assertEquals(2, contenders(etcd));
+    etcd.locks().unlock(held.key()).get();
+    assertEquals("name/3", new String(last.get().key(), UTF_8));
+  }
+
+  @Test
+  void aWaiterWhoseLeaseEndedDoesNotGetTheLock() throws Exception {
+    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    Locked held = etcd.locks().lock(NAME, 0).get();
+    CompletableFuture<Locked> waiter = queued(etcd, 2, 2);
+
+    etcd.leaseRevoke(2).get();
+    etcd.locks().unlock(held.key()).get();
+
+    assertFails(EtcdError.SESSION_EXPIRED, waiter);
+    var refused = assertFails(EtcdError.LEASE_NOT_FOUND, etcd.locks().lock(NAME, 2));
+    assertEquals(EtcdError.Code.UNKNOWN, refused.code());
+  }
+
+  @Test
+  void aWaiterKeepsItsPlaceWhenItsServiceCloses() throws Exception {
+    Node node = LocalCluster.start(1).node(1);
+    EtcdService closing = EtcdService.of(node);
+    EtcdService other = EtcdService.of(node);
+    Locked held = lock(other, 1).get();
+    CompletableFuture<Locked> second = queued(closing, 2, 2);
+    CompletableFuture<Locked> third = queued(other, 3, 3);
+
+    closing.close();
+
+    assertFails(EtcdError.STOPPED, second);
+    other.locks().unlock(held.key()).get();
+    other.locks().lock(NAME, 2).get();
+    assertFalse(third.isDone());
+  }
+
+  @Test
+  void anObserverSeesEachLeaderAndEachValue() throws Exception {
+    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdElections elections = etcd.elections();
+    assertFails(EtcdError.ELECTION_NO_LEADER, elections.leader(NAME));
+    ElectionObserver observer = elections.observe(NAME);
+    var seen = observer.next();
+    assertFalse(Awaited.within(A_WHILE, seen::isDone));
+
+    LeaderKey first = elections.campaign(NAME, 0, utf8("a1")).get().leader();
+    var second = elections.campaign(NAME, 0, utf8("b"));
+    elections.proclaim(first, utf8("a2")).get();
+    elections.campaign(NAME, first.lease(), utf8("a3")).get();
+    assertEquals("a3", value(elections.leader(NAME)));
+    assertFalse(second.isDone());
+    elections.resign(first).get();
+    second.get();
+
+    assertEquals("a1", value(seen));
+    assertEquals("a2", value(observer.next()));
+    assertEquals("a3", value(observer.next()));
+    assertEquals("b", value(observer.next()));
+    assertFails(EtcdError.ELECTION_NOT_LEADER, elections.proclaim(first, utf8("late")));
+    assertFails(EtcdError.MISSING_LEADER_KEY, elections.resign(null));
+    var waiting = observer.next();
+    observer.close();
+    assertTrue(waiting.isCancelled());
+  }
+
+  @Test
+  void anObserverSeesNoneOfTheProductsKeys() throws Exception {
+    Node node = LocalCluster.start(1).node(1);
+    var seen = EtcdService.of(node).elections().observe(utf8("dcore")).next();
+    assertFalse(Awaited.within(A_WHILE, seen::isDone));
+
+    node.sharedKeyValues().put(utf8("dcore/own"), NAME).get();
+
+    assertFalse(Awaited.within(A_WHILE, seen::isDone));
+  }
+
+  private static CompletableFuture<Locked> lock(EtcdService etcd, long lease) throws Exception {
+    etcd.leaseGrant(lease, 600).get();
+    return etcd.locks().lock(NAME, lease);
+  }
+
+  private static CompletableFuture<Locked> queued(EtcdService etcd, long lease, long place)
+      throws Exception {
+    CompletableFuture<Locked> call = lock(etcd, lease);
+    assertEquals(place, Awaited.value(() -> contenders(etcd), count -> count == place));
+    return call;
+  }
+
+  private static long contenders(EtcdService etcd) throws Exception {
+    return etcd.range(Range.of(utf8("name/"), utf8("name0"), 0, 0)).get().count();
+  }
+
+  private static String value(CompletableFuture<EtcdElections.Leader> leader) throws Exception {
+    return new String(leader.get().kv().value(), UTF_8);
+  }
+}

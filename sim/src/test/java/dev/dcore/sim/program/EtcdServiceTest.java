@@ -1,0 +1,290 @@
+package dev.dcore.sim.program;
+
+import static dev.dcore.kernel.base.Bytes.utf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.DeleteRange;
+import dev.dcore.kernel.etcd.EtcdRequest.Put;
+import dev.dcore.kernel.etcd.EtcdRequest.Range;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StateHistory;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.UnknownCommand;
+import dev.dcore.kernel.store.UnknownQuery;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.etcd.EtcdMembers;
+import dev.dcore.node.etcd.EtcdService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// etcd's keys, leases and status on whole nodes.
+@ExtendWith(InSimulator.class)
+class EtcdServiceTest {
+  private static final byte[] KEY = utf8("key");
+  private static final byte[] NUL = {0};
+
+  @Test
+  void aFollowersSerializableReadSeesTheWritesThatItAcknowledged() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader() % 3 + 1));
+    for (int i = 0; i < 20; i++) {
+      long revision = etcd.put(Put.of(KEY, NUL, 0)).get().revision();
+
+      assertEquals(revision, etcd.range(serializable()).get().kvs().getFirst().modRevision());
+    }
+  }
+
+  @Test
+  void theLargestRequestSurvivesTheLogASnapshotAndARestart() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int late = cluster.leader() % 3 + 1;
+    int writer = late % 3 + 1;
+    EtcdService etcd = EtcdService.of(cluster.node(writer));
+    byte[] key = new byte[EtcdRules.KEY_BYTES_MAX];
+    byte[] value = new byte[EtcdRules.REQUEST_BYTES_MAX - key.length - 16];
+    etcd.put(Put.of(key, value, 0)).get();
+    assertFails(EtcdError.REQUEST_TOO_LARGE, etcd.put(Put.of(key, new byte[value.length + 16], 0)));
+    cluster.kill(late);
+    value[7] = 7;
+    assertTrue(etcd.put(new Put(key, value, 0, true, false, false)).get().prevKv() != null);
+    for (Node node : cluster.running()) {
+      node.group().orElseThrow().compact().get();
+    }
+
+    cluster.restart(late);
+    cluster.awaitHealthy();
+    cluster.kill(writer);
+    cluster.restart(writer);
+
+    for (Node node : cluster.awaitHealthy().nodes()) {
+      EtcdResponse.Range found = EtcdService.of(node).range(Range.of(key)).get();
+      assertArrayEquals(value, found.kvs().getFirst().value());
+      var item = node.sharedKeyValues().get(key, ReadLevel.LINEARIZABLE).get();
+      assertArrayEquals(value, item.orElseThrow().value());
+    }
+  }
+
+  @Test
+  void readsThatAreTooLargeForTheLoopAreAnswered() throws Exception {
+    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    long revision = 0;
+    for (int txn = 0; txn < 20; txn++) {
+      List<EtcdRequest.Op> puts = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        puts.add(Put.of(utf8(txn + "/" + i), new byte[2_000], 0));
+      }
+      revision = etcd.txn(new EtcdRequest.Txn(List.of(), puts, List.of())).get().revision();
+    }
+    var all = etcd.range(Range.of(NUL, NUL, 0, 0));
+    var page = etcd.range(Range.of(NUL, NUL, 10, 0));
+
+    assertEquals(2_000, all.get().kvs().size());
+    assertEquals(2_000, page.get().count());
+    etcd.deleteRange(new DeleteRange(NUL, NUL, false)).get();
+    assertEquals(2_000, etcd.range(Range.of(NUL, NUL, 0, revision)).get().kvs().size());
+  }
+
+  @Test
+  void aLeaseOutlivesItsLeaderWhileItIsRenewed() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int leader = cluster.leader();
+    EtcdService etcd = EtcdService.of(cluster.node(leader % 3 + 1));
+    long lease = etcd.leaseGrant(0, 3).get().id();
+    etcd.put(Put.of(KEY, NUL, lease)).get();
+    cluster.kill(leader);
+    for (int i = 0; i < 6; i++) {
+      assertEquals(3, etcd.leaseKeepAlive(lease).get().ttlSeconds());
+      Thread.sleep(Duration.ofSeconds(1));
+    }
+    assertArrayEquals(KEY, etcd.leaseTimeToLive(lease, true).get().keys().getFirst());
+    assertEquals(List.of(lease), etcd.leaseList().get().ids());
+
+    assertEquals(0, Awaited.value(() -> etcd.range(Range.of(KEY)).get().count(), n -> n == 0));
+    assertEquals(-1, etcd.leaseTimeToLive(lease, true).get().ttlSeconds());
+  }
+
+  @Test
+  void onlyATimeoutLeavesOpenWhetherAWriteHappened() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int leader = cluster.leader();
+    EtcdService etcd = EtcdService.of(cluster.node(leader));
+    etcd.put(Put.of(KEY, NUL, 0)).get();
+    cluster.kill(leader % 3 + 1);
+    cluster.kill((leader + 1) % 3 + 1);
+
+    assertFails(EtcdError.TIMEOUT, etcd.put(Put.of(KEY, NUL, 0)));
+    assertFalse(etcd.hasLeader());
+    assertEquals(1, etcd.range(serializable()).get().count());
+    assertFails(EtcdError.NO_LEADER, etcd.range(Range.of(KEY)));
+    var inFlight = etcd.put(Put.of(KEY, NUL, 0));
+    cluster.kill(leader);
+    assertFails(EtcdError.TIMEOUT, inFlight);
+    assertFails(EtcdError.STOPPED, etcd.put(Put.of(KEY, NUL, 0)));
+  }
+
+  @Test
+  void aFullStoreRaisesTheAlarmUntilKeysAreDeleted() throws Exception {
+    LocalCluster cluster = withFirstNode(store(StoreLimits.DEFAULT.withStateBytes(3 << 20)));
+    EtcdService etcd = EtcdService.of(cluster.node(2));
+    assertFalse(etcd.members().alarms().get().noSpace());
+    byte[] value = new byte[700 << 10];
+    for (String key : List.of("a", "b", "c", "d")) {
+      etcd.put(Put.of(utf8(key), value, 0)).get();
+    }
+
+    assertFails(EtcdError.NO_SPACE, etcd.put(Put.of(utf8("e"), value, 0)));
+    assertTrue(Awaited.value(() -> etcd.members().alarms().get().noSpace(), full -> full));
+    etcd.deleteRange(new DeleteRange(utf8("b"), NUL, false)).get();
+    assertFalse(Awaited.value(() -> etcd.members().alarms().get().noSpace(), full -> !full));
+  }
+
+  @Test
+  void membersAgreeOnTheClusterItsLeaderAndItsMembers() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    EtcdService leader = EtcdService.of(cluster.node(cluster.leader()));
+    EtcdService other = EtcdService.of(cluster.node(cluster.leader() % 3 + 1));
+    cluster.node(cluster.leader()).tags(Map.of(EtcdMembers.URL_TAG, "http://127.0.0.1:2379"));
+
+    EtcdMembers.Status status = other.members().status().get();
+    List<EtcdMembers.Entry> members =
+        Awaited.value(
+            () -> other.members().list().get().members(),
+            all -> all.stream().anyMatch(each -> !each.clientUrls().isEmpty()));
+
+    assertEquals(leader.header(1).memberId(), status.leader());
+    assertEquals(leader.header(1).clusterId(), other.header(1).clusterId());
+    assertEquals(status.raftTerm(), other.header(1).raftTerm());
+    assertEquals(List.of(), status.errors());
+    assertEquals(3, members.size());
+    for (EtcdMembers.Entry each : members) {
+      assertEquals(each.id() == status.leader() ? 1 : 0, each.clientUrls().size());
+    }
+  }
+
+  @Test
+  void callsAreRefusedUntilTheLastReplicaIsUpgraded() throws Exception {
+    LocalCluster cluster = withFirstNode(new EarlierRelease());
+    EtcdService etcd = EtcdService.of(cluster.node(2));
+    assertFails(EtcdError.NOT_UPGRADED, etcd.put(Put.of(KEY, NUL, 0)));
+    assertFails(EtcdError.NOT_UPGRADED, etcd.range(Range.of(KEY)));
+    assertFails(EtcdError.NOT_UPGRADED, etcd.leaseKeepAlive(1));
+
+    cluster.kill(1);
+    cluster.restart(1);
+    cluster.awaitHealthy();
+
+    etcd.put(Put.of(KEY, utf8("new"), 0)).get();
+    byte[] value = etcd.range(Range.of(KEY)).get().kvs().getFirst().value();
+    assertEquals("new", new String(value, UTF_8));
+  }
+
+  @Test
+  void anotherCoordinatorIsRefusedInOneSentence() throws Exception {
+    try (Node node = Node.builder().name("alone").start()) {
+      assertEquals(
+          "etcd's API needs a replica of the Raft store, and the coordinator is gossip: use raft"
+              + " (--expect, NodeBuilder.expect)",
+          assertThrows(IllegalStateException.class, () -> EtcdService.of(node)).getMessage());
+    }
+  }
+
+  static EtcdFailed assertFails(EtcdError error, CompletableFuture<?> call) {
+    EtcdFailed failed = EtcdService.failure(assertThrows(ExecutionException.class, call::get));
+    assertEquals(error, failed.error());
+    return failed;
+  }
+
+  private static Range serializable() {
+    return new Range(
+        KEY,
+        new byte[0],
+        0,
+        0,
+        EtcdRequest.SortOrder.NONE,
+        EtcdRequest.SortTarget.KEY,
+        true,
+        false,
+        false,
+        EtcdRequest.Filter.NONE);
+  }
+
+  /// The first node has another store until it restarts.
+  private static LocalCluster withFirstNode(StateMachine store) throws Exception {
+    AtomicInteger started = new AtomicInteger();
+    return LocalCluster.start(
+        3,
+        node -> {
+          if (started.incrementAndGet() == 1) {
+            node.stateMachine(store);
+          }
+        });
+  }
+
+  private static StateMachine store(StoreLimits limits) {
+    return GroupConfig.everyStore(new KvMachine(limits), new TreeMap<>());
+  }
+
+  /// The store as release 0.2 announces it.
+  private static final class EarlierRelease implements StateMachine {
+    private final StateMachine store = store(StoreLimits.DEFAULT);
+
+    @Override
+    public String name() {
+      return store.name();
+    }
+
+    @Override
+    public int version() {
+      return 2;
+    }
+
+    @Override
+    public int versionOf(byte[] command) {
+      return store.versionOf(command);
+    }
+
+    @Override
+    public List<String> features() {
+      return store.features();
+    }
+
+    @Override
+    public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+      return store.apply(command, state);
+    }
+
+    @Override
+    public byte[] query(byte[] query, StateHistory state) throws UnknownQuery {
+      return store.query(query, state);
+    }
+
+    @Override
+    public String refusal(byte[] command, StateReader state) {
+      return store.refusal(command, state);
+    }
+  }
+}
