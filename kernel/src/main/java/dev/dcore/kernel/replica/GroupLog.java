@@ -242,6 +242,16 @@ final class GroupLog {
     /// most of it is written anew when writes are all over it.
     private static final int STATE_PART = 8;
 
+    /// Under load every checkpoint writes the whole history again, so it is worth this many times
+    /// the history's size in entries. More would lengthen the log and the replay at a start.
+    private static final int HISTORY_TIMES = 2;
+
+    /// However large the history is, it makes checkpoints at most this many times rarer.
+    private static final int DELAYED_MAX = 4;
+
+    /// A smaller history adds only milliseconds to a checkpoint.
+    private static final long HISTORY_BYTES_MIN = 4L << 20;
+
     /// Failed checkpoints after which a full log takes nothing more.
     private static final int FAILURES_MAX = 2;
 
@@ -254,6 +264,18 @@ final class GroupLog {
     private boolean inFlight;
     private int failures;
     private long stateBytes;
+
+    /// By how many bytes of entries the next checkpoint is put off.
+    private long delay;
+
+    /// The largest delay since a checkpoint was completed: the log must not have to wait just
+    /// because the history shrinks.
+    private long delayMax;
+
+    /// The least free capacity since the last checkpoint began. A start loads that one first.
+    private long freeMin = Long.MAX_VALUE;
+
+    private long freeBytes = Long.MAX_VALUE;
 
     /// @param dueBytes a checkpoint is due after entries that take this much memory
     CheckpointPace(long dueBytes, Choices choices) {
@@ -272,6 +294,16 @@ final class GroupLog {
       stateBytes = bytes;
     }
 
+    /// Tells the current size of the history, which puts checkpoints off. A start needs memory for
+    /// the additional entries, so they may take only the capacity that the keys leave free.
+    void historyHas(long bytes, long freeBytes) {
+      this.freeBytes = freeBytes;
+      freeMin = Math.min(freeMin, freeBytes);
+      long worth = bytes < HISTORY_BYTES_MIN ? 0 : HISTORY_TIMES * bytes;
+      delay = Math.max(0, Math.min(Math.min(worth, DELAYED_MAX * dueBytes) - dueBytes(), freeMin));
+      delayMax = Math.max(delayMax, delay);
+    }
+
     private long dueBytes() {
       return Math.max(dueBytes, stateBytes / STATE_PART);
     }
@@ -279,12 +311,13 @@ final class GroupLog {
     /// Whether enough was logged since the last checkpoint began that the next one should, or too
     /// much is in none because that one failed.
     boolean due() {
-      return logged - begunAt >= dueBytes() || full() || soon.fires();
+      return logged - begunAt >= dueBytes() + delay || full() || soon.fires();
     }
 
     void begun() {
       begunAt = logged;
       inFlight = true;
+      freeMin = freeBytes;
     }
 
     /// @param whole whether the checkpoint that was in progress holds the state now
@@ -293,12 +326,14 @@ final class GroupLog {
       failures = whole ? 0 : failures + 1;
       if (whole) {
         heldTo = begunAt;
+        delayMax = delay;
       }
     }
 
     /// Whether the log holds as many entries that are in no checkpoint as it may.
     boolean full() {
-      return logged - heldTo >= Math.max(Math.min(BEHIND * dueBytes, BEHIND_BYTES), 3 * dueBytes());
+      long behind = Math.min(BEHIND * dueBytes, BEHIND_BYTES);
+      return logged - heldTo >= Math.max(behind, 3 * dueBytes() + delayMax);
     }
 
     /// Whether the log is full, and no checkpoint can be expected to make room.

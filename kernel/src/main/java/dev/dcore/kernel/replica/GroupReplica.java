@@ -698,7 +698,10 @@ public final class GroupReplica {
     callers.onState(state.position());
     callers.serve();
     // A flush writes what is new, however much there is.
-    pace.stateHas(bytes.durable() ? 0 : state.bytes());
+    if (!bytes.durable()) {
+      pace.stateHas(state.bytes());
+      pace.historyHas(state.historyBytes(), state.freeBytes());
+    }
     congested = bytes.congested();
     if ((pace.due() || congested) && disk.checkpointsIdle()) {
       disk.beginCheckpoint(nowNanos, state);

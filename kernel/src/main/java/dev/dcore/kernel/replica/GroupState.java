@@ -13,6 +13,7 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.MachineFailed;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateMachine;
@@ -87,6 +88,17 @@ final class GroupState {
 
   long bytes() {
     return state.latest().keyAndValueBytes();
+  }
+
+  long historyBytes() {
+    return state.latest().historyBytes();
+  }
+
+  /// The capacity of this replica that neither keys nor the history beyond its share use.
+  long freeBytes() {
+    long capacity = machine.heldBytesMax();
+    long beyond = Math.max(0, historyBytes() - HistoryLimits.shareBytes(capacity));
+    return capacity - state.reader().heldBytes() - beyond;
   }
 
   GroupAnswer.Usage usage(long bytesMax) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CheckpointPaceTest {
   private static final long DUE = 1_000;
+  private static final long HISTORY = 48 << 20;
 
   private final CheckpointPace pace = new CheckpointPace(DUE, Choices.seeded(1, "n1"));
 
@@ -35,6 +36,40 @@ final class CheckpointPaceTest {
     assertTrue(pace.waits());
     pace.ended(false);
     assertTrue(pace.hopeless());
+  }
+
+  @Test
+  void aLargeHistoryPutsCheckpointsOffWithinTheFreeCapacity() {
+    CheckpointPace pace = new CheckpointPace(HISTORY, Choices.seeded(1, "n1"));
+    pace.historyHas(HISTORY, Long.MAX_VALUE);
+    pace.logged(2 * HISTORY - 1);
+    assertFalse(pace.due());
+    pace.historyHas(HISTORY, HISTORY / 2);
+    assertTrue(pace.due());
+    pace.historyHas(HISTORY, Long.MAX_VALUE);
+    assertTrue(pace.due(), "a start would load the keys that were deleted since");
+  }
+
+  @Test
+  void theLogStaysBoundedHoweverLargeTheHistoryIs() {
+    pace.historyHas(HISTORY, Long.MAX_VALUE);
+    pace.logged(4 * DUE);
+    assertTrue(pace.due());
+  }
+
+  @Test
+  void logDoesNotWaitBecauseTheHistoryWasCompacted() {
+    CheckpointPace pace = new CheckpointPace(HISTORY, Choices.seeded(1, "n1"));
+    pace.historyHas(HISTORY, Long.MAX_VALUE);
+    pace.logged(3 * HISTORY);
+    pace.historyHas(0, Long.MAX_VALUE);
+    assertTrue(pace.due());
+    pace.begun();
+    assertFalse(pace.waits());
+
+    pace.ended(true);
+    pace.logged(3 * HISTORY);
+    assertTrue(pace.full());
   }
 
   @Test

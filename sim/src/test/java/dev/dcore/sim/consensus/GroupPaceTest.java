@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +23,9 @@ final class GroupPaceTest {
   /// At the end it was twice as long when it was cut only after it had taken what had waited.
   private static final long LOG_BYTES_MAX = 24 << 20;
 
+  /// Too small to put checkpoints off.
+  private static final HistoryLimits HISTORY = new HistoryLimits(Long.MAX_VALUE, 2 << 20);
+
   private static final byte[] VALUE = new byte[100];
 
   private final SimulatedGroup group =
@@ -28,7 +33,7 @@ final class GroupPaceTest {
           3,
           1,
           1,
-          _ -> new KvMachine(StoreLimits.DEFAULT),
+          _ -> new KvMachine(StoreLimits.DEFAULT, WatchLimits.DEFAULT, HISTORY),
           voters -> GroupConfig.of(voters).withCheckpointBytes(CHECKPOINT_BYTES));
 
   private long writes;
