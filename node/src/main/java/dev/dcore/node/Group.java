@@ -18,6 +18,7 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
@@ -132,6 +133,19 @@ public final class Group {
   /// Returns the store's size and capacity in bytes, according to this node's replica.
   public CompletableFuture<GroupAnswer.Usage> usage() {
     return replica.request(new GroupRequest.AskUsage(), GroupAnswer.Usage.class);
+  }
+
+  /// Returns how much history of the key-value store this node's replica retains.
+  public CompletableFuture<HistoryUsage> history() {
+    return replica
+        .request(new GroupRequest.TakeSnapshot(), GroupAnswer.Snapshot.class)
+        .thenApply(
+            snapshot -> {
+              try (StateView view = snapshot.view()) {
+                return HistoryUsage.of(view);
+              }
+            })
+        .copy();
   }
 
   /// Replaces the set of voters. Completes when a majority of the old voters and a majority of the

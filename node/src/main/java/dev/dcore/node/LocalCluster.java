@@ -5,6 +5,7 @@ import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.store.HistoryLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -115,6 +116,7 @@ public final class LocalCluster implements AutoCloseable {
     NodeBuilder builder =
         Node.builder().name(name).dataDirectory(directory(number)).voters(voters).chaos(true);
     running().stream().findFirst().ifPresent(node -> builder.seeds(node.address().toString()));
+    builder.historyBytes(HistoryLimits.SHARE_BYTES_MIN); // The nodes share one heap.
     more.accept(builder);
     return builder.tracer(events.of(name, builder.tracer())).start();
   }

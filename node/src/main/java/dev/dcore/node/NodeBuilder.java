@@ -19,6 +19,7 @@ import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,7 @@ public final class NodeBuilder {
   private final List<String> seedNames = new ArrayList<>();
   private @Nullable Path dataDirectory;
   private String state = "";
+  private HistoryLimits history = HistoryLimits.DEFAULT;
   private Map<String, String> tags = new TreeMap<>();
   private SwimConfig swim = SwimConfig.DEFAULT;
   private @Nullable Tracer tracer;
@@ -168,6 +171,29 @@ public final class NodeBuilder {
   @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public NodeBuilder state(String kind) {
     return storageEngine(kind);
+  }
+
+  /// Sets how long the replicated store retains changes of keys, for watches that resume and for
+  /// reads at a revision. The default is five minutes. The leader's setting applies to all
+  /// replicas, so use the same one on all voters.
+  ///
+  /// @throws IllegalArgumentException if the time is not positive
+  public NodeBuilder history(Duration time) {
+    history = new HistoryLimits(TimeUnit.NANOSECONDS.convert(time), history.bytes());
+    return this;
+  }
+
+  /// Sets the size above which the oldest changes are discarded before their [time][#history]. The
+  /// default is a quarter of the store's capacity, and at least 32 MiB. A larger history uses only
+  /// capacity that the keys leave free.
+  ///
+  /// @throws IllegalArgumentException if the size is not positive
+  public NodeBuilder historyBytes(long bytes) {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException("the size of the history must be positive");
+    }
+    history = new HistoryLimits(history.nanos(), bytes);
+    return this;
   }
 
   /// Sets the tags that the node publishes to all members.
@@ -464,7 +490,7 @@ public final class NodeBuilder {
     InetSocketAddress socket = socket();
     Path certified = credentials(checkedName, directory, socket);
     StateKind kind = stateKind(directory);
-    GroupSetup grouping = new GroupSetup(voters, replica, expected, machine, machines);
+    GroupSetup grouping = new GroupSetup(voters, replica, expected, machine, machines, history);
     GroupConfig group = grouping.config(directory, kind);
 
     RealLoop bridge = new RealLoop();

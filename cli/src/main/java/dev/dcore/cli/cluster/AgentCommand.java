@@ -246,6 +246,23 @@ public final class AgentCommand implements Callable<Integer> {
   private String state = "";
 
   @Option(
+      names = "--history",
+      paramLabel = "TIME",
+      description =
+          "How long the store retains changes, for watches that resume and for reads at a "
+              + "position (default: 5m). The leader's setting applies.")
+  private @Nullable Duration history;
+
+  @Option(
+      names = "--history-size",
+      paramLabel = "SIZE",
+      converter = MemorySize.BytesConverter.class,
+      description =
+          "Size above which the oldest changes are discarded early, such as 512m (default: a "
+              + "quarter of the store's capacity, and at least 32m).")
+  private @Nullable Long historyBytes;
+
+  @Option(
       names = "--join-token-file",
       paramLabel = "FILE",
       description =
@@ -399,17 +416,7 @@ public final class AgentCommand implements Callable<Integer> {
       if (detection.given()) {
         builder.swim(detection.plan(expectedNodes).timing().config(expectedNodes));
       }
-      if (!voters.isEmpty()) {
-        builder.voters(voters.toArray(new String[0]));
-      }
-      Integer wanted = expected;
-      if (wanted != null) {
-        builder.expect(wanted);
-      }
-      String kind = coordinator;
-      if (kind != null) {
-        builder.coordinator(Coordinators.servers(kind, servers.servers(cluster)));
-      }
+      configureStore(builder);
       if (stopTimeout != null) {
         builder.stopTimeout(stopTimeout);
       }
@@ -428,6 +435,26 @@ public final class AgentCommand implements Callable<Integer> {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (NodeFailed e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void configureStore(NodeBuilder builder) throws CommandFailed {
+    if (!voters.isEmpty()) {
+      builder.voters(voters.toArray(new String[0]));
+    }
+    Integer wanted = expected;
+    if (wanted != null) {
+      builder.expect(wanted);
+    }
+    String kind = coordinator;
+    if (kind != null) {
+      builder.coordinator(Coordinators.servers(kind, servers.servers(cluster)));
+    }
+    if (history != null) {
+      builder.history(history);
+    }
+    if (historyBytes != null) {
+      builder.historyBytes(historyBytes);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node opens its directory whole with whichever kind of state it is started.
 class StateKindTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final int HISTORY_BYTES = 100_000;
 
   @TempDir private Path directory;
 
@@ -47,6 +50,35 @@ class StateKindTest {
         assertTrue(get(node, key), key);
       }
     }
+  }
+
+  @Test
+  void theHistoryMovesWithTheStateAndKeepsItsLimit() throws Exception {
+    HistoryUsage before;
+    try (Node node = started(builder().storageEngine("rocksdb").historyBytes(HISTORY_BYTES))) {
+      Group group = node.group().orElseThrow();
+      // The limit applies once the leader knows that no replica of an earlier release is left.
+      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      do {
+        var _ = group.keyValues().put(bytes("k"), new byte[HISTORY_BYTES / 10]).join();
+        before = group.history().join();
+        assertTrue(System.nanoTime() < deadline, before.toString());
+      } while (before.bytes() < HISTORY_BYTES * 0.8 || before.bytes() > HISTORY_BYTES);
+    }
+
+    try (Node node = started(builder().storageEngine("memory").historyBytes(HISTORY_BYTES))) {
+      assertTrue(get(node, "k"));
+      assertEquals(before, node.group().orElseThrow().history().join());
+    }
+  }
+
+  @Test
+  void aStandaloneStoreHasNoSettingsForItsHistory() {
+    NodeBuilder alone = Node.builder().name("n1").dataDirectory(directory).history(PATIENCE);
+
+    String why = assertThrows(IllegalArgumentException.class, alone::start).getMessage();
+
+    assertTrue(why.contains("only a replicated store"), why);
   }
 
   /// As a node leaves them behind that ends before its first flush.

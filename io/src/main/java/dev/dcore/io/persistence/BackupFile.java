@@ -48,7 +48,8 @@ public final class BackupFile {
   /// @param keys the number of keys
   public record Summary(long position, long keys) {}
 
-  /// Writes a whole state. The view may be a snapshot of a store that is still being written to.
+  /// Writes a whole state, without the history that a restore would discard. The view may be a
+  /// snapshot of a store that is still being written to.
   ///
   /// @throws IOException if writing fails, or if the state cannot be read to its end, as when its
   ///   node stops
@@ -64,8 +65,7 @@ public final class BackupFile {
     out.write(header.array());
     out.writeInt(ChunkFormat.checksum(0, 0, header));
     int chunks = 0;
-    try (OrderedView.Cursor cursor =
-        view.bytes().cursor(new byte[0], null, OrderedView.Order.ASCENDING)) {
+    try (OrderedView.Cursor cursor = view.backup()) {
       boolean more = cursor.next();
       while (more) {
         ChunkFormat.Filled filled = ChunkFormat.fill(cursor, CHUNK_BYTES);

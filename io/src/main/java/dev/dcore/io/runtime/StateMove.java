@@ -11,6 +11,7 @@ import dev.dcore.kernel.persistence.checkpoint.Checkpoints;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StoreLimits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,18 +32,7 @@ final class StateMove {
   static void toCheckpoints(Path dataDirectory, String kind, long memoryMax) throws IOException {
     try (KeptState from = KeptState.open(StateBackend.named(kind), dataDirectory)) {
       StateStore store = new StateStore(from);
-      StateView all = store.latest();
-      long bytes = all.keyAndValueBytes() + all.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
-      long bytesMax = StoreLimits.ofHeap(memoryMax).stateBytesMax();
-      if (bytes > bytesMax) {
-        throw new IOException(
-            "the store holds "
-                + (bytes >> 20)
-                + " MiB, and this node has memory for "
-                + (bytesMax >> 20)
-                + " MiB: start it with more memory, or as before with --state "
-                + kind);
-      }
+      requireRoom(store.latest(), kind, memoryMax);
       if (store.position() > 0) {
         new StateMove(store).run(dataDirectory);
       }
@@ -51,6 +41,31 @@ final class StateMove {
       throw new IOException("interrupted while the state was moved", e);
     }
     KeptState.delete(dataDirectory);
+  }
+
+  private static void requireRoom(StateView all, String kind, long memoryMax) throws IOException {
+    long bytes = all.keyAndValueBytes() + all.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
+    long bytesMax = StoreLimits.ofHeap(memoryMax).stateBytesMax();
+    if (bytes > bytesMax) {
+      throw new IOException(
+          "the store holds "
+              + (bytes >> 20)
+              + " MiB, and this node has memory for "
+              + (bytesMax >> 20)
+              + " MiB: start it with more memory, or as before with --state "
+              + kind);
+    }
+    long room = bytesMax - bytes + HistoryLimits.shareBytes(bytesMax);
+    if (all.historyBytes() > room) {
+      throw new IOException(
+          "the store's history has "
+              + (all.historyBytes() >> 20)
+              + " MiB, and this node has memory for "
+              + (room >> 20)
+              + " MiB of it: first run all voters with --state "
+              + kind
+              + " and a smaller --history-size");
+    }
   }
 
   private void run(Path dataDirectory) throws IOException, InterruptedException {

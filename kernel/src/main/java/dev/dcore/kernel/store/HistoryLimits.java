@@ -1,13 +1,12 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Invariant;
 import java.time.Duration;
 
 /// How much history the key-value store retains for watches and for reads at a revision. The
 /// leader's limits apply to all replicas.
 ///
-/// A change is discarded when it is older than the time limit and 10,000 positions have followed
-/// it, or earlier if the history exceeds its size.
+/// A change is discarded when it is older than the time limit, or earlier if the history exceeds
+/// its size. A history below 32 MiB keeps the last 10,000 positions whatever their age.
 ///
 /// @param nanos the time for which changes are retained
 /// @param bytes the maximum size of the history, or 0 for its share: a quarter of the store's
@@ -17,8 +16,21 @@ public record HistoryLimits(long nanos, long bytes) {
   /// Kubernetes compacts every five minutes, and expects to read back that far.
   public static final HistoryLimits DEFAULT = new HistoryLimits(Duration.ofMinutes(5).toNanos(), 0);
 
+  /// The share of the history in the smallest store.
+  public static final long SHARE_BYTES_MIN = 2 * ReplicatedState.RETAINED_BYTES;
+
+  /// The history's share is this part of the store's capacity: a tenth of a large heap, or a
+  /// sixteenth of a disk.
+  static final int CAPACITY_PART = 4;
+
+  /// Returns the share of the history in a store of this capacity.
+  public static long shareBytes(long capacity) {
+    return Math.max(SHARE_BYTES_MIN, capacity / CAPACITY_PART);
+  }
+
   public HistoryLimits {
-    Invariant.require(nanos > 0, "the time of the history must be positive");
-    Invariant.require(bytes >= 0, "the size of the history must not be negative");
+    if (nanos <= 0 || bytes < 0) {
+      throw new IllegalArgumentException("the time and the size of the history must be positive");
+    }
   }
 }

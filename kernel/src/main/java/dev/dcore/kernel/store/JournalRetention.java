@@ -37,10 +37,6 @@ final class JournalRetention {
   /// Marks within the time limit. Changes are retained for up to this part of it longer.
   private static final int MARKS = 16;
 
-  /// The history's share is this part of the store's capacity: a tenth of a large heap, or a
-  /// sixteenth of a disk.
-  private static final int CAPACITY_PART = 4;
-
   /// What a [KvRetention] discards: a few thousand small records, in a few milliseconds.
   private static final long CLEANUP_BYTES = 512 << 10;
 
@@ -61,7 +57,8 @@ final class JournalRetention {
   /// The position of the last [KvRetention] that this process has applied.
   private long setAt;
 
-  /// @param positionsMin this many positions are retained however old they are
+  /// @param positionsMin this many positions are retained however old they are, as long as the
+  ///   history fits into the smallest share
   /// @param shareMin the share of the history in the smallest store
   JournalRetention(StateStore store, long positionsMin, long shareMin) {
     this.store = store;
@@ -96,7 +93,7 @@ final class JournalRetention {
   @Nullable Change advance(long position, long nowNanos) {
     long nanos = setting.limits().nanos();
     boolean changed = setAt == position;
-    if (position > positionsMin) {
+    if (position > positionsMin || store.historyBytes() > shareMin) {
       if (nowNanos - store.nowNanos() >= nanos) {
         marks.clear();
         aged = store.position();
@@ -125,14 +122,15 @@ final class JournalRetention {
   ///
   /// @param compacted the position up to which the entry itself gives up history
   JournalRule rule(long position, long compacted) {
-    long horizon = Math.max(compacted, Math.min(aged, position - positionsMin));
+    long expired = store.historyBytes() > shareMin ? aged : Math.min(aged, position - positionsMin);
+    long horizon = Math.max(compacted, expired);
     return new JournalRule(
         PREFIX, horizon, bytesMax(setting), setAt == position ? CLEANUP_BYTES : 0);
   }
 
   /// Returns the size to which these limits keep the history of the current state.
-  long bytesMax(KvRetention limits) {
-    long share = Math.max(shareMin, limits.capacity() / CAPACITY_PART);
+  private long bytesMax(KvRetention limits) {
+    long share = Math.max(shareMin, limits.capacity() / HistoryLimits.CAPACITY_PART);
     long wanted = limits.limits().bytes();
     if (wanted <= share) {
       return wanted == 0 ? share : wanted;
@@ -155,7 +153,8 @@ final class JournalRetention {
     // Limits that are far from being reached need no entry.
     boolean near =
         state.historyBytes() > Math.min(bytesMax, bytesMax(next)) / 2
-            || (positions > positionsMin / 2 && next.limits().nanos() != setting.limits().nanos());
+            || (next.limits().nanos() != setting.limits().nanos()
+                && (positions > positionsMin / 2 || state.historyBytes() > shareMin / 2));
     if (near && !next.equals(setting)) {
       return next;
     }
@@ -166,7 +165,8 @@ final class JournalRetention {
     // a few positions are no reason for another.
     boolean unattended = setAt == state.position() || idleNanos >= IDLE_NANOS;
     boolean expired =
-        idleNanos >= setting.limits().nanos() && positions > positionsMin + positionsMin / MARKS;
+        idleNanos >= setting.limits().nanos()
+            && (positions > positionsMin + positionsMin / MARKS || state.historyBytes() > shareMin);
     return expired || (unattended && store.journalExceeds(bytesMax)) ? next : null;
   }
 }

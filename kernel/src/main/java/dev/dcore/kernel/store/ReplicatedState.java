@@ -187,18 +187,6 @@ public final class ReplicatedState {
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
-  /// Returns the extent of the history, and the limits that this replica sets as a leader.
-  ///
-  /// @param heldBytesMax the capacity of the smallest replica
-  public HistoryUsage historyUsage(long heldBytesMax) {
-    HistoryLimits limits = historyLimits == null ? HistoryLimits.DEFAULT : historyLimits;
-    return new HistoryUsage(
-        reader().horizon(),
-        latest().historyBytes(),
-        journal.bytesMax(new KvRetention(limits, heldBytesMax)),
-        limits.nanos());
-  }
-
   private boolean journaled() {
     return store.journalPrefix().length > 0;
   }

@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.Forgotten;
 import dev.dcore.kernel.persistence.state.JournalRule;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.persistence.state.StateBatch;
@@ -343,6 +345,44 @@ public abstract class StateStoreContract extends OrderedBytesContract {
     try (var left = store.latest().bytes().cursor(new byte[] {6}, null, Order.ASCENDING)) {
       assertTrue(!left.next(), "the journal and its index are empty");
     }
+  }
+
+  @Test
+  void theHistoryOfOtherKeysDoesNotDisplaceTheJournal() {
+    JournalRule rule = new JournalRule(key("aj"), 0, 20_000, 0);
+    for (int position = 1; position <= 100; position++) {
+      List<Change> changes = List.of(put("aj", "v"), put("ak", "large".repeat(200)));
+      var _ = store.apply(new StateBatch(position, 0, 0, changes), rule);
+    }
+    long kept = 100 - store.latest().horizon(KeyRange.ofPrefix(key("aj")));
+    assertTrue(kept > 20 && kept < 50, kept + " positions");
+  }
+
+  @Test
+  void aBackupHasTheKeysAndNoneOfTheHistory() {
+    JournalRule rule = new JournalRule(key("aj"), 0, Long.MAX_VALUE, 0);
+    for (int position = 1; position <= 20; position++) {
+      List<Change> changes =
+          List.of(put("aj", "v" + position), new Change.Put(key("ak"), key("w"), 7));
+      var _ = store.apply(new StateBatch(position, 0, 0, changes), rule);
+    }
+    ByteWrites writes = new ByteWrites();
+    try (StateView view = store.snapshot();
+        var cursor = view.backup()) {
+      while (cursor.next()) {
+        writes.put(cursor.key(), cursor.value());
+      }
+    }
+    assertEquals(5, writes.size(), "two keys, an expiry, and the extents of state and journal");
+
+    MemoryBytes copy = new MemoryBytes();
+    copy.write(writes);
+    StateStore restored = new StateStore(copy);
+    assertEquals(20, restored.latest().horizon(KeyRange.ofPrefix(key("aj"))));
+    assertEquals(0, restored.historyBytes());
+    var _ = restored.apply(new StateBatch(21, 7, 0, List.of(put("aj", "next"))), rule);
+    assertEquals("v20", text(restored.latest().get(key("aj"), 20).value()));
+    assertEquals(1, restored.latest().keys());
   }
 
   private StateStore.Applied apply(long position, long now, long horizon, Change... changes) {

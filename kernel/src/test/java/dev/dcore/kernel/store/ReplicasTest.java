@@ -37,6 +37,7 @@ class ReplicasTest {
   private final Map<String, byte[]> results = new LinkedHashMap<>();
   private final Map<SessionId, Long> nextSequence = new LinkedHashMap<>();
   private boolean allowed;
+  private boolean journaled;
   private int repeated;
   private int rejected;
 
@@ -57,8 +58,8 @@ class ReplicasTest {
         }
         continue;
       }
-      byte[] entry =
-          new ReplicatedEntry(draw.below(2_000), operation(draw, random, position)).encode();
+      long now = position + draw.below(50);
+      byte[] entry = new ReplicatedEntry(now, operation(draw, random, position)).encode();
       Applied one = whole.state.apply(position, entry);
       Applied other = restored.state.apply(position, entry);
       assertEquals(describe(one), describe(other));
@@ -67,6 +68,7 @@ class ReplicasTest {
       assertEquals(whole.state.sessionBytes(), restored.state.sessionBytes());
     }
     assertTrue(repeated > 50 && rejected > 50, repeated + " repeated, " + rejected + " rejected");
+    assertTrue(whole.state.latest().historyBytes() > 0, "the journal has begun");
     assertTrue(whole.state.sessions() <= SESSIONS.sessionsMax());
   }
 
@@ -83,6 +85,14 @@ class ReplicasTest {
     if (position > 700 && !allowed) {
       allowed = true;
       return new Operation.AllowVersion(2);
+    }
+    if (position > 1_000 && !journaled) {
+      journaled = true;
+      return new Operation.AllowVersion(KvRetention.VERSION);
+    }
+    if (journaled && draw.chance(0.03)) {
+      HistoryLimits limits = new HistoryLimits(1 + draw.below(300), draw.below(30_000));
+      return Operation.Execute.once(new KvRetention(limits, draw.below(50_000)).encode());
     }
     return switch (draw.below(20)) {
       case 0 -> new Operation.OpenSession(position * 7);

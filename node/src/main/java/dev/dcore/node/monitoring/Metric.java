@@ -102,6 +102,12 @@ public enum Metric {
   STORE_HELD(
       GAUGE, "dcore.store.held", "bytes", "Size of all keys and values, including overhead."),
   STORE_LIMIT(GAUGE, "dcore.store.limit", "bytes", "Size above which the store refuses new data."),
+  STORE_HISTORY(
+      GAUGE,
+      "dcore.store.history",
+      "bytes",
+      "Size of the history of keys, which does not count towards the store's limit."),
+  STORE_HORIZON(GAUGE, "dcore.store.horizon", "", "Oldest revision that can be read or watched."),
   STORE_UNSAVED(
       GAUGE, "dcore.store.unsaved", "entries", "Entries applied since the last checkpoint."),
   STORE_STOPPED(GAUGE, "dcore.store.stopped", "", "1 if the replica has stopped, else 0."),

@@ -8,6 +8,7 @@ import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeHealth;
@@ -72,6 +73,7 @@ final class Readings {
               // A store that has not begun would keep the question waiting.
               if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
                 readings.jobs(answer(node.ownQueues()));
+                readings.history(answer(group.history()));
               }
             });
     return readings;
@@ -145,6 +147,13 @@ final class Readings {
     if (usage != null) {
       add(Metric.STORE_HELD, usage.heldBytes());
       add(Metric.STORE_LIMIT, usage.heldBytesMax());
+    }
+  }
+
+  private void history(@Nullable HistoryUsage history) {
+    if (history != null) {
+      add(Metric.STORE_HISTORY, history.bytes());
+      add(Metric.STORE_HORIZON, history.horizon());
     }
   }
 

@@ -9,9 +9,11 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.node.NodeFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +34,8 @@ public record GroupSetup(
     boolean replica,
     int expected,
     @Nullable StateMachine machine,
-    SortedMap<String, StateMachine> machines) {
+    SortedMap<String, StateMachine> machines,
+    HistoryLimits history) {
   /// Longer than a client on the same machine needs to send its next write.
   private static final long NOTICE_NANOS = 500_000;
 
@@ -59,6 +62,10 @@ public record GroupSetup(
       ids = machine == null || expected > 0 ? votersIn(directory) : List.of();
     }
     if (!asked && ids.isEmpty()) {
+      if (!history.equals(HistoryLimits.DEFAULT)) {
+        throw new IllegalArgumentException(
+            "only a replicated store has settings for its history: name the voters or expect them");
+      }
       return null;
     }
     StateMachine replicated = machine;
@@ -67,7 +74,8 @@ public record GroupSetup(
           kind.inMemory()
               ? StoreLimits.ofHeap(Platform.current().memoryMax())
               : StoreLimits.ofDisk(diskBytes(directory));
-      replicated = GroupConfig.everyStore(new KvMachine(limits), machines);
+      replicated =
+          GroupConfig.everyStore(new KvMachine(limits, WatchLimits.DEFAULT, history), machines);
     }
     GroupConfig group =
         GroupConfig.of(ids)

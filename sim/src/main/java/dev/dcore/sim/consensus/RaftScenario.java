@@ -9,10 +9,12 @@ import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.IdentityFiles;
+import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.SessionLimits;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
@@ -38,6 +40,9 @@ public final class RaftScenario {
 
   /// Fewer have no majority without one of them.
   public static final int NODES_MIN = 3;
+
+  /// So short that a run reaches both limits, and that watchers fall behind the horizon.
+  private static final HistoryLimits HISTORY = new HistoryLimits(2_000_000_000L, 24 << 10);
 
   private static final String CLUSTER = "simulated";
   private static final String LOG_DIRECTORY = "wal";
@@ -150,7 +155,7 @@ public final class RaftScenario {
     return new GroupConfig(
         IntStream.range(0, count).mapToObj(RaftScenario::id).toList(),
         true,
-        new KvMachine(StoreLimits.DEFAULT),
+        new KvMachine(StoreLimits.DEFAULT, WatchLimits.DEFAULT, HISTORY),
         new RaftConfig(500_000_000, 100_000_000, message, flight, 256 << 10, 64 << 10, kept)
             .withNotice(settings.nodes > 3 ? 500_000 : 0),
         new LogConfig(LOG_DIRECTORY, 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND),

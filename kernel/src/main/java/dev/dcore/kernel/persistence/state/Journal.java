@@ -35,6 +35,10 @@ final class Journal {
   /// A small journal is trimmed only this part below its limit.
   private static final int SLACK_PART = 16;
 
+  /// The journal keeps this part of its limit, however large the history of other keys is. A busy
+  /// queue therefore cannot cut off the watchers of keys.
+  private static final int RESERVED_PART = 4;
+
   /// Records that one batch discards at most, beside two for each of its changes. They outweigh the
   /// largest value, and take some milliseconds.
   private static final int CLEANUP_RECORDS_MAX = 16_384;
@@ -45,6 +49,7 @@ final class Journal {
   private JournalMeta meta = JournalMeta.NONE;
   private long horizon;
   private long bytes;
+  private long otherBytes;
 
   /// No record has a lower position.
   private long oldest;
@@ -54,6 +59,7 @@ final class Journal {
     meta = found == null ? JournalMeta.NONE : JournalMeta.decode(found);
     horizon = meta.horizon();
     bytes = meta.bytes();
+    otherBytes = meta.otherBytes();
     oldest = 0;
   }
 
@@ -65,7 +71,7 @@ final class Journal {
   /// Starts the journal after this position, unless it exists.
   void start(byte[] prefix, long since) {
     if (!meta.exists()) {
-      meta = new JournalMeta(prefix, since, 0, 0);
+      meta = new JournalMeta(prefix, since, 0, 0, 0);
     }
     Invariant.check(Arrays.equals(prefix, meta.prefix()), "a journal keeps its prefix");
   }
@@ -75,13 +81,14 @@ final class Journal {
     horizon = Math.max(horizon, position);
   }
 
-  /// Whether the next batch would remove records.
-  boolean hasBacklog() {
-    return meta.exists() && oldest <= horizon;
+  /// Whether the next batch would remove records, given this size limit.
+  boolean exceeds(long bytesMax) {
+    return meta.exists()
+        && (oldest <= horizon || (oldest != Long.MAX_VALUE && bytes > limit(bytesMax)));
   }
 
-  boolean isEmpty() {
-    return !meta.exists() || oldest == Long.MAX_VALUE;
+  private long limit(long bytesMax) {
+    return Math.max(bytesMax, otherBytes + bytesMax / RESERVED_PART);
   }
 
   /// Returns the size that is counted for an entry of the backend.
@@ -92,6 +99,7 @@ final class Journal {
   /// Counts history that is outside the journal but shares its limit.
   void count(long addedBytes) {
     bytes += addedBytes;
+    otherBytes += addedBytes;
   }
 
   /// Records the change of a key.
@@ -151,10 +159,11 @@ final class Journal {
       long position,
       long batchBytes,
       int changes) {
-    if (oldest > horizon && bytes <= rule.bytesMax()) {
+    if (!exceeds(rule.bytesMax())) {
       return 0;
     }
-    long target = bytes > rule.bytesMax() ? rule.bytesMax() - slack(rule) : bytes;
+    long limit = limit(rule.bytesMax());
+    long target = bytes > limit ? limit - slack(rule) : bytes;
     long floor = bytes - CLEANUP_BYTES - 2 * batchBytes - rule.cleanupBytes();
     int removed = 0;
     // Not from the first of the kind: a backend on a disk may still hold the deletions before it.
@@ -195,8 +204,8 @@ final class Journal {
 
   /// Ends a batch.
   void commit() {
-    if (meta.exists() && (horizon != meta.horizon() || bytes != meta.bytes())) {
-      meta = new JournalMeta(meta.prefix(), meta.since(), horizon, bytes);
+    if (meta.exists()) {
+      meta = new JournalMeta(meta.prefix(), meta.since(), horizon, bytes, otherBytes);
     }
   }
 

@@ -7,19 +7,20 @@ import java.util.Arrays;
 /// be able to read to tell that the state is too new for them.
 ///
 /// ```text
-/// offset  0       8         16      24
-///         +-------+---------+-------+--------
-///         | since | horizon | bytes | prefix      big endian
-///         +-------+---------+-------+--------
+/// offset  0       8         16      24           32
+///         +-------+---------+-------+------------+--------
+///         | since | horizon | bytes | otherBytes | prefix      big endian
+///         +-------+---------+-------+------------+--------
 /// ```
 ///
 /// @param prefix of the journaled keys; empty if the state has no journal
 /// @param since the last position before the journal began
 /// @param horizon the journal is complete after this position
 /// @param bytes see [StateView#historyBytes]
-record JournalMeta(byte[] prefix, long since, long horizon, long bytes) {
-  static final JournalMeta NONE = new JournalMeta(new byte[0], Long.MAX_VALUE, 0, 0);
-  private static final int PREFIX_OFFSET = 3 * Long.BYTES;
+/// @param otherBytes the part of that size that is in replaced versions of other keys
+record JournalMeta(byte[] prefix, long since, long horizon, long bytes, long otherBytes) {
+  static final JournalMeta NONE = new JournalMeta(new byte[0], Long.MAX_VALUE, 0, 0, 0);
+  private static final int PREFIX_OFFSET = 4 * Long.BYTES;
 
   boolean exists() {
     return prefix.length > 0;
@@ -47,6 +48,7 @@ record JournalMeta(byte[] prefix, long since, long horizon, long bytes) {
     Bytes.putLong(encoded, 0, since);
     Bytes.putLong(encoded, Long.BYTES, horizon);
     Bytes.putLong(encoded, 2 * Long.BYTES, bytes);
+    Bytes.putLong(encoded, 3 * Long.BYTES, otherBytes);
     System.arraycopy(prefix, 0, encoded, PREFIX_OFFSET, prefix.length);
     return encoded;
   }
@@ -56,6 +58,7 @@ record JournalMeta(byte[] prefix, long since, long horizon, long bytes) {
         Arrays.copyOfRange(encoded, PREFIX_OFFSET, encoded.length),
         Bytes.getLong(encoded, 0),
         Bytes.getLong(encoded, Long.BYTES),
-        Bytes.getLong(encoded, 2 * Long.BYTES));
+        Bytes.getLong(encoded, 2 * Long.BYTES),
+        Bytes.getLong(encoded, 3 * Long.BYTES));
   }
 }

@@ -164,9 +164,14 @@ public final class StateStore {
     return journal.meta().prefix();
   }
 
+  /// Returns [StateView#historyBytes] of the current state.
+  public long historyBytes() {
+    return journal.meta().bytes();
+  }
+
   /// Returns whether the next batch would discard changes from the journal, given this size limit.
   public boolean journalExceeds(long bytesMax) {
-    return journal.hasBacklog() || (!journal.isEmpty() && journal.meta().bytes() > bytesMax);
+    return journal.exceeds(bytesMax);
   }
 
   private void write(ByteWrites writes) {

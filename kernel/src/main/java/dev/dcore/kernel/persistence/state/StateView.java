@@ -313,6 +313,14 @@ public final class StateView implements AutoCloseable {
     return bytes;
   }
 
+  /// Opens a cursor over the backend's entries, for a backup. A state with a journal is returned
+  /// without its history, which can be much larger than its keys.
+  public OrderedView.Cursor backup() {
+    return journal.exists()
+        ? new PresentCursor(bytes(), meta, journal)
+        : bytes().cursor(new byte[0], null, OrderedView.Order.ASCENDING);
+  }
+
   @Override
   public void close() {
     bytes.close();

@@ -1,0 +1,57 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.persistence.state.OrderedView.Cursor;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+
+/// Iterates over a backend's entries as they would be if all history had been discarded.
+final class PresentCursor implements Cursor {
+  private final OrderedView backend;
+  private final StateMeta meta;
+  private final JournalMeta journal;
+  private Cursor cursor;
+  private boolean pastKeys;
+
+  PresentCursor(OrderedView backend, StateMeta meta, JournalMeta journal) {
+    long position = meta.position();
+    this.backend = backend;
+    this.meta = new StateMeta(position, meta.nowNanos(), position, meta.keys(), meta.bytes());
+    this.journal = new JournalMeta(journal.prefix(), journal.since(), position, 0, 0);
+    this.cursor = backend.cursor(StateKeys.META, new byte[] {StateKeys.HISTORY}, Order.ASCENDING);
+  }
+
+  @Override
+  public boolean next() {
+    if (cursor.next()) {
+      return true;
+    }
+    if (pastKeys) {
+      return false;
+    }
+    pastKeys = true;
+    Cursor keys = cursor;
+    cursor =
+        backend.cursor(
+            new byte[] {StateKeys.EXPIRY}, new byte[] {StateKeys.JOURNAL}, Order.ASCENDING);
+    keys.close();
+    return cursor.next();
+  }
+
+  @Override
+  public byte[] key() {
+    return cursor.key();
+  }
+
+  @Override
+  public byte[] value() {
+    byte kind = cursor.key()[0];
+    if (kind == StateKeys.META[0]) {
+      return meta.encode();
+    }
+    return kind == StateKeys.JOURNAL_META[0] ? journal.encode() : cursor.value();
+  }
+
+  @Override
+  public void close() {
+    cursor.close();
+  }
+}
