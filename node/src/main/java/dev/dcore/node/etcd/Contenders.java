@@ -42,7 +42,7 @@ final class Contenders {
 
   private final EtcdCalls calls;
   private final KvStore watches;
-  private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
+  private final Set<Contender<?>> waiting = new OrderedSet<>();
 
   Contenders(EtcdCalls calls, KvStore watches) {
     this.calls = calls;
@@ -103,7 +103,7 @@ final class Contenders {
   }
 
   void close() {
-    waiting.forEach(each -> each.completeExceptionally(new EtcdFailed(EtcdError.STOPPED)));
+    waiting.forEach(each -> each.outcome.completeExceptionally(new EtcdFailed(EtcdError.STOPPED)));
     watches.close();
   }
 
@@ -148,7 +148,7 @@ final class Contenders {
       this.value = value;
       this.gone = gone;
       this.result = result;
-      waiting.add(outcome);
+      waiting.add(this);
       var _ = outcome.whenComplete((_, failure) -> onEnd(failure != null));
     }
 
@@ -214,7 +214,7 @@ final class Contenders {
     }
 
     private void onEnd(boolean failed) {
-      waiting.remove(outcome);
+      waiting.remove(this);
       KvStore.Notices open = watch;
       if (open != null) {
         open.end();

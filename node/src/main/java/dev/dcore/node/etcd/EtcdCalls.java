@@ -166,18 +166,19 @@ final class EtcdCalls {
   }
 
   /// A leader of an earlier release cannot say why it refuses etcd's requests, so none is sent
-  /// before the state shows that all replicas know them.
+  /// before the state shows that all replicas know them. The check is linearizable, so like a
+  /// member of etcd, a restarted node serves not even serializable reads before it has caught up.
   synchronized CompletableFuture<?> supported() {
     CompletableFuture<?> probe = probing;
     if (probe == null || probe.isCompletedExceptionally()) {
-      probe = probe(ReadLevel.LOCAL, PROBES_MAX);
+      probe = probe(PROBES_MAX);
       probing = probe;
     }
     return probe.copy();
   }
 
-  private CompletableFuture<Boolean> probe(ReadLevel level, int left) {
-    return ask(new EtcdRequest.Supported(), level)
+  private CompletableFuture<Boolean> probe(int left) {
+    return ask(new EtcdRequest.Supported(), ReadLevel.FOLLOWER)
         .exceptionallyCompose(
             failure ->
                 // The call that waits for this was not sent, so it must not look timed out.
@@ -195,7 +196,7 @@ final class EtcdCalls {
               }
               return CompletableFuture.supplyAsync(
                       () -> left - 1, replica.context().scheduler().after(PROBE_PAUSE))
-                  .thenCompose(fewer -> probe(ReadLevel.FOLLOWER, fewer));
+                  .thenCompose(this::probe);
             });
   }
 

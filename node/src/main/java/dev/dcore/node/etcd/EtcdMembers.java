@@ -53,7 +53,7 @@ public final class EtcdMembers {
   public record Listed(long revision, List<Entry> members) {}
 
   /// @param noSpace whether the store has no room for a request of the largest size. The alarm ends
-  ///   by itself when keys are deleted
+  ///   by itself when keys are deleted. Only the leader knows of replicas with less capacity
   public record Alarms(long revision, boolean noSpace) {}
 
   private final Replica replica;

@@ -8,7 +8,7 @@ final class StoreMutants {
   private static final String CHECKPOINTS = KERNEL + "persistence/checkpoint/Checkpoints.java";
   private static final String WRITING = KERNEL + "persistence/checkpoint/CheckpointWriting.java";
   private static final String MEMORY = KERNEL + "persistence/state/MemoryBytes.java";
-  private static final String COMPANION = KERNEL + "store/KvCompanion.java";
+  private static final String DEADLINES = KERNEL + "store/LeaseDeadlines.java";
   private static final String LOG = KERNEL + "replica/GroupLog.java";
 
   static final List<Mutant> ALL =
@@ -66,9 +66,9 @@ final class StoreMutants {
               4),
           new Mutant(
               "time-to-live-is-over-too-early",
-              COMPANION,
-              "return nanos >= NEVER - nowNanos ? NEVER : nowNanos + nanos;",
-              "return nanos >= NEVER - nowNanos ? NEVER : nowNanos + nanos / 2;",
+              DEADLINES,
+              "Companion.NEVER : nowNanos + nanos;",
+              "Companion.NEVER : nowNanos + nanos / 2;",
               2),
           new Mutant(
               "write-is-answered-before-the-log-has-it",

@@ -59,6 +59,19 @@ class EtcdServiceTest {
   }
 
   @Test
+  void aRestartedNodeServesNoStaleReadBeforeItHasCaughtUp() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int late = cluster.leader() % 3 + 1;
+    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
+    etcd.put(Put.of(KEY, NUL, 0)).get();
+    EtcdService.of(cluster.node(late)).range(Range.of(KEY)).get();
+    cluster.kill(late);
+    etcd.deleteRange(DeleteRange.of(KEY)).get();
+
+    assertEquals(0, EtcdService.of(cluster.restart(late)).range(serializable()).get().count());
+  }
+
+  @Test
   void theLargestRequestSurvivesTheLogASnapshotAndARestart() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int late = cluster.leader() % 3 + 1;
@@ -148,8 +161,8 @@ class EtcdServiceTest {
 
   @Test
   void aFullStoreRaisesTheAlarmUntilKeysAreDeleted() throws Exception {
-    LocalCluster cluster = withFirstNode(store(StoreLimits.DEFAULT.withStateBytes(3 << 20)));
-    EtcdService etcd = EtcdService.of(cluster.node(2));
+    LocalCluster cluster = withLastNode(store(StoreLimits.DEFAULT.withStateBytes(3 << 20)));
+    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
     assertFalse(etcd.members().alarms().get().noSpace());
     byte[] value = new byte[700 << 10];
     for (String key : List.of("a", "b", "c", "d")) {
@@ -187,14 +200,14 @@ class EtcdServiceTest {
 
   @Test
   void callsAreRefusedUntilTheLastReplicaIsUpgraded() throws Exception {
-    LocalCluster cluster = withFirstNode(new EarlierRelease());
+    LocalCluster cluster = withLastNode(new EarlierRelease());
     EtcdService etcd = EtcdService.of(cluster.node(2));
     assertFails(EtcdError.NOT_UPGRADED, etcd.put(Put.of(KEY, NUL, 0)));
     assertFails(EtcdError.NOT_UPGRADED, etcd.range(Range.of(KEY)));
     assertFails(EtcdError.NOT_UPGRADED, etcd.leaseKeepAlive(1));
 
-    cluster.kill(1);
-    cluster.restart(1);
+    cluster.kill(3);
+    cluster.restart(3);
     cluster.awaitHealthy();
 
     etcd.put(Put.of(KEY, utf8("new"), 0)).get();
@@ -232,13 +245,13 @@ class EtcdServiceTest {
         EtcdRequest.Filter.NONE);
   }
 
-  /// The first node has another store until it restarts.
-  private static LocalCluster withFirstNode(StateMachine store) throws Exception {
+  /// The last node has another store until it restarts.
+  private static LocalCluster withLastNode(StateMachine store) throws Exception {
     AtomicInteger started = new AtomicInteger();
     return LocalCluster.start(
         3,
         node -> {
-          if (started.incrementAndGet() == 1) {
+          if (started.incrementAndGet() == 3) {
             node.stateMachine(store);
           }
         });
