@@ -33,11 +33,11 @@ final class EtcdCommands {
 
   /// The keys that one command deletes: a step of about a tenth of a second, well below the time
   /// after which followers suspect their leader.
-  static final int DELETED_MAX = 50_000;
+  static final int DELETED_MAX = 25_000;
 
   /// Visiting a key costs a fraction of deleting it.
   private static final EtcdReads.Budget BUDGET =
-      new EtcdReads.Budget(4 * DELETED_MAX, RESPONSE_BYTES_MAX);
+      new EtcdReads.Budget(8 * DELETED_MAX, RESPONSE_BYTES_MAX);
 
   /// The values that one command writes again without carrying them: several of the largest.
   private static final long REWRITTEN_BYTES_MAX = 8 << 20;

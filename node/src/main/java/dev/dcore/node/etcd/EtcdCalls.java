@@ -110,9 +110,28 @@ final class EtcdCalls {
       EtcdRequest.Query query, ReadLevel level, Class<T> type) {
     return checked(
         query,
-        () ->
-            (level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level))
-                .thenCompose(response -> whole(query, response, type)));
+        () -> {
+          // For a read that needs a snapshot anyway, the loop only waits for the read's level.
+          boolean past = query instanceof EtcdRequest.Op op && scansThePast(op);
+          EtcdRequest.Query first = past ? new EtcdRequest.Supported() : query;
+          return (level == ReadLevel.LOCAL ? askLocally(first) : ask(first, level))
+              .thenCompose(
+                  response ->
+                      past || isTooLarge(response)
+                          ? large.read(query).thenCompose(whole -> completed(whole, type))
+                          : completed(response, type));
+        });
+  }
+
+  /// Such a scan also passes over all keys that were created since, which no budget counts.
+  private static boolean scansThePast(EtcdRequest.Op op) {
+    return switch (op) {
+      case EtcdRequest.Range range -> range.revision() > 0 && range.rangeEnd().length > 0;
+      case EtcdRequest.Txn txn ->
+          txn.success().stream().anyMatch(EtcdCalls::scansThePast)
+              || txn.failure().stream().anyMatch(EtcdCalls::scansThePast);
+      case EtcdRequest.Put _, EtcdRequest.DeleteRange _ -> false;
+    };
   }
 
   /// In etcd, a member's serializable read sees the writes that the member has acknowledged. A
@@ -132,16 +151,11 @@ final class EtcdCalls {
     return replica.ask(body, level, TIMEOUT, EtcdCalls::decode, EtcdCalls::failure);
   }
 
-  /// Repeats a read that was too large for the loop. The snapshot is taken after that attempt, so
-  /// it is as recent as the read's level requires.
-  private <T extends EtcdResponse> CompletableFuture<T> whole(
-      EtcdRequest.Query query, EtcdResponse first, Class<T> type) {
-    boolean tooLarge =
-        first instanceof EtcdResponse.Failed(long _, EtcdError error)
-            && (error == EtcdError.TOO_MANY_KEYS || error == EtcdError.RESPONSE_TOO_LARGE);
-    return tooLarge
-        ? large.read(query).thenCompose(response -> completed(response, type))
-        : completed(first, type);
+  /// Returns whether a read must be repeated on a snapshot. That is taken after the first attempt,
+  /// so it is as recent as the read's level requires.
+  private static boolean isTooLarge(EtcdResponse response) {
+    return response instanceof EtcdResponse.Failed(long _, EtcdError error)
+        && (error == EtcdError.TOO_MANY_KEYS || error == EtcdError.RESPONSE_TOO_LARGE);
   }
 
   <T extends EtcdResponse> CompletableFuture<T> askLeader(

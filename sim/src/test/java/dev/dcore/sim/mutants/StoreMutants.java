@@ -67,8 +67,8 @@ final class StoreMutants {
           new Mutant(
               "time-to-live-is-over-too-early",
               DEADLINES,
-              "Companion.NEVER : nowNanos + nanos;",
-              "Companion.NEVER : nowNanos + nanos / 2;",
+              "return nanos >= Companion.NEVER - nowNanos ? Companion.NEVER : nowNanos + nanos;",
+              "return nowNanos + nanos / 2;",
               2),
           new Mutant(
               "write-is-answered-before-the-log-has-it",
