@@ -131,12 +131,12 @@ enum SimScenario {
 
     @Override
     ScenarioResult run(long seed, SimPlan plan, RunChoices log, Consumer<Simulation> watch) {
-      return new ProductScenario(settings(seed, plan), log).run(watch);
+      return new ProductScenario(productSettings(seed, plan), log).run(watch);
     }
 
     @Override
     String source(long seed, SimPlan plan) {
-      ProductScenario.Settings all = settings(seed, plan);
+      ProductScenario.Settings all = productSettings(seed, plan);
       return sourceOf(
           ProductScenario.class,
           List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos()),
@@ -147,15 +147,38 @@ enum SimScenario {
     Duration faultsUsual() {
       return Duration.ofNanos(ProductScenario.Settings.of(1, nodesMin()).faultNanos());
     }
+  },
+  ETCD(
+      ProductScenario.ETCD, "clients of etcd's API on whole nodes, through faults and operations") {
+    @Override
+    int nodesUsual() {
+      return CLUSTER.nodesUsual();
+    }
 
-    private ProductScenario.Settings settings(long seed, SimPlan plan) {
-      Duration faults = plan.faults();
-      return new ProductScenario.Settings(
-          seed,
-          plan.nodes(),
-          (faults == null ? faultsUsual() : faults).toNanos(),
-          plan.atLeast().toNanos(),
-          plan.swarm());
+    @Override
+    int nodesMin() {
+      return CLUSTER.nodesMin();
+    }
+
+    @Override
+    int nodesMax() {
+      return CLUSTER.nodesMax();
+    }
+
+    @Override
+    ScenarioResult run(long seed, SimPlan plan, RunChoices log, Consumer<Simulation> watch) {
+      return ProductScenario.ofEtcd(productSettings(seed, plan), log).run(watch);
+    }
+
+    @Override
+    String source(long seed, SimPlan plan) {
+      String name = ProductScenario.class.getName();
+      return CLUSTER.source(seed, plan).replace("new " + name + "(", name + ".ofEtcd(");
+    }
+
+    @Override
+    Duration faultsUsual() {
+      return CLUSTER.faultsUsual();
     }
   };
 
@@ -197,6 +220,16 @@ enum SimScenario {
 
   /// A Java expression for the result of such a run with the random draws `choices`.
   abstract String source(long seed, SimPlan plan);
+
+  static ProductScenario.Settings productSettings(long seed, SimPlan plan) {
+    Duration faults = plan.faults();
+    return new ProductScenario.Settings(
+        seed,
+        plan.nodes(),
+        (faults == null ? CLUSTER.faultsUsual() : faults).toNanos(),
+        plan.atLeast().toNanos(),
+        plan.swarm());
+  }
 
   static String sourceOf(Class<?> scenario, List<Number> settings, boolean swarm) {
     String name = scenario.getName();

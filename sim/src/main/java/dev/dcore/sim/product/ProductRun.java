@@ -55,7 +55,7 @@ final class ProductRun {
       new Course(simulation.queue(), SLOW_SHARES.get(draw.below(SLOW_SHARES.size())));
   private final Map<String, Workload> workloads = new LinkedHashMap<>();
   private Map<String, Integer> procedures = new LinkedHashMap<>();
-  private boolean operated = true;
+  private List<Procedure> allowed = List.of(Procedure.values());
 
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
@@ -81,7 +81,15 @@ final class ProductRun {
   void only(Function<Course, List<Workload>> chosen) {
     workloads.clear();
     chosen.apply(course).forEach(each -> workloads.put("workload-" + workloads.size(), each));
-    operated = false;
+    allowed = List.of();
+  }
+
+  /// Runs the clients of etcd's API in place of the drawn workloads. They cannot tell which writes
+  /// a restore takes back, so there is none.
+  void etcd() {
+    workloads.clear();
+    workloads.put("etcd-clients", new EtcdClients(course));
+    allowed = allowed.stream().filter(each -> each != Procedure.RESTORE).toList();
   }
 
   Map<String, Integer> work() {
@@ -96,7 +104,7 @@ final class ProductRun {
     World.current().memory(Operator.HEAP_BYTES);
     World.current().waitLimit(WAIT_LIMIT);
     Fleet fleet = new Fleet(course, draw.chance(0.3) ? settings.nodes() : 0, this::install);
-    List<Procedure> chosen = operated ? some(List.of(Procedure.values())) : List.of();
+    List<Procedure> chosen = allowed.isEmpty() ? allowed : some(allowed);
     if (chosen.contains(Procedure.ROTATE_KEYS)) {
       fleet.protect();
     }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ProductScenario {
   public static final String NAME = "cluster";
 
+  /// The name of the scenario of [#ofEtcd].
+  public static final String ETCD = "etcd";
+
   /// Fewer have no majority without one of them.
   public static final int NODES_MIN = 3;
 
@@ -39,13 +42,24 @@ public final class ProductScenario {
     }
   }
 
+  private final String name;
   private final Settings settings;
   private final RunChoices log;
   private @Nullable ProductRun run;
 
   public ProductScenario(Settings settings, RunChoices log) {
+    this(NAME, settings, log);
+  }
+
+  private ProductScenario(String name, Settings settings, RunChoices log) {
+    this.name = name;
     this.settings = settings;
     this.log = log;
+  }
+
+  /// The same nodes and faults, with clients of etcd's API in place of the applications.
+  public static ProductScenario ofEtcd(Settings settings, RunChoices log) {
+    return new ProductScenario(ETCD, settings, log);
   }
 
   /// @return the result; call once
@@ -57,7 +71,7 @@ public final class ProductScenario {
   ///
   /// @param watch gets the simulation before anything happens in it
   public ScenarioResult run(Consumer<Simulation> watch) {
-    return run(watch, _ -> {});
+    return run(watch, name.equals(ETCD) ? ProductRun::etcd : _ -> {});
   }
 
   /// @param change gets the run before it begins
@@ -79,6 +93,6 @@ public final class ProductScenario {
       figures.put("work", run.work());
     }
     figures.put("faults", faults);
-    return ProgramScenario.result(NAME, trial, outcome, figures);
+    return ProgramScenario.result(name, trial, outcome, figures);
   }
 }

@@ -1,0 +1,283 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.Compare;
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.etcd.EtcdService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Clients of etcd's API on every replica. Their calls are linearizable, a write that fails with
+/// anything but a timeout has no effect, and [EtcdWatchers] get exactly the events of these writes.
+///
+/// Each write also creates a receipt, a key of its own. In the end the receipts say which writes
+/// took effect and at which revision, even if their callers never learned that. An [EtcdHistory]
+/// replays them, so the expected events do not come from any watch. The exception is the revision
+/// at which a lease ended: the first watch that reports it is believed, and all others must agree.
+final class EtcdClients implements Workload {
+  static final String KEYS = "e/k/";
+  static final String LEASED = "e/l/";
+  static final int KEY_COUNT = 5;
+  private static final String RECEIPTS = "e/r/";
+  private static final byte[] NONE = {};
+
+  private final Course course;
+  private final EtcdWatchers watchers = new EtcdWatchers();
+  private final Map<Integer, EtcdService> services = new TreeMap<>();
+  private final List<Written> writes = new ArrayList<>();
+  private final List<Read> reads = new ArrayList<>();
+
+  /// The lease of each leased key.
+  private final Map<String, Long> leases = new TreeMap<>();
+
+  /// The latest modification revision that any client saw, by key.
+  private final Map<String, Long> seen = new TreeMap<>();
+
+  /// The highest revision in any response so far. No later call may take effect before it.
+  private long answered;
+
+  private static final class Written {
+    final String words;
+    final EtcdRequest.Txn txn;
+    final long floor;
+    EtcdResponse.@Nullable Txn response;
+    String refusal = "";
+
+    Written(String words, EtcdRequest.Txn txn, long floor) {
+      this.words = words;
+      this.txn = txn;
+      this.floor = floor;
+    }
+  }
+
+  private record Read(Life life, long revision, String found) {}
+
+  @FunctionalInterface
+  private interface Call {
+    void run() throws EtcdFailed, InterruptedException;
+  }
+
+  EtcdClients(Course course) {
+    this.course = course;
+  }
+
+  @Override
+  public ApplicationRun start(Load load) {
+    if (!load.life.hasReplica()) {
+      return () -> {};
+    }
+    EtcdService etcd = EtcdService.of(load.node());
+    services.put(load.life.number, etcd);
+    repeat(load, "write keys", 700, () -> write(load, etcd, drawn(load)));
+    repeat(load, "read keys", 900, () -> read(load, etcd));
+    repeat(load, "use a lease", 6_000, () -> lease(load, etcd));
+    repeat(load, "compact", 40_000, () -> compact(load, etcd));
+    for (String what : List.of("watch keys", "watch keys on a second stream")) {
+      load.repeat(what, 500, () -> watchers.round(load, etcd, answered));
+    }
+    return etcd::close;
+  }
+
+  private void repeat(Load load, String what, int pauseMillisMax, Call call) {
+    load.repeat(
+        what,
+        pauseMillisMax,
+        () -> {
+          try {
+            call.run();
+            return true;
+          } catch (EtcdFailed e) {
+            course.failed(load.life, what, e);
+            return false;
+          }
+        });
+  }
+
+  private EtcdRequest.Txn drawn(Load load) {
+    int first = load.draw.below(KEY_COUNT);
+    String key = KEYS + first;
+    String other = KEYS + (first + 1) % KEY_COUNT;
+    List<Op> steps =
+        switch (load.draw.below(6)) {
+          case 0 -> List.of(new EtcdRequest.DeleteRange(utf8(key), utf8(KEYS + (first + 2)), true));
+          case 1 -> List.of(put(key, 0), new EtcdRequest.DeleteRange(utf8(other), NONE, true));
+          case 2, 3 -> List.of(put(other, 0), put(key, 0), all(KEYS, 0));
+          default -> List.of(put(key, 0));
+        };
+    Compare unchanged = Compare.equal(utf8(key), Compare.Target.MOD, seen.getOrDefault(key, 0L));
+    return new EtcdRequest.Txn(
+        load.draw.chance(0.3) ? List.of(unchanged) : List.of(), steps, List.of(all(KEYS, 0)));
+  }
+
+  private void write(Load load, EtcdService etcd, EtcdRequest.Txn asked)
+      throws EtcdFailed, InterruptedException {
+    Op receipt = put(RECEIPTS + writes.size(), 0);
+    EtcdRequest.Txn txn =
+        new EtcdRequest.Txn(
+            asked.compares(), with(asked.success(), receipt), with(asked.failure(), receipt));
+    Written write = new Written("write " + writes.size() + " of " + load.life, txn, answered);
+    writes.add(write);
+    try {
+      write.response = answer(etcd.txn(txn));
+    } catch (EtcdFailed e) {
+      write.refusal = e.error() == EtcdError.TIMEOUT ? "" : e.text();
+      throw e;
+    }
+  }
+
+  private void read(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
+    long floor = answered;
+    long past = load.sometimes(0.3) ? Math.max(0, floor - load.draw.below(50)) : 0;
+    EtcdResponse.Range found = answer(etcd.range(all(KEYS, past)));
+    check(
+        found.revision() >= floor,
+        "%s reads at revision %d after a response with %d",
+        load.life,
+        found.revision(),
+        floor);
+    long revision = past == 0 ? found.revision() : past;
+    reads.add(new Read(load.life, revision, EtcdHistory.show(found.kvs())));
+    found.kvs().forEach(kv -> seen.put(EtcdHistory.text(kv.key()), kv.modRevision()));
+  }
+
+  private void lease(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
+    long lease = answer(etcd.leaseGrant(0, load.draw.between(2, 4))).id();
+    List<String> keys = List.of(LEASED + writes.size() + "a", LEASED + writes.size() + "b");
+    keys.forEach(key -> leases.put(key, lease));
+    List<Op> puts = keys.stream().map(key -> put(key, lease)).toList();
+    write(load, etcd, new EtcdRequest.Txn(List.of(), puts, List.of()));
+    if (load.sometimes(0.5)) {
+      var _ = answer(etcd.leaseRevoke(lease));
+    }
+  }
+
+  private void compact(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
+    long revision = answer(etcd.range(all(KEYS, 0))).revision();
+    try {
+      var _ = answer(etcd.compact(Math.max(1, revision - load.draw.below(40))));
+    } catch (EtcdFailed e) {
+      if (e.error() != EtcdError.COMPACTED) {
+        throw e;
+      }
+    }
+  }
+
+  private <T extends EtcdResponse> T answer(CompletableFuture<T> call)
+      throws EtcdFailed, InterruptedException {
+    T response = await(call);
+    answered = Math.max(answered, response.revision());
+    return response;
+  }
+
+  static <T> T await(CompletableFuture<T> call) throws EtcdFailed, InterruptedException {
+    try {
+      return call.get();
+    } catch (ExecutionException e) {
+      throw EtcdService.failure(e);
+    }
+  }
+
+  private Op put(String key, long lease) {
+    return new EtcdRequest.Put(utf8(key), utf8("v" + writes.size()), lease, true, false, false);
+  }
+
+  private static EtcdRequest.Range all(String prefix, long revision) {
+    return EtcdRequest.Range.of(utf8(prefix), utf8(prefix + "~"), 0, revision);
+  }
+
+  private static List<Op> with(List<Op> steps, Op last) {
+    List<Op> all = new ArrayList<>(steps);
+    all.add(last);
+    return all;
+  }
+
+  @Override
+  public String pending(List<Life> lives) throws InterruptedException {
+    EtcdService etcd = services.get(lives.getFirst().number);
+    if (etcd == null) {
+      return lives.getFirst() + " does not serve etcd's API";
+    }
+    long floor = Math.max(answered, watchers.highestRevision());
+    EtcdResponse.Range receipts;
+    try {
+      receipts = await(etcd.range(all(RECEIPTS, 0)));
+    } catch (EtcdFailed e) {
+      return "the receipts cannot be read: " + e.text();
+    }
+    long last = receipts.revision();
+    check(last >= floor, "the store is at revision %d after a response with %d", last, floor);
+    EtcdHistory history = replay(receipts);
+    for (Read read : reads) {
+      String held = history.read(utf8(KEYS), utf8(KEYS + "~"), read.revision);
+      check(
+          read.revision > last || held.equals(read.found),
+          "%s read %s at revision %d, where the store had %s",
+          read.life,
+          read.found,
+          read.revision,
+          held);
+    }
+    course.counts().put("events that watches got", watchers.verify(history, last));
+    return "";
+  }
+
+  private EtcdHistory replay(EtcdResponse.Range receipts) {
+    EtcdHistory history = new EtcdHistory();
+    SortedMap<Long, Runnable> steps = new TreeMap<>();
+    Map<Integer, Long> revisions = new TreeMap<>();
+    for (KeyValue receipt : receipts.kvs()) {
+      int number = Integer.parseInt(EtcdHistory.text(receipt.key()).substring(RECEIPTS.length()));
+      Written write = writes.get(number);
+      long revision = receipt.modRevision();
+      check(receipt.version() == 1, "%s took effect twice", write.words);
+      revisions.put(number, revision);
+      Runnable other = steps.put(revision, () -> replay(history, write, revision));
+      check(other == null, "two writes have revision %d", revision);
+    }
+    for (int number = 0; number < writes.size(); number++) {
+      EtcdResponse.Txn response = writes.get(number).response;
+      check(
+          response == null
+              || response.revision() > receipts.revision()
+              || response.revision() == revisions.getOrDefault(number, 0L),
+          "%s is not at the revision of its response",
+          writes.get(number).words);
+    }
+    watchers
+        .leasedKeysDeleted()
+        .forEach(
+            (key, revision) -> {
+              long lease = Objects.requireNonNull(leases.get(key), key);
+              steps.putIfAbsent(revision, () -> history.endLease(revision, lease));
+            });
+    steps.values().forEach(Runnable::run);
+    return history;
+  }
+
+  private static void replay(EtcdHistory history, Written write, long revision) {
+    check(
+        write.refusal.isEmpty(),
+        "%s took effect, though it failed with %s",
+        write.words,
+        write.refusal);
+    check(revision > write.floor, "%s took effect before it was called", write.words);
+    String expected = history.apply(revision, write.txn);
+    String given = write.response == null ? expected : EtcdHistory.show(write.response);
+    check(given.equals(expected), "%s got %s in place of %s", write.words, given, expected);
+  }
+}

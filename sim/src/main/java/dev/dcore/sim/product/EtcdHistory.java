@@ -1,0 +1,139 @@
+package dev.dcore.sim.product;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.etcd.WatchEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A model of etcd's keys, for the requests that [EtcdClients] makes. It replays writes in the
+/// order of their revisions, and then knows every response and every event. Results are texts, so
+/// that they can be compared and shown.
+final class EtcdHistory {
+  private final SortedMap<String, KeyValue> keys = new TreeMap<>();
+  private final NavigableMap<Long, SortedMap<String, WatchEvent>> events = new TreeMap<>();
+
+  /// Applies a transaction whose comparisons are of modification revisions.
+  ///
+  /// @return its response
+  String apply(long revision, EtcdRequest.Txn txn) {
+    boolean succeeded = true;
+    for (EtcdRequest.Compare compare : txn.compares()) {
+      KeyValue held = keys.get(text(compare.key()));
+      succeeded &= compare.number() == (held == null ? 0 : held.modRevision());
+    }
+    List<String> results = new ArrayList<>();
+    for (EtcdRequest.Op op : succeeded ? txn.success() : txn.failure()) {
+      results.add(show(apply(revision, op)));
+    }
+    return succeeded + " " + results;
+  }
+
+  /// @return the keys that the step read or replaced
+  private List<KeyValue> apply(long revision, EtcdRequest.Op op) {
+    return switch (op) {
+      case EtcdRequest.Range range -> List.copyOf(within(keys, range.key(), range.rangeEnd()));
+      case EtcdRequest.Put put -> put(revision, put);
+      case EtcdRequest.DeleteRange delete ->
+          delete(revision, within(keys, delete.key(), delete.rangeEnd()));
+      case EtcdRequest.Txn _ -> throw new IllegalArgumentException("clients nest no transactions");
+    };
+  }
+
+  private List<KeyValue> put(long revision, EtcdRequest.Put put) {
+    KeyValue before = keys.get(text(put.key()));
+    long created = before == null ? revision : before.createRevision();
+    long version = before == null ? 1 : before.version() + 1;
+    KeyValue after = new KeyValue(put.key(), put.value(), created, revision, version, put.lease());
+    keys.put(text(put.key()), after);
+    add(new WatchEvent(after, before));
+    return before == null ? List.of() : List.of(before);
+  }
+
+  private List<KeyValue> delete(long revision, List<KeyValue> gone) {
+    for (KeyValue before : gone) {
+      keys.remove(text(before.key()));
+      add(new WatchEvent(new KeyValue(before.key(), new byte[0], 0, revision, 0, 0), before));
+    }
+    return gone;
+  }
+
+  /// Deletes the keys of a lease.
+  void endLease(long revision, long lease) {
+    var _ = delete(revision, keys.values().stream().filter(kv -> kv.lease() == lease).toList());
+  }
+
+  private void add(WatchEvent event) {
+    events
+        .computeIfAbsent(event.kv().modRevision(), _ -> new TreeMap<>())
+        .put(text(event.kv().key()), event);
+  }
+
+  /// Returns the keys of a range as they were at a revision.
+  String read(byte[] key, byte[] rangeEnd, long revision) {
+    SortedMap<String, KeyValue> then = new TreeMap<>();
+    for (WatchEvent event : events(key, rangeEnd, 0, revision)) {
+      then.compute(text(event.kv().key()), (_, _) -> event.deleted() ? null : event.kv());
+    }
+    return show(List.copyOf(then.values()));
+  }
+
+  /// Returns the events of a range after one revision and up to another.
+  List<WatchEvent> events(byte[] key, byte[] rangeEnd, long after, long through) {
+    List<WatchEvent> found = new ArrayList<>();
+    events
+        .subMap(after, false, through, true)
+        .values()
+        .forEach(revision -> found.addAll(within(revision, key, rangeEnd)));
+    return found;
+  }
+
+  private static <T> List<T> within(SortedMap<String, T> all, byte[] key, byte[] rangeEnd) {
+    String end = rangeEnd.length == 0 ? text(key) + "\0" : text(rangeEnd);
+    Map<String, T> part = all.subMap(text(key), end);
+    return List.copyOf(part.values());
+  }
+
+  /// Shows a response as [#apply] does.
+  static String show(EtcdResponse.Txn response) {
+    List<String> results = new ArrayList<>();
+    for (EtcdResponse.Op op : response.responses()) {
+      results.add(
+          switch (op) {
+            case EtcdResponse.Range range -> show(range.kvs());
+            case EtcdResponse.Put put -> show(put.prevKv());
+            case EtcdResponse.DeleteRange delete -> show(delete.prevKvs());
+            case EtcdResponse.Txn nested -> show(nested);
+          });
+    }
+    return response.succeeded() + " " + results;
+  }
+
+  static String show(List<KeyValue> kvs) {
+    return kvs.isEmpty()
+        ? "nothing"
+        : kvs.stream().map(EtcdHistory::show).collect(Collectors.joining(" and "));
+  }
+
+  static String show(@Nullable KeyValue kv) {
+    return kv == null
+        ? "nothing"
+        : text(kv.key())
+            + ("=" + text(kv.value()) + " at " + kv.modRevision())
+            + (" (created " + kv.createRevision() + ", version " + kv.version())
+            + (kv.lease() == 0 ? ")" : ", lease " + kv.lease() + ")");
+  }
+
+  static String text(byte[] bytes) {
+    return new String(bytes, UTF_8);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.etcd.WatchEvent;
+import dev.dcore.kernel.etcd.WatchRequest.Create;
+import dev.dcore.kernel.etcd.WatchResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What one watch received, and etcd's guarantees for it.
+///
+/// Each response with events or progress claims to complete the watch up to its revision, and must
+/// hold exactly the events since the last such response. That makes a watch ordered, unique,
+/// reliable, atomic and bookmarkable, with the right previous values, create flags and filters. It
+/// is resumable, because another watch that starts after that revision is held to the same.
+final class EtcdWatch {
+  final Create request;
+  private final Life life;
+  private final List<Span> spans = new ArrayList<>();
+
+  /// The watch has everything up to this revision.
+  private long through;
+
+  private boolean ended;
+
+  private record Span(long after, long through, List<WatchEvent> events) {}
+
+  /// @param floor the highest revision that its node had answered with when it was requested
+  EtcdWatch(Life life, Create request, long floor, WatchResponse created) {
+    this.life = life;
+    this.request = request;
+    through = request.startRevision() == 0 ? created.revision() : request.startRevision() - 1;
+    check(
+        created.revision() >= floor,
+        "%s is created at revision %d, after its node answered with %d",
+        this,
+        created.revision(),
+        floor);
+  }
+
+  long through() {
+    return through;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  void on(WatchResponse response) {
+    if (response.canceled()) {
+      long compacted = response.compactRevision();
+      check(
+          compacted == 0 || compacted > through + 1,
+          "%s at revision %d is canceled, though it could resume at %d",
+          this,
+          through,
+          compacted);
+      ended = true;
+      return;
+    }
+    long revision = response.revision();
+    check(!ended, "%s gets a response after its end", this);
+    check(revision >= through, "%s gets revision %d after %d", this, revision, through);
+    spans.add(new Span(through, revision, response.events()));
+    through = revision;
+  }
+
+  /// @param last the revision up to which the history is complete
+  /// @return the number of events that it compared
+  int verify(EtcdHistory history, long last) {
+    int events = 0;
+    for (Span span : spans.stream().filter(each -> each.through <= last).toList()) {
+      List<String> expected =
+          history.events(request.key(), request.rangeEnd(), span.after, span.through).stream()
+              .filter(event -> !(event.deleted() ? request.noDelete() : request.noPut()))
+              .map(event -> show(request.prevKv() ? event : new WatchEvent(event.kv(), null)))
+              .toList();
+      List<String> given = span.events.stream().map(EtcdWatch::show).toList();
+      int same = 0;
+      while (same < Math.min(given.size(), expected.size())
+          && given.get(same).equals(expected.get(same))) {
+        same++;
+      }
+      check(
+          given.equals(expected),
+          "between revisions %d and %d, %s gets %s in place of %s",
+          span.after,
+          span.through,
+          this,
+          same < given.size() ? given.get(same) : "nothing",
+          same < expected.size() ? expected.get(same) : "nothing");
+      events += given.size();
+    }
+    return events;
+  }
+
+  private static String show(WatchEvent event) {
+    return EtcdHistory.show(event.kv()) + " after " + EtcdHistory.show(event.prevKv());
+  }
+
+  @Override
+  public String toString() {
+    return "a watch of " + EtcdHistory.text(request.key()) + " on " + life;
+  }
+}

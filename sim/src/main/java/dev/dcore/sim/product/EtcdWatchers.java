@@ -1,0 +1,248 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.kernel.base.Bytes.utf8;
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.WatchEvent;
+import dev.dcore.kernel.etcd.WatchRequest;
+import dev.dcore.kernel.etcd.WatchRequest.Create;
+import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.etcd.EtcdWatchStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The watch streams of [EtcdClients]. A stream creates and cancels watches, asks for progress, and
+/// sometimes stops reading. Many watches resume where a watch on another node had got to. Each
+/// [EtcdWatch] checks what it receives.
+final class EtcdWatchers {
+  private static final int STEPS_MAX = 30;
+
+  /// A stream waits this often, and so long each time, for the answer to its last request.
+  private static final int WAITS_MAX = 20;
+
+  private static final Duration WAIT = Duration.ofMillis(250);
+
+  private final List<EtcdWatch> all = new ArrayList<>();
+  private final SortedMap<String, Long> leasedKeysDeleted = new TreeMap<>();
+  private long highestRevision;
+
+  /// Checks that failed on a thread of a node, where they would not end the run.
+  private final List<AssertionError> broken = new ArrayList<>();
+
+  /// The highest revision in any response with events or progress.
+  long highestRevision() {
+    return highestRevision;
+  }
+
+  /// The revision at which a watch first reported the deletion of each leased key.
+  SortedMap<String, Long> leasedKeysDeleted() {
+    return leasedKeysDeleted;
+  }
+
+  /// As [EtcdWatch#verify], for all watches.
+  int verify(EtcdHistory history, long last) {
+    throwIfBroken();
+    return all.stream().mapToInt(watch -> watch.verify(history, last)).sum();
+  }
+
+  private void throwIfBroken() {
+    if (!broken.isEmpty()) {
+      throw broken.getFirst();
+    }
+  }
+
+  /// Uses one stream from its start to its end.
+  ///
+  /// @param known a recent revision
+  /// @return whether all its requests were answered
+  boolean round(Load load, EtcdService etcd, long known) throws InterruptedException {
+    Client client = new Client(load, etcd);
+    try (EtcdWatchStream stream = etcd.watch(client)) {
+      client.request(stream, drawn(load, known));
+      for (int left = load.draw.below(STEPS_MAX); left > 0 && load.isBusy(); left--) {
+        step(load, client, stream, Math.max(known, etcd.revision()));
+        Thread.sleep(load.millis(0, 1_000));
+        client.verify();
+      }
+      client.ready = true;
+      client.request(stream, new WatchRequest.Progress());
+      for (int waits = 0; waits < WAITS_MAX && !client.isAnswered() && !client.failed; waits++) {
+        Thread.sleep(WAIT);
+      }
+      client.verify();
+      return client.isAnswered();
+    }
+  }
+
+  private void step(Load load, Client client, EtcdWatchStream stream, long known) {
+    switch (load.draw.below(8)) {
+      case 0, 1, 2 -> client.request(stream, drawn(load, known));
+      case 3 -> client.request(stream, new WatchRequest.Cancel(load.draw.below(6)));
+      case 4, 5 -> client.request(stream, new WatchRequest.Progress());
+      default -> {
+        client.ready = !client.ready;
+        stream.resume();
+      }
+    }
+  }
+
+  private Create drawn(Load load, long known) {
+    String one = EtcdClients.KEYS + load.draw.below(EtcdClients.KEY_COUNT);
+    List<String> range =
+        load.oneOf(
+            List.of(
+                List.of(one, ""),
+                List.of(one, EtcdClients.KEYS + "~"),
+                List.of("e/", "e0"),
+                List.of("d", "f"))); // This one includes the product's keys.
+    long from =
+        switch (load.draw.below(4)) {
+          case 0 -> Math.max(1, known - load.draw.below(80));
+          case 1 -> all.isEmpty() ? 1 : recent(load).through() + 1;
+          default -> load.sometimes(0.2) ? known + load.draw.between(1, 6) : 0;
+        };
+    return new Create(
+        utf8(range.getFirst()),
+        utf8(range.getLast()),
+        load.isBusy() ? from : Math.min(from, known),
+        load.draw.chance(0.5),
+        load.draw.chance(0.15),
+        load.draw.chance(0.15),
+        load.draw.chance(0.6),
+        0,
+        load.draw.chance(0.5));
+  }
+
+  private EtcdWatch recent(Load load) {
+    return all.get(Math.max(0, all.size() - 1 - load.draw.below(20)));
+  }
+
+  /// The client's end of a stream.
+  private final class Client implements EtcdWatchStream.Sink {
+    private final Load load;
+    private final EtcdService etcd;
+    private final Map<Long, EtcdWatch> watches = new TreeMap<>();
+
+    // The unanswered requests, each with the node's highest revision at the time.
+    private final Deque<Map.Entry<Create, Long>> creates = new ArrayDeque<>();
+    private final Deque<Long> progress = new ArrayDeque<>();
+
+    /// The watches that were canceled as compacted, until the claim is tested.
+    private final Deque<EtcdWatch> compacted = new ArrayDeque<>();
+
+    boolean ready = true;
+    boolean failed;
+
+    Client(Load load, EtcdService etcd) {
+      this.load = load;
+      this.etcd = etcd;
+    }
+
+    void request(EtcdWatchStream stream, WatchRequest request) {
+      switch (request) {
+        case Create create -> creates.add(Map.entry(create, etcd.revision()));
+        case WatchRequest.Progress _ -> progress.add(etcd.revision());
+        case WatchRequest.Cancel _ -> {}
+      }
+      var _ = stream.request(request);
+    }
+
+    boolean isAnswered() {
+      return creates.isEmpty() && progress.isEmpty();
+    }
+
+    @Override
+    public boolean isReady() {
+      return ready;
+    }
+
+    @Override
+    public void fail(EtcdFailed why) {
+      failed = true;
+    }
+
+    @Override
+    public void send(WatchResponse response) {
+      try {
+        on(response);
+      } catch (AssertionError e) {
+        broken.add(e);
+      }
+    }
+
+    private void on(WatchResponse response) {
+      check(ready && !failed, "a stream of %s sends though its client takes nothing", load.life);
+      if (response.created()) {
+        onCreated(response);
+        return;
+      }
+      if (!response.canceled()) {
+        highestRevision = Math.max(highestRevision, response.revision());
+      }
+      if (response.watchId() == WatchResponse.NO_WATCH) {
+        onProgress(response);
+        return;
+      }
+      EtcdWatch watch = watches.get(response.watchId());
+      if (watch == null) {
+        throw new AssertionError("a stream of " + load.life + " sends before it has created");
+      }
+      watch.on(response);
+      if (response.compactRevision() != 0) {
+        compacted.add(watch);
+      }
+      for (WatchEvent event : response.events()) {
+        String key = EtcdHistory.text(event.kv().key());
+        if (event.deleted() && key.startsWith(EtcdClients.LEASED)) {
+          leasedKeysDeleted.putIfAbsent(key, event.kv().modRevision());
+        }
+      }
+    }
+
+    private void onCreated(WatchResponse response) {
+      check(!creates.isEmpty(), "a stream of %s creates a watch unasked", load.life);
+      check(!response.canceled(), "%s refuses a watch: %s", load.life, response.cancelReason());
+      Map.Entry<Create, Long> asked = creates.remove();
+      EtcdWatch watch = new EtcdWatch(load.life, asked.getKey(), asked.getValue(), response);
+      all.add(watch);
+      check(watches.put(response.watchId(), watch) == null, "%s reuses an id", load.life);
+    }
+
+    private void onProgress(WatchResponse response) {
+      check(!progress.isEmpty(), "a stream of %s reports progress unasked", load.life);
+      long floor = progress.remove();
+      check(
+          response.revision() >= floor,
+          "%s reports progress up to %d after it answered with %d",
+          load.life,
+          response.revision(),
+          floor);
+      watches.values().stream().filter(each -> !each.hasEnded()).forEach(each -> each.on(response));
+    }
+
+    /// A watch is canceled as compacted only if its node cannot read the revision that it had.
+    void verify() throws InterruptedException {
+      throwIfBroken();
+      while (!compacted.isEmpty()) {
+        EtcdWatch watch = compacted.remove();
+        EtcdRequest.Range then = EtcdRequest.Range.of(utf8("e"), new byte[0], 0, watch.through());
+        try {
+          var _ = EtcdClients.await(etcd.range(then));
+          check(watch.through() == 0, "%s is canceled, though its history is there", watch);
+        } catch (EtcdFailed e) {
+          check(e.error() != EtcdError.FUTURE_REVISION, "%s is canceled ahead of time", watch);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.dcore.sim.mutants;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Bugs in watches and in etcd's API. The scenario `etcd` has to find each of them.
+@Tag("slow")
+@Tag("soak")
+class EtcdMutantsTest {
+  private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/store/";
+  private static final String ETCD = "node/src/main/java/dev/dcore/node/etcd/";
+
+  static final List<Mutant> MUTANTS =
+      List.of(
+          new Mutant(
+              "resumes-a-watch-one-revision-late",
+              STORE + "Watches.java",
+              "? pages.after(ranges.of(watcher), watcher.from() - 1)",
+              "? pages.after(ranges.of(watcher), watcher.from())",
+              1),
+          new Mutant(
+              "skips-the-changes-that-came-with-a-snapshot",
+              STORE + "Watches.java",
+              "watcher.missFrom(missed);",
+              "",
+              1),
+          new Mutant(
+              "reports-the-new-value-as-the-previous-one",
+              STORE + "AppliedChanges.java",
+              "Entry previous = state.entry(entry.key(), entry.position() - 1);",
+              "Entry previous = state.entry(entry.key(), entry.position());",
+              1),
+          new Mutant(
+              "starts-a-watch-before-an-acknowledged-write",
+              STORE + "WatchFeeds.java",
+              "long position = Math.max(watches.revision(), join.notBefore());",
+              "long position = watches.revision();",
+              1),
+          new Mutant(
+              "reports-progress-before-the-start-of-a-watch",
+              ETCD + "StreamWatches.java",
+              "least = Math.max(least, watch.start);",
+              "",
+              1),
+          new Mutant(
+              "reports-progress-beyond-the-replica",
+              ETCD + "StreamWatches.java",
+              "out.accept(WatchResponse.progress(reached.revision(), watch.id));",
+              "out.accept(WatchResponse.progress(reached.revision() + 1, watch.id));",
+              1),
+          new Mutant(
+              "answers-a-linearizable-read-from-the-local-replica",
+              ETCD + "EtcdCalls.java",
+              "ReadLevel level = range.serializable() ? ReadLevel.LOCAL : ReadLevel.FOLLOWER;",
+              "ReadLevel level = ReadLevel.LOCAL;",
+              1));
+
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
+  /// Its short form is [#allHaveTheirLinesInTheCode].
+  @ParameterizedTest
+  @MethodSource("tried")
+  @Tag("soak-only")
+  void isFound(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, EtcdRun.class));
+  }
+
+  /// Its short form is `EtcdScenarioTest`.
+  @Test
+  @Tag("soak-only")
+  void theirSeedsPassWithoutThem() {
+    Zoo.passes(MUTANTS, EtcdRun.class);
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
+  }
+}

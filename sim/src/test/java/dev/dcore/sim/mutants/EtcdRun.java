@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.ProductScenario;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// One run of the scenario `etcd`, for [Zoo] to load anew.
+public final class EtcdRun extends ScenarioRun {
+  public EtcdRun() {
+    super(true);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return ProductScenario.ofEtcd(ProductScenario.Settings.swarm(seed, 3), log).run();
+  }
+}
