@@ -142,7 +142,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// The same, with another interval of progress notifications.
   public EtcdWatchStream watch(EtcdWatchStream.Sink sink, Duration progressInterval) {
-    return EtcdWatchStream.open(store.homeReplica(), calls::revision, progressInterval, sink);
+    return EtcdWatchStream.open(store.homeReplica(), calls, progressInterval, sink);
   }
 
   public EtcdLocks locks() {

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One stream of etcd's Watch service, served by this node's replica. [StreamWatches] decides what
@@ -30,6 +31,8 @@ public final class EtcdWatchStream implements AutoCloseable {
   /// that, and an idle watch needs a revision in it to resume.
   public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdWatchStream.class);
+
   /// Requests that may wait, and that one step of the node's loop handles: about a millisecond.
   static final int REQUESTS_MAX = 1_024;
 
@@ -40,8 +43,7 @@ public final class EtcdWatchStream implements AutoCloseable {
 
     void send(WatchResponse response);
 
-    /// The stream has ended, and no call follows. The client should resume its watches on a new
-    /// stream.
+    /// The stream has ended, and no call follows.
     void fail(EtcdFailed why);
   }
 
@@ -66,11 +68,10 @@ public final class EtcdWatchStream implements AutoCloseable {
     this.watches = new StreamWatches(answered, responses::add);
   }
 
-  /// @param answered the highest revision that the service has put into a response
   static EtcdWatchStream open(
-      Replica replica, LongSupplier answered, Duration progressInterval, Sink sink) {
-    EtcdWatchStream stream = new EtcdWatchStream(replica, answered, progressInterval, sink);
-    stream.when(ChangeFeed.open(replica), stream::onOpened);
+      Replica replica, EtcdCalls calls, Duration progressInterval, Sink sink) {
+    EtcdWatchStream stream = new EtcdWatchStream(replica, calls::revision, progressInterval, sink);
+    stream.when(calls.supported().thenCompose(_ -> ChangeFeed.open(replica)), stream::onOpened);
     return stream;
   }
 
@@ -115,15 +116,15 @@ public final class EtcdWatchStream implements AutoCloseable {
   private void onFailed(Throwable failure) {
     if (!closed) {
       closed = true;
-      String why = Failures.lineOf(Failures.causeOf(failure));
-      LoggerFactory.getLogger(EtcdWatchStream.class).debug("a watch stream ends: {}", why);
-      // Clients resume after this error's status code, and give up after most others.
-      sink.fail(new EtcdFailed(EtcdError.STOPPED));
+      Throwable cause = Failures.causeOf(failure);
+      LOG.debug("a watch stream ends: {}", Failures.lineOf(cause));
+      // Clients resume after the status code of a stop, and give up after most others.
+      sink.fail(cause instanceof EtcdFailed refused ? refused : new EtcdFailed(EtcdError.STOPPED));
     }
   }
 
   private void onBug(RuntimeException bug) {
-    LoggerFactory.getLogger(EtcdWatchStream.class).warn("a watch stream failed", bug);
+    LOG.warn("a watch stream failed", bug);
     run(() -> onFailed(bug));
   }
 
