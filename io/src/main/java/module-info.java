@@ -26,6 +26,7 @@ module dev.dcore.io {
   exports dev.dcore.io.identity;
   exports dev.dcore.io.persistence;
   exports dev.dcore.io.platform to
+      dev.dcore.cli,
       dev.dcore.node,
       dev.dcore.sim;
   exports dev.dcore.io.retry to

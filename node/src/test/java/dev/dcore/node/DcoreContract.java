@@ -19,7 +19,12 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.KvChange;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvUpdate;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,6 +131,32 @@ abstract class DcoreContract {
     }
     assertFalse(keys.delete(key));
     assertEquals(Optional.empty(), keys.get(key));
+  }
+
+  @Test
+  void aWatchReportsPreviousValuesAndProgressOnRequest() throws Exception {
+    KeyValues keys = at(1).keyValues().bytes();
+    byte[] key = own("watched").getBytes(UTF_8);
+    long from = await(keys.put(key, new byte[] {1})).revision();
+    WatchOptions options =
+        WatchOptions.NONE.withPreviousValues().withProgressEvery(Duration.ofMillis(100));
+    try (UpdateWatch watch = await(keys.watch(new KvWatch(KvOp.only(key), from), options))) {
+      var _ = await(keys.put(key, new byte[] {2}));
+      var _ = await(keys.delete(key));
+      long last = await(keys.put(own("unwatched").getBytes(UTF_8), key)).revision();
+
+      List<Integer> previous = new ArrayList<>();
+      KvUpdate next;
+      do {
+        next = watch.next(LONG).orElseThrow();
+        if (next instanceof KvUpdate.Changes(long _, List<KvChange> changes)) {
+          previous.add(changes.getFirst().previous().map(was -> (int) was.value()[0]).orElse(0));
+        }
+      } while (next.revision() < last);
+
+      assertInstanceOf(KvUpdate.Progress.class, next);
+      assertEquals(List.of(0, 1, 2), previous);
+    }
   }
 
   @Test

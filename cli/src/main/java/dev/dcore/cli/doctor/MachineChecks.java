@@ -1,5 +1,6 @@
 package dev.dcore.cli.doctor;
 
+import dev.dcore.io.platform.OpenFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
+import java.util.OptionalLong;
 
 /// Checks of `doctor` for the machine: the JDK, limits, clocks.
 final class MachineChecks {
@@ -25,7 +26,6 @@ final class MachineChecks {
   private static final Duration LATE_ODD = Duration.ofMillis(30);
   private static final Duration NAP = Duration.ofMillis(10);
   private static final int NAPS = 20;
-  private static final Pattern WHITE = Pattern.compile("\\s+");
   private static final double NANOS_PER_MILLI = 1e6;
 
   private MachineChecks() {}
@@ -33,7 +33,7 @@ final class MachineChecks {
   static List<Finding> look() throws InterruptedException {
     List<Finding> found = new ArrayList<>();
     found.add(jdk(Runtime.version().feature(), System.getProperty("java.home", "?")));
-    found.add(descriptors(Path.of("/proc/self/limits")));
+    found.add(descriptors(OpenFiles.LIMITS));
     found.add(clockSource(Path.of("/sys/devices/system/clocksource/clocksource0")));
     found.add(lateness(latestNanos()));
     return found;
@@ -53,27 +53,13 @@ final class MachineChecks {
                 + " and name it in JAVA_HOME");
   }
 
-  /// A JVM raises its own limit as far as the hard limit allows.
   static Finding descriptors(Path limits) {
-    String check = "open files";
-    try {
-      for (String line : Files.readAllLines(limits)) {
-        if (line.startsWith("Max open files")) {
-          return descriptors(hardLimit(line));
-        }
-      }
-    } catch (IOException | NumberFormatException _) {
-      // Another system than Linux says it elsewhere.
-    }
-    return Finding.note(
-        check, "this system does not say how many open files are allowed: see `ulimit -Hn`");
-  }
-
-  /// `Max open files SOFT HARD files`.
-  private static long hardLimit(String line) {
-    String[] words = WHITE.split(line.strip(), -1);
-    String hard = words[words.length - 2];
-    return hard.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(hard);
+    OptionalLong hard = OpenFiles.max(limits);
+    return hard.isPresent()
+        ? descriptors(hard.getAsLong())
+        : Finding.note(
+            "open files",
+            "this system does not say how many open files are allowed: see `ulimit -Hn`");
   }
 
   private static Finding descriptors(long hard) {

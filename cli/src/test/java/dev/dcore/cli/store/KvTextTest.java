@@ -50,4 +50,20 @@ class KvTextTest {
     assertEquals(
         "n1 reports changes of all keys from 5009 on\n", KvCommand.Watch.text(begin, "", 5009));
   }
+
+  @Test
+  void aWatchShowsPreviousValuesAndProgress() throws Exception {
+    byte[] key = {'k'};
+    KvApi.Lifespan lifespan = new KvApi.Lifespan(3, new KvApi.LeaseId(0, ""), false);
+    KvApi.Item before = new KvApi.Item(key, new byte[] {'a'}, 1, 3, lifespan);
+    List<KvApi.Event> events =
+        List.of(new KvApi.Event("put", key, new byte[] {'b'}, 2, 7, lifespan, before));
+
+    assertEquals(
+        "7 put k b (was a)\n",
+        KvCommand.Watch.text(new Notice(Notice.Type.CHANGE, "", null, 7, events), "", 0));
+    assertEquals(
+        "9 progress\n",
+        KvCommand.Watch.text(new Notice(Notice.Type.PROGRESS, "", null, 9, List.of()), "", 0));
+  }
 }

@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,9 @@ final class Exchange implements Runnable {
 
   /// Bytes of an answer that are handed to the socket at once; progress is seen in such steps.
   private static final int CHUNK_BYTES = 32 << 10;
+
+  /// The buffer of a stream begins this small, because thousands may be open and mostly idle.
+  private static final int CHUNK_BYTES_FIRST = 512;
 
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
@@ -366,7 +370,7 @@ final class Exchange implements Runnable {
   /// Collects small pieces, and begins the answer with the first that it sends.
   private final class Output extends OutputStream {
     private final HttpResponse response;
-    private byte[] pieces = new byte[CHUNK_BYTES];
+    private byte[] pieces = new byte[CHUNK_BYTES_FIRST];
     private int count;
     private boolean begun;
 
@@ -377,22 +381,49 @@ final class Exchange implements Runnable {
     @Override
     public void write(int piece) throws IOException {
       pieces[count++] = (byte) piece;
-      if (count == pieces.length) {
-        flush();
-      }
+      makeRoom();
     }
 
     @Override
     public void write(byte[] from, int offset, int length) throws IOException {
+      if (!workRoom.isHeld()) {
+        collect(from, offset, length);
+        return;
+      }
+      // As for a whole answer: a client that does not read must not keep the memory from others.
+      try (answerRoom) {
+        boolean fits = answerRoom.take(length);
+        workRoom.close();
+        if (!fits) {
+          throw new IOException("there is no memory for the next event");
+        }
+        collect(from, offset, length);
+      } catch (InterruptedException e) {
+        throw gone(e);
+      }
+    }
+
+    private void collect(byte[] from, int offset, int length) throws IOException {
       for (int at = 0; at < length; ) {
         int taken = Math.min(length - at, pieces.length - count);
         System.arraycopy(from, offset + at, pieces, count, taken);
         at += taken;
         count += taken;
-        if (count == pieces.length) {
-          flush();
-        }
+        makeRoom();
       }
+    }
+
+    private void makeRoom() throws IOException {
+      if (count == CHUNK_BYTES) {
+        flush();
+      } else if (count == pieces.length) {
+        pieces = Arrays.copyOf(pieces, 2 * count);
+      }
+    }
+
+    private static IOException gone(InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return (IOException) new InterruptedIOException("the client went away").initCause(e);
     }
 
     @Override
@@ -408,8 +439,7 @@ final class Exchange implements Runnable {
           count = 0;
         }
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw (IOException) new InterruptedIOException("the client went away").initCause(e);
+        throw gone(e);
       }
     }
 

@@ -1,5 +1,6 @@
 package dev.dcore.io.http;
 
+import dev.dcore.io.platform.OpenFiles;
 import java.time.Duration;
 
 /// Bounds of an HTTP server.
@@ -21,15 +22,26 @@ public record HttpLimits(
     Duration stallWait,
     long workBytesMax,
     long answerBytesMax) {
+  /// The connections where few files may be open, or the system does not say how many.
+  private static final int CONNECTIONS_MIN = 2_048;
+
+  /// The connections where enough files may be open: room for more than ten thousand watchers.
+  private static final int CONNECTIONS_MAX = 16_384;
+
   /// For an agent with a heap of some hundred MiB, most of which belongs to its store: 64 of the
   /// largest values at a time each way. Of more, requests and answers wait their turn. Connections
-  /// cost little, so that a program may have one for each of its threads.
+  /// cost little, so that a program may have one for each of its threads and watches.
   public static final HttpLimits DEFAULT =
       new HttpLimits(
-          2_048,
+          connectionsFor(OpenFiles.max(OpenFiles.LIMITS).orElse(0)),
           Duration.ofSeconds(10),
           Duration.ofMinutes(2),
           Duration.ofSeconds(20),
           32L << 20,
           32L << 20);
+
+  /// Leaves a quarter of the files to the store and to other nodes.
+  static int connectionsFor(long openFilesMax) {
+    return Math.clamp(openFilesMax / 4 * 3, CONNECTIONS_MIN, CONNECTIONS_MAX);
+  }
 }

@@ -62,7 +62,8 @@ public final class Request {
     return exchange.bodyParts();
   }
 
-  /// Waits until this much memory may be used to make the answer; for a request without a body.
+  /// Waits until this much memory may be used to make the answer; for a request without a body. The
+  /// writer of a stream may call it again, for its next write.
   ///
   /// @throws RequestRefused when others do not make room in time
   public void expectAnswer(int bytesMax) throws RequestRefused, InterruptedException {

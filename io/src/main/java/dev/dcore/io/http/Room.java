@@ -40,6 +40,10 @@ final class Room {
       return true;
     }
 
+    boolean isHeld() {
+      return held > 0;
+    }
+
     @Override
     public void close() {
       free.release(held);

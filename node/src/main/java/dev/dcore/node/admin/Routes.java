@@ -1,6 +1,7 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.io.http.Answer;
+import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestHandler;
 import dev.dcore.io.http.RequestRefused;
@@ -54,8 +55,11 @@ public final class Routes implements RequestHandler, AutoCloseable {
   /// Enough for an event's payload and for what is ignored.
   static final int BODY_BYTES_MAX = 16 << 10;
 
-  /// Each holds a connection and a buffer of changes; programs that wait for a lock have one each.
-  private static final int STREAMS_MAX = 500;
+  /// The connections that streams of events leave for calls and requests.
+  private static final int OTHER_CONNECTIONS = 1_548;
+
+  /// Each holds a connection and a thread; programs that wait for a lock have one each.
+  private static final int STREAMS_MAX = HttpLimits.DEFAULT.connectionsMax() - OTHER_CONNECTIONS;
 
   /// Tells clients of a stream that the agent lives.
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);

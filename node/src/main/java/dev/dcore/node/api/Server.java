@@ -84,11 +84,20 @@ public final class Server {
       Handler<Q, W> open,
       Function<W, List<E>> first,
       Function<T, E> event) {
+    stream(endpoint, (asked, _) -> open.answer(asked), first, event);
+  }
+
+  /// The same, for a watch that needs the HTTP request.
+  public <Q, E extends Record, T, W extends Watch<T>> void stream(
+      Endpoint<Q, Events<E>> endpoint,
+      HttpHandler<Q, W> open,
+      Function<W, List<E>> first,
+      Function<T, E> event) {
     respond(
         endpoint,
-        (asked, _) ->
+        (asked, request) ->
             routes.<T, W>stream(
-                () -> opened(open, asked),
+                () -> opened(each -> open.answer(each, request), asked),
                 watch -> first.apply(watch).stream().map(Json::object).toList(),
                 next -> Json.object(event.apply(next))));
   }

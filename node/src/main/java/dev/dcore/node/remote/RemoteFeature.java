@@ -12,7 +12,6 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.api.Served;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.context.Feature;
@@ -24,6 +23,7 @@ import dev.dcore.node.remote.RemoteApi.Coordinator;
 import dev.dcore.node.remote.RemoteApi.Executed;
 import dev.dcore.node.remote.RemoteApi.Notice;
 import dev.dcore.node.store.CoordinatorProbe;
+import dev.dcore.node.store.PacedUpdates;
 import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class RemoteFeature implements Feature, Served {
     server.stream(
         RemoteApi.WATCH,
         this::watch,
-        begun -> List.of(new Notice(begun.position(), null)),
+        begun -> List.of(new Notice(begun.watch().position(), null)),
         update -> new Notice(null, WatchMessages.UPDATES.encode(update)));
     server.respond(RemoteApi.CALLS, (_, request) -> stream(server, request));
   }
@@ -112,10 +112,11 @@ public final class RemoteFeature implements Feature, Served {
     return new Answered(KvMessages.ANSWERS.encode(await(calls.keys().ask(query, asked.read()))));
   }
 
-  private UpdateWatch watch(RemoteApi.Watched asked) throws RequestRefused {
+  private PacedUpdates watch(RemoteApi.Watched asked, Request request) throws RequestRefused {
     KvWatch watch =
         WatchMessages.WATCHES.decodeOrThrow(asked.watch(), "the watch", RemoteFeature::unreadable);
-    return await(store.sharedKeyValues().watch(watch, asked.reports().options()));
+    return new PacedUpdates(
+        await(store.sharedKeyValues().watch(watch, asked.reports().options())), request);
   }
 
   private static RequestRefused unreadable(String sentence) {

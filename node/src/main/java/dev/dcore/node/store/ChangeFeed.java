@@ -48,8 +48,7 @@ public final class ChangeFeed {
 
   /// Takes the next notices as soon as there are any. Only one call may be in flight.
   public CompletableFuture<List<Notice>> take() {
-    return replica.request(
-        new GroupRequest.TakeNotices(id), ChangeFeed::notices, failure -> failure);
+    return replica.request(new GroupRequest.TakeNotices(id), this::notices, failure -> failure);
   }
 
   /// Ends all its watchers, and fails the take that is in flight.
@@ -57,11 +56,11 @@ public final class ChangeFeed {
     replica.endWatch(id);
   }
 
-  private static List<Notice> notices(GroupAnswer answer) throws MalformedFrame {
+  private List<Notice> notices(GroupAnswer answer) throws MalformedFrame {
     List<byte[]> encoded = ((GroupAnswer.Noticed) answer).notices();
     List<Notice> notices = new ArrayList<>(encoded.size());
     for (byte[] each : encoded) {
-      notices.add(FeedMessages.NOTICES.decode(each));
+      notices.add(replica.feedNotices.decode(each));
     }
     return notices;
   }

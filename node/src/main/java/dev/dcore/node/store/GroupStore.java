@@ -173,7 +173,8 @@ public final class GroupStore implements KvStore {
       UnaryOperator<Throwable> failure = why -> open.contains(this) ? known(why) : ended();
       CompletableFuture<List<WatchNotice>> next =
           open.contains(this)
-              ? replica.request(new GroupRequest.TakeNotices(watch), GroupStore::notices, failure)
+              ? replica.request(
+                  new GroupRequest.TakeNotices(watch), GroupStore.this::notices, failure)
               : CompletableFuture.failedFuture(ended());
       last = next;
       return next;
@@ -217,12 +218,14 @@ public final class GroupStore implements KvStore {
     return new IllegalStateException("the watch has ended");
   }
 
-  private static List<WatchNotice> notices(GroupAnswer answer) throws KvStoreFailed {
+  private List<WatchNotice> notices(GroupAnswer answer) throws KvStoreFailed {
     List<WatchNotice> notices = new ArrayList<>();
     for (byte[] each : ((GroupAnswer.Noticed) answer).notices()) {
-      notices.add(
-          WatchMessages.NOTICES.decodeOrThrow(
-              each, "a notice", why -> new KvStoreFailed(ErrorCode.UNSUPPORTED, why)));
+      try {
+        notices.add(replica.watchNotices.decode(each));
+      } catch (MalformedFrame e) {
+        throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "a notice cannot be read: " + e.reason());
+      }
     }
     return notices;
   }

@@ -12,7 +12,6 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.KeyValues;
-import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.api.Json;
 import dev.dcore.node.api.Server;
 import dev.dcore.node.store.KvApi.CompareAndSet;
@@ -166,16 +165,21 @@ record KvRoutes(StoreFeature store) {
         store.origin(), deleted.keys(), deleted.keys() == DELETED_MAX, deleted.revision());
   }
 
-  private UpdateWatch watch(KvApi.WatchKeys asked) throws RequestRefused {
+  private PacedUpdates watch(KvApi.WatchKeys asked, Request request) throws RequestRefused {
     KeyRange range = KeyRange.ofPrefix(Objects.requireNonNullElse(asked.prefix(), ALL));
-    return await(keys().watch(new KvWatch(range, asked.from()), asked.reports().options()));
+    KvWatch watch = new KvWatch(range, asked.from());
+    return new PacedUpdates(await(keys().watch(watch, asked.reports().options())), request);
   }
 
-  private List<Notice> begin(UpdateWatch watch) {
+  private List<Notice> begin(PacedUpdates begun) {
     Origin origin = store.origin();
     return List.of(
         new Notice(
-            Notice.Type.BEGIN, origin.name(), origin.replicated(), watch.position(), List.of()));
+            Notice.Type.BEGIN,
+            origin.name(),
+            origin.replicated(),
+            begun.watch().position(),
+            List.of()));
   }
 
   private KvApi.Granted grantLease(KvApi.Grant asked) throws RequestRefused {

@@ -8,9 +8,12 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchMessages;
+import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.RequestListener;
@@ -49,6 +52,9 @@ public final class Replica {
     /// @return takes the position of the write, if it succeeds
     LongConsumer begin();
   }
+
+  final SharedNotices<WatchNotice> watchNotices = new SharedNotices<>(WatchMessages.NOTICES);
+  final SharedNotices<FeedMessages.Notice> feedNotices = new SharedNotices<>(FeedMessages.NOTICES);
 
   private final NodeContext context;
   private final String refusal;

@@ -341,6 +341,27 @@ class AdminServerTest {
   }
 
   @Test
+  void aWatchReportsPreviousValuesAndProgressOnRequest() throws Exception {
+    assertEquals(400, ask("GET", "/v1/kv/watch?progress=1").status());
+    String large = "a".repeat(100_000); // Its line waits for memory, and takes several chunks.
+    HttpURLConnection put = open("PUT", "/v1/kv?key=k");
+    put.setDoOutput(true);
+    put.getOutputStream().write(large.getBytes(StandardCharsets.UTF_8));
+    assertEquals(200, put.getResponseCode());
+    String from =
+        ask("DELETE", "/v1/kv?key=k").body().replaceAll("(?s).*\"position\":(\\d+).*", "$1");
+
+    HttpURLConnection watch = open("GET", "/v1/kv/watch?previous=true&progress=100&from=" + from);
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8))) {
+      List<String> first = lines.lines().filter(line -> !line.isEmpty()).limit(3).toList();
+      assertTrue(first.get(1).matches(".*\"previous\":.*\"value\":\"" + large + "\".*"));
+      assertTrue(first.get(2).startsWith("{\"type\":\"progress\",\"position\":"), first.get(2));
+      watch.disconnect();
+    }
+  }
+
+  @Test
   void leaveAnswersAndThenTheAgentEnds() throws Exception {
     assertEquals(202, ask("POST", "/v1/leave").status());
     agent.awaitDown();
