@@ -16,9 +16,9 @@ import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.persistence.state.Entry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one command of etcd's API. A command that fails changes nothing.
@@ -214,7 +214,7 @@ final class EtcdCommands {
     EtcdRules.require(id != 0 && LeaseKind.ETCD.find(state, id) == null, EtcdError.LEASE_EXISTS);
     long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
     writes.write(
-        LeaseKind.ETCD, new Lease(id, TimeUnit.SECONDS.toNanos(seconds), state.position(), 0));
+        LeaseKind.ETCD, new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0));
     return new EtcdResponse.Lease(state.position(), id, seconds);
   }
 

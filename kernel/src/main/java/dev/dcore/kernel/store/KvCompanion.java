@@ -4,9 +4,9 @@ import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.persistence.state.Entry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Work of one replica beside the keys and values: it lets them be watched ([Watches]), and while
 /// it leads it ends the leases that their holders no longer keep alive.
@@ -130,7 +130,7 @@ final class KvCompanion implements Companion {
   }
 
   private static long seconds(long nanos) {
-    return TimeUnit.NANOSECONDS.toSeconds(nanos);
+    return Duration.ofNanos(nanos).toSeconds();
   }
 
   @Override
