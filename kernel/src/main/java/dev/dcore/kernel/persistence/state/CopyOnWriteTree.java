@@ -20,6 +20,12 @@ final class CopyOnWriteTree {
   private TreeNode.@Nullable Leaf foundIn;
   private int foundAt;
 
+  /// The leaves at both ends, or null if they are not known. A journal is appended to at one end
+  /// and trimmed at the other, which then needs no search.
+  private TreeNode.@Nullable Leaf first;
+
+  private TreeNode.@Nullable Leaf last;
+
   CopyOnWriteTree() {
     edit = 1;
     root = new TreeNode.Leaf(edit);
@@ -37,9 +43,9 @@ final class CopyOnWriteTree {
   }
 
   byte @Nullable [] get(byte[] key) {
-    TreeNode.Leaf last = lastFound(key);
-    if (last != null) {
-      return last.values[foundAt];
+    TreeNode.Leaf known = lastFound(key);
+    if (known != null) {
+      return known.values[foundAt];
     }
     TreeNode.Leaf leaf = root.leafOf(key);
     int at = leaf.search(key);
@@ -60,29 +66,44 @@ final class CopyOnWriteTree {
   /// All as it is now, which no later change touches.
   TreeNode freeze() {
     edit++;
+    first = null;
+    last = null;
     return root;
   }
 
   void put(byte[] key, byte[] value) {
-    TreeNode.Leaf last = lastFound(key);
-    if (last != null && last.edit == edit) {
-      last.values[foundAt] = value;
+    TreeNode.Leaf known = lastFound(key);
+    if (known != null && known.edit == edit) {
+      known.values[foundAt] = value;
       return;
     }
     foundIn = null;
+    TreeNode.Leaf end = last;
+    if (end != null && end.takesAtEnd(key)) {
+      end.insert(end.size, key, value);
+      return;
+    }
     root = root.owned(edit);
     if (root.full()) {
       root = new TreeNode.Inner(edit, root, root.split(edit));
     }
     TreeNode node = root;
+    boolean atEnd = true;
     while (node instanceof TreeNode.Inner inner) {
       node = inner.childWithRoom(key, edit);
+      atEnd &= node == inner.children[inner.size - 1];
     }
     ((TreeNode.Leaf) node).put(key, value);
+    last = atEnd ? (TreeNode.Leaf) node : null;
   }
 
   void remove(byte[] key) {
     foundIn = null;
+    TreeNode.Leaf begin = first;
+    if (begin != null && begin.size > TreeNode.SIZE_MIN && Arrays.equals(begin.keys[0], key)) {
+      begin.removeAt(0);
+      return;
+    }
     if (root.edit != edit && root.get(key) == null) {
       return; // Nothing is copied for a key that is not there.
     }
@@ -91,5 +112,11 @@ final class CopyOnWriteTree {
     while (root instanceof TreeNode.Inner inner && inner.size == 1) {
       root = inner.children[0];
     }
+    TreeNode node = root;
+    while (node instanceof TreeNode.Inner inner) {
+      node = inner.children[0];
+    }
+    first = node.edit == edit ? (TreeNode.Leaf) node : null;
+    last = null;
   }
 }

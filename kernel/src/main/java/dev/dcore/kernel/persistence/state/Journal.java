@@ -22,7 +22,7 @@ final class Journal {
   static final byte DELETE = 2;
 
   /// Trades the cost of a put against that of reading an old version.
-  static final int STRIDE = 8;
+  static final int STRIDE = 16;
 
   /// The heap that an entry of a backend takes beyond its bytes: two arrays, and a slot in a leaf
   /// that is half full.

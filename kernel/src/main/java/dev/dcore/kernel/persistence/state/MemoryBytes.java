@@ -1,35 +1,67 @@
 package dev.dcore.kernel.persistence.state;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// An in-memory state backend: a copy-on-write B+tree that copies a node only while a snapshot
-/// shares it.
+/// An in-memory state backend: copy-on-write B+trees that copy a node only while a snapshot shares
+/// it.
+///
+/// Each kind of key ([StateKeys]) has a tree of its own. A long history therefore adds no level to
+/// the lookup of a current key, and the keys of a tree have a long common prefix.
 public final class MemoryBytes implements OrderedBytes {
+  /// The last tree also takes all keys with a higher first byte.
+  private static final int TREES = StateKeys.JOURNAL_INDEX + 1;
+
   private final ByteWrites.Visitor change = this::change;
-  private CopyOnWriteTree tree;
+  private final CopyOnWriteTree[] trees = new CopyOnWriteTree[TREES];
 
   public MemoryBytes() {
-    tree = new CopyOnWriteTree();
+    Arrays.setAll(trees, _ -> new CopyOnWriteTree());
   }
 
-  private MemoryBytes(TreeNode frozen) {
-    tree = new CopyOnWriteTree(frozen);
+  private MemoryBytes(TreeNode[] frozen) {
+    Arrays.setAll(trees, at -> new CopyOnWriteTree(frozen[at]));
+  }
+
+  private static int treeOf(byte[] key) {
+    return key.length == 0 ? 0 : Math.min(Byte.toUnsignedInt(key[0]), TREES - 1);
   }
 
   /// Returns a copy-on-write fork, which costs nothing until either side is written to.
   @Override
   public MemoryBytes fork() {
-    return new MemoryBytes(tree.freeze());
+    return new MemoryBytes(freeze());
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return tree.get(key);
+    return trees[treeOf(key)].get(key);
   }
 
   @Override
   public Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
-    return TreeCursor.of(tree.root(), from, to, order);
+    return cursor(at -> trees[at].root(), from, to, order);
+  }
+
+  private static Cursor cursor(
+      IntFunction<TreeNode> roots, byte[] from, byte @Nullable [] to, Order order) {
+    int first = treeOf(from);
+    int last = to == null ? TREES - 1 : treeOf(to);
+    // A range that ends where a kind begins has no key of that kind.
+    if (to != null && to.length == 1 && to[0] == last) {
+      last--;
+    }
+    if (last <= first) {
+      return TreeCursor.of(roots.apply(first), from, to, order);
+    }
+    Deque<Cursor> parts = new ArrayDeque<>();
+    for (int at = first; at <= last; at++) {
+      parts.add(TreeCursor.of(roots.apply(at), from, to, order));
+    }
+    return new Joined(order == Order.ASCENDING ? parts : parts.reversed());
   }
 
   @Override
@@ -38,6 +70,7 @@ public final class MemoryBytes implements OrderedBytes {
   }
 
   private void change(byte[] key, byte @Nullable [] value) {
+    CopyOnWriteTree tree = trees[treeOf(key)];
     if (value == null) {
       tree.remove(key);
     } else {
@@ -47,7 +80,13 @@ public final class MemoryBytes implements OrderedBytes {
 
   @Override
   public OrderedView snapshot() {
-    return new Frozen(tree.freeze());
+    return new Frozen(freeze());
+  }
+
+  private TreeNode[] freeze() {
+    TreeNode[] roots = new TreeNode[TREES];
+    Arrays.setAll(roots, at -> trees[at].freeze());
+    return roots;
   }
 
   @Override
@@ -55,7 +94,7 @@ public final class MemoryBytes implements OrderedBytes {
 
   @Override
   public void clear() {
-    tree = new CopyOnWriteTree();
+    Arrays.setAll(trees, _ -> new CopyOnWriteTree());
   }
 
   @Override
@@ -63,15 +102,39 @@ public final class MemoryBytes implements OrderedBytes {
     clear();
   }
 
-  private record Frozen(TreeNode root) implements OrderedView {
+  private record Frozen(TreeNode[] roots) implements OrderedView {
     @Override
     public byte @Nullable [] get(byte[] key) {
-      return root.get(key);
+      return roots[treeOf(key)].get(key);
     }
 
     @Override
     public Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
-      return TreeCursor.of(root, from, to, order);
+      return MemoryBytes.cursor(at -> roots[at], from, to, order);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// Walks several trees, one after the other. The first part is the current one.
+  private record Joined(Deque<Cursor> parts) implements Cursor {
+    @Override
+    public boolean next() {
+      while (!parts.isEmpty() && !parts.getFirst().next()) {
+        parts.removeFirst();
+      }
+      return !parts.isEmpty();
+    }
+
+    @Override
+    public byte[] key() {
+      return parts.getFirst().key();
+    }
+
+    @Override
+    public byte[] value() {
+      return parts.getFirst().value();
     }
 
     @Override

@@ -116,8 +116,19 @@ abstract sealed class TreeNode {
 
   /// @return 0 for a key that begins with [#shared], else whether it is before or after all those
   private int side(byte[] key) {
-    return Arrays.compareUnsigned(
-        key, 0, Math.min(key.length, shared.length), shared, 0, shared.length);
+    byte[] prefix = shared;
+    int length = Math.min(key.length, prefix.length);
+    int at = 0;
+    // Prefixes are short, so this is faster than the checks and the call of the JDK's comparison.
+    while (at + Long.BYTES <= length && Bytes.getLong(key, at) == Bytes.getLong(prefix, at)) {
+      at += Long.BYTES;
+    }
+    for (; at < length; at++) {
+      if (key[at] != prefix[at]) {
+        return Byte.compareUnsigned(key[at], prefix[at]);
+      }
+    }
+    return length - prefix.length;
   }
 
   /// Compares the key at a place with one whose head is equal.
@@ -168,7 +179,9 @@ abstract sealed class TreeNode {
   /// Makes room at a place, in an array that may have to grow.
   static <T> T[] spread(T[] all, int size, int at) {
     T[] spread = size == all.length ? Arrays.copyOf(all, grown(size)) : all;
-    System.arraycopy(all, at, spread, at + 1, size - at);
+    if (at < size) {
+      System.arraycopy(all, at, spread, at + 1, size - at);
+    }
     return spread;
   }
 
@@ -250,9 +263,18 @@ abstract sealed class TreeNode {
         values[at] = value;
         return;
       }
-      values = spread(values, size, -1 - at);
-      values[-1 - at] = value;
-      insertKey(-1 - at, key);
+      insert(-1 - at, key, value);
+    }
+
+    /// Whether there is room for the key, and it follows all that are here.
+    boolean takesAtEnd(byte[] key) {
+      return size > 0 && !full() && Arrays.compareUnsigned(keys[size - 1], key) < 0;
+    }
+
+    void insert(int at, byte[] key, byte[] value) {
+      values = spread(values, size, at);
+      values[at] = value;
+      insertKey(at, key);
     }
 
     @Override
@@ -261,10 +283,14 @@ abstract sealed class TreeNode {
       if (at < 0) {
         return false;
       }
+      removeAt(at);
+      return true;
+    }
+
+    void removeAt(int at) {
       System.arraycopy(values, at + 1, values, at, size - at - 1);
       clear(values, size - 1);
       removeKey(at);
-      return true;
     }
 
     @Override

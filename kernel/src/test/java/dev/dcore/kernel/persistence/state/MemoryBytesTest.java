@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.contracts.StateStoreContract;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,33 @@ class MemoryBytesTest extends StateStoreContract {
     }
     assertEquals(10, sizeOf(tree.root(), null, null, depthOf(tree.root()), true));
     assertEquals(1, depthOf(tree.root()));
+  }
+
+  /// Writes at the ends take a short cut, which must notice splits, merges and snapshots.
+  @Test
+  void aTreeThatIsUsedAsAQueueKeepsItsShapeAndItsSnapshots() {
+    CopyOnWriteTree tree = new CopyOnWriteTree();
+    Choice draw = Choices.seeded(1, "tree").choice("queue");
+    TreeSet<Integer> expected = new TreeSet<>();
+    TreeNode frozen = tree.freeze();
+    int frozenSize = 0;
+    for (int i = 0; i < 60_000; i++) {
+      boolean anywhere = draw.chance(0.05);
+      if (expected.isEmpty() || draw.chance(i / 10_000 % 2 == 0 ? 0.7 : 0.3)) {
+        int number = anywhere ? i - draw.below(Math.min(i, 500) + 1) : i;
+        expected.add(number);
+        tree.put(Bytes.ofLong(number), new byte[0]);
+      } else {
+        int number = anywhere ? expected.removeLast() : expected.removeFirst();
+        tree.remove(Bytes.ofLong(number));
+      }
+      if (draw.chance(0.005)) {
+        assertEquals(frozenSize, sizeOf(frozen, null, null, depthOf(frozen), true));
+        frozen = tree.freeze();
+        frozenSize = expected.size();
+        expected.forEach(each -> assertArrayEquals(new byte[0], tree.get(Bytes.ofLong(each))));
+      }
+    }
   }
 
   @Test
@@ -106,7 +136,31 @@ class MemoryBytesTest extends StateStoreContract {
       }
       bytes.write(writes);
     }
-    try (OrderedView.Cursor cursor = bytes.cursor(new byte[0], null, OrderedView.Order.ASCENDING)) {
+    assertWalks(expected, bytes.cursor(new byte[0], null, OrderedView.Order.ASCENDING));
+  }
+
+  @Test
+  void aCursorCrossesTheTreesOfAllKinds() {
+    MemoryBytes bytes = new MemoryBytes();
+    TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    keys.add(new byte[0]);
+    for (byte kind : new byte[] {0, 1, 3, 6, 7, 8, -1}) {
+      keys.addAll(List.of(new byte[] {kind}, new byte[] {kind, 0}, new byte[] {kind, -1}));
+    }
+    ByteWrites writes = new ByteWrites();
+    keys.forEach(key -> writes.put(key, key));
+    bytes.write(writes);
+    for (byte[] from : keys) {
+      for (byte[] to : keys.tailSet(from)) {
+        NavigableSet<byte[]> range = keys.subSet(from, true, to, false);
+        assertWalks(range, bytes.cursor(from, to, OrderedView.Order.ASCENDING));
+        assertWalks(range.descendingSet(), bytes.cursor(from, to, OrderedView.Order.DESCENDING));
+      }
+    }
+  }
+
+  private static void assertWalks(Iterable<byte[]> expected, OrderedView.Cursor cursor) {
+    try (cursor) {
       for (byte[] key : expected) {
         assertTrue(cursor.next());
         assertArrayEquals(key, cursor.key());
