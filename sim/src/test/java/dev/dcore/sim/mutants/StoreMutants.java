@@ -61,8 +61,8 @@ final class StoreMutants {
           new Mutant(
               "snapshot-sees-later-writes",
               MEMORY,
-              "return new Frozen(tree.freeze());",
-              "return new Frozen(tree.root());",
+              "Arrays.setAll(roots, at -> trees[at].freeze());",
+              "Arrays.setAll(roots, at -> trees[at].root());",
               4),
           new Mutant(
               "time-to-live-is-over-too-early",
