@@ -68,7 +68,7 @@ final class EtcdClients implements Workload {
   private record Read(Life life, long revision, String found) {}
 
   @FunctionalInterface
-  private interface Call {
+  interface Call {
     void run() throws EtcdFailed, InterruptedException;
   }
 
@@ -88,7 +88,8 @@ final class EtcdClients implements Workload {
     repeat(load, "use a lease", 6_000, () -> lease(load, etcd));
     repeat(load, "compact", 40_000, () -> compact(load, etcd));
     for (String what : List.of("watch keys", "watch keys on a second stream")) {
-      load.repeat(what, 500, () -> watchers.round(load, etcd, answered));
+      Call write = () -> write(load, etcd, drawn(load));
+      load.repeat(what, 500, () -> watchers.round(load, etcd, answered, write));
     }
     return etcd::close;
   }

@@ -64,12 +64,18 @@ final class EtcdWatchers {
   /// Uses one stream from its start to its end.
   ///
   /// @param known a recent revision
+  /// @param write precedes some requests, which then may find a follower that has acknowledged a
+  ///   write but has not applied it
   /// @return whether all its requests were answered
-  boolean round(Load load, EtcdService etcd, long known) throws InterruptedException {
+  boolean round(Load load, EtcdService etcd, long known, EtcdClients.Call write)
+      throws InterruptedException {
     Client client = new Client(load, etcd);
     try (EtcdWatchStream stream = etcd.watch(client)) {
       client.request(stream, drawn(load, known));
       for (int left = load.draw.below(STEPS_MAX); left > 0 && load.isBusy(); left--) {
+        if (load.draw.chance(0.3)) {
+          attempt(write);
+        }
         step(load, client, stream, Math.max(known, etcd.revision()));
         Thread.sleep(load.millis(0, 1_000));
         client.verify();
@@ -81,6 +87,14 @@ final class EtcdWatchers {
       }
       client.verify();
       return client.isAnswered();
+    }
+  }
+
+  private static void attempt(EtcdClients.Call write) throws InterruptedException {
+    try {
+      write.run();
+    } catch (EtcdFailed _) {
+      // The write's own checks cover its failure.
     }
   }
 
