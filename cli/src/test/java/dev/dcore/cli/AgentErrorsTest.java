@@ -39,6 +39,27 @@ class AgentErrorsTest {
     }
   }
 
+  @Test
+  void anEtcdPortInUse() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, loopback())) {
+      String port = Integer.toString(taken.getLocalPort());
+      agent("127.0.0.1:0", "--etcd", port).is(1, "choose another with --etcd");
+    }
+  }
+
+  @Test
+  void etcdIsNeverServedWithoutTlsByAccident() throws Exception {
+    agent("127.0.0.1:0", "--etcd", "0.0.0.0:0", "--etcd-insecure").is(2, "loopback only");
+    agent("127.0.0.1:0", "--etcd", "0", "--expect", "1").is(1, "no certificate");
+    new Dcore(directory).runHere("up", "--insecure", "--etcd", "2379").is(2, "--etcd-insecure");
+  }
+
+  @Test
+  void etcdNeedsTheRaftStore() throws Exception {
+    agent("127.0.0.1:0", "--etcd", "0", "--coordinator", "zookeeper").is(2, "--coordinator");
+    new Dcore(directory).runHere("up", "--coordinator", "gossip", "--etcd", "2379").is(2, "raft");
+  }
+
   /// A directory below a regular file cannot be made by anybody, root included.
   @Test
   void aDirectoryThatCannotBeMade() throws Exception {

@@ -1,0 +1,59 @@
+package dev.dcore.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Client;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClientCertificateTest {
+  @TempDir private Path directory;
+
+  private Dcore.Ended client(String name, String ttl) {
+    return new Dcore(directory)
+        .runHere("certs", "client", name, "--ttl", ttl, "--data-dir", directory.toString());
+  }
+
+  private Authority makeAuthority() throws Exception {
+    return Authority.create(directory.resolve("credentials"), "shop");
+  }
+
+  @Test
+  void issuingAgainRenewsTheFiles() throws Exception {
+    Authority authority = makeAuthority();
+    Path files = directory.resolve("clients/app");
+    Instant nextWeek = Instant.now().plus(Duration.ofDays(7));
+
+    client("app", "1d").succeeded();
+    assertTrue(Client.isIn(files, authority, Instant.now()));
+    assertFalse(Client.isIn(files, authority, nextWeek));
+
+    client("app", "30d").succeeded();
+    assertTrue(Client.isIn(files, authority, nextWeek));
+    assertEquals(
+        PosixFilePermissions.fromString("rw-------"),
+        Files.getPosixFilePermissions(files.resolve(Client.KEY)));
+  }
+
+  /// With a second slash, the certificate's alternative name would have the form of a member's.
+  @Test
+  void aNameHasNoSlash() throws Exception {
+    makeAuthority();
+
+    client("n1/id", "1d").is(2, "a client's name");
+    assertTrue(Files.notExists(directory.resolve("clients")));
+  }
+
+  @Test
+  void itNeedsTheKeyOfTheAuthority() {
+    client("app", "1d").is(1, "--authority");
+  }
+}

@@ -1,0 +1,164 @@
+package dev.dcore.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.etcd.junit.EtcdCluster;
+import dev.dcore.node.etcd.EtcdService;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Keys and values are in Base64: `YQ==` is `a`, `Yg==` is `b`, and so on.
+@EtcdCluster
+class GatewayTest {
+  private final URI endpoint;
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  GatewayTest(LocalEtcd etcd) {
+    endpoint = etcd.endpoint();
+  }
+
+  @AfterEach
+  void close() {
+    http.shutdownNow();
+  }
+
+  private HttpRequest.Builder request(String path, String body) {
+    return HttpRequest.newBuilder(endpoint.resolve(path))
+        .timeout(GrpcClient.PATIENCE)
+        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+  }
+
+  private String post(String path, String body) throws Exception {
+    return send(request(path, body));
+  }
+
+  private String get(String path) throws Exception {
+    return send(request(path, "").GET());
+  }
+
+  private String send(HttpRequest.Builder request) throws Exception {
+    HttpResponse<String> response =
+        http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + plain(response.body());
+  }
+
+  /// Without headers and revisions, which differ between runs.
+  private static String plain(String json) {
+    return json.replaceAll("\"header\":\\{[^}]*},?|\"\\w+_revision\":\"\\d+\",", "")
+        .replace('"', '\'');
+  }
+
+  @Test
+  void fieldsHaveTheNamesAndFormsOfEtcd() throws Exception {
+    String create =
+        "{'compare':[{'key':'YQ==','target':'CREATE','create_revision':0}],'unknown':'}',"
+            + "'success':[{'requestPut':{'key':'YQ==','value':'Yg=='}}]}";
+
+    assertEquals(
+        "200 {'succeeded':true,'responses':[{'response_put':{}}]}", post("/v3/kv/txn", create));
+    assertEquals("200 {}", post("/v3/kv/txn", create));
+    assertEquals(
+        "200 {'kvs':[{'key':'YQ==','version':'1','value':'Yg=='}],'count':'1'}",
+        post("/v3beta/kv/range", "{'key':'YQ=='}"));
+  }
+
+  @Test
+  void anErrorHasItsCodeAndTheMatchingHttpStatus() throws Exception {
+    String text = "'etcdserver: requested lease not found'";
+
+    assertEquals(
+        "404 {'error':" + text + ",'code':5,'message':" + text + "}",
+        post("/v3/kv/lease/revoke", "{'ID':'4711'}"));
+    assertTrue(post("/v3/kv/put", "").contains("key is not provided"));
+    assertTrue(post("/v3/auth/enable", "{}").startsWith("501 "));
+    assertEquals("404 Not Found\n", post("/v2/keys", "{}"));
+    assertEquals("405 Method Not Allowed\n", get("/v3/kv/range"));
+  }
+
+  @Test
+  void malformedJsonIsRefused() throws Exception {
+    List<String> bodies =
+        List.of(
+            "[]",
+            "{'key':",
+            "{'key':'*'}",
+            "{'key':{}}",
+            "{'a':" + "[".repeat(100_000),
+            "{'key':'" + "A".repeat(5 << 20));
+    for (String body : bodies) {
+      String answer = post("/v3/kv/put", body);
+      assertTrue(answer.startsWith("400 ") && answer.contains("'code':3"), answer);
+    }
+  }
+
+  @Test
+  void aWebPageCannotWrite() throws Exception {
+    String answer =
+        send(request("/v3/kv/put", "{'key':'ZA=='}").header("Origin", "http://localhost"));
+
+    assertTrue(answer.startsWith("403 "), answer);
+    assertEquals("200 {}", post("/v3/kv/range", "{'key':'ZA=='}"));
+  }
+
+  @Test
+  void aWatchStreamsLinesAfterItsRequestHasEnded() throws Exception {
+    HttpRequest watch = request("/v3/watch", "{'create_request':{'key':'Yw=='}}").build();
+    Iterator<String> lines =
+        http.send(watch, HttpResponse.BodyHandlers.ofLines()).body().iterator();
+    assertEquals("{'result':{'created':true}}", plain(lines.next()));
+
+    post("/v3/kv/put", "{'key':'Yw==','value':'Yg=='}");
+
+    assertEquals(
+        "{'result':{'events':[{'kv':{'key':'Yw==','version':'1','value':'Yg=='}}]}}",
+        plain(lines.next()));
+  }
+
+  @Test
+  void eachRenewalOfABodyGetsItsLine() throws Exception {
+    assertEquals("200 {'ID':'77','TTL':'600'}", post("/v3/lease/grant", "{'ID':77,'TTL':600}"));
+
+    assertEquals(
+        "200 {'result':{'ID':'77','TTL':'600'}}\n{'result':{'ID':'78'}}\n",
+        post("/v3/lease/keepalive", "{'ID':77}\n{'ID':'78'}"));
+  }
+
+  @Test
+  void versionAndHealthAreOnTheSamePort() throws Exception {
+    assertEquals(
+        "200 {'etcdserver':'" + EtcdService.VERSION + "','etcdcluster':'3.5.0'}", get("/version"));
+    assertEquals("200 {'health':'true'}", get("/health"));
+  }
+
+  @Test
+  void aPipelinedRequestGetsNoAnswerThatIsNotItsOwn() throws Exception {
+    try (PlainSocket socket = new PlainSocket(endpoint)) {
+      String all =
+          socket
+              .write("GET /health HTTP/1.1\r\n\r\nGET /version HTTP/1.1\r\n\r\n")
+              .readThrough("etcdserver");
+
+      assertTrue(all.contains("connection: close") && all.endsWith("{\"health\":\"true\"}"), all);
+    }
+  }
+
+  /// Go's clients ping every few seconds, also without a call, and many servers disconnect them.
+  @Test
+  void everyPingIsAnswered() throws Exception {
+    try (PlainSocket socket = new PlainSocket(endpoint)) {
+      socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + "\0\0\0\4\0\0\0\0\0");
+      for (int i = 10; i < 40; i++) {
+        String answer = "\0\0\10\6\1\0\0\0\0ping  " + i;
+        socket.write("\0\0\10\6\0\0\0\0\0ping  " + i);
+        assertTrue(socket.readThrough(answer).endsWith(answer));
+      }
+    }
+  }
+}

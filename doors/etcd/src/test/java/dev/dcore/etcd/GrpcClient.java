@@ -1,0 +1,192 @@
+package dev.dcore.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/// Calls the door with grpc-java, which shares no code with it above HTTP/2.
+final class GrpcClient implements AutoCloseable {
+  /// Only a failing test waits this long.
+  static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final ManagedChannel channel;
+
+  GrpcClient(URI endpoint) {
+    this(builder(endpoint).usePlaintext());
+  }
+
+  GrpcClient(NettyChannelBuilder builder) {
+    channel = builder.maxInboundMessageSize(Integer.MAX_VALUE).disableRetry().build();
+  }
+
+  static NettyChannelBuilder builder(URI endpoint) {
+    return NettyChannelBuilder.forAddress(
+        new InetSocketAddress(endpoint.getHost(), endpoint.getPort()));
+  }
+
+  static ByteString utf8(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.call()) {
+      assertTrue(System.nanoTime() < end, "waited in vain until " + what);
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// A call, which reads a response only when the test asks for one.
+  static final class Open<A> extends ClientCall.Listener<A> {
+    private final ClientCall<Message, A> call;
+    private final BlockingQueue<Optional<A>> responses = new LinkedBlockingQueue<>();
+    private final CompletableFuture<io.grpc.Status> ended = new CompletableFuture<>();
+    private final CompletableFuture<Metadata> begun = new CompletableFuture<>();
+
+    private Open(ClientCall<Message, A> call) {
+      this.call = call;
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      begun.complete(headers);
+    }
+
+    /// Waits until the response has begun, without reading it.
+    Open<A> awaitBegun() throws Exception {
+      begun.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return this;
+    }
+
+    @Override
+    public void onMessage(A response) {
+      responses.add(Optional.of(response));
+    }
+
+    @Override
+    public void onClose(io.grpc.Status status, Metadata trailers) {
+      ended.complete(status);
+      responses.add(Optional.empty());
+    }
+
+    Open<A> send(Message.Builder request) {
+      call.sendMessage(request.build());
+      return this;
+    }
+
+    Open<A> halfClose() {
+      call.halfClose();
+      return this;
+    }
+
+    void cancel() {
+      call.cancel("the test has gone", null);
+    }
+
+    A next() throws InterruptedException {
+      call.request(1);
+      Optional<A> next = responses.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      assertNotNull(next, "no response");
+      return next.orElseThrow(() -> ended.join().asRuntimeException());
+    }
+
+    /// Reads to the end, and returns the code and the message.
+    String end() throws Exception {
+      call.request(Integer.MAX_VALUE);
+      io.grpc.Status status = ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return status.getCode() + " " + Objects.toString(status.getDescription(), "");
+    }
+  }
+
+  <A extends Message> Open<A> open(String method, A response, boolean requiresLeader) {
+    Message request = Wire.Empty.getDefaultInstance();
+    Metadata headers = new Metadata();
+    if (requiresLeader) {
+      headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    }
+    Open<A> open =
+        new Open<>(
+            channel.newCall(
+                MethodDescriptor.newBuilder(
+                        ProtoUtils.marshaller(request), ProtoUtils.marshaller(response))
+                    .setFullMethodName(method)
+                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                    .build(),
+                CallOptions.DEFAULT));
+    open.call.start(open, headers);
+    return open;
+  }
+
+  <A extends Message> Open<A> call(String method, Message.Builder request, A response) {
+    return open(method, response, false).send(request).halfClose();
+  }
+
+  /// Returns how a call ends.
+  String outcome(String method, Message.Builder request) throws Exception {
+    return call(method, request, Wire.Empty.getDefaultInstance()).end();
+  }
+
+  static Wire.PutRequest.Builder putOf(String key, ByteString value) {
+    return Wire.PutRequest.newBuilder().setKey(utf8(key)).setValue(value);
+  }
+
+  /// Returns the revision.
+  long put(String key, ByteString value) throws InterruptedException {
+    return call("etcdserverpb.KV/Put", putOf(key, value), Wire.PutResponse.getDefaultInstance())
+        .next()
+        .getHeader()
+        .getRevision();
+  }
+
+  /// Reads the keys that begin with a prefix.
+  Wire.RangeResponse list(String prefix) throws InterruptedException {
+    Wire.RangeRequest.Builder range =
+        Wire.RangeRequest.newBuilder().setKey(utf8(prefix)).setRangeEnd(utf8(prefix + "~"));
+    return call("etcdserverpb.KV/Range", range, Wire.RangeResponse.getDefaultInstance()).next();
+  }
+
+  long grant() throws InterruptedException {
+    Wire.GrantRequest.Builder grant = Wire.GrantRequest.newBuilder().setTTL(600);
+    return call("etcdserverpb.Lease/LeaseGrant", grant, Wire.LeaseResponse.getDefaultInstance())
+        .next()
+        .getID();
+  }
+
+  /// Opens a stream with one watch, and reads its confirmation.
+  Open<Wire.WatchResponse> watch(String key, boolean requiresLeader) throws InterruptedException {
+    Open<Wire.WatchResponse> stream =
+        open("etcdserverpb.Watch/Watch", Wire.WatchResponse.getDefaultInstance(), requiresLeader)
+            .send(
+                Wire.WatchRequest.newBuilder()
+                    .setCreateRequest(Wire.WatchRequest.Create.newBuilder().setKey(utf8(key))));
+    assertTrue(stream.next().getCreated());
+    return stream;
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}

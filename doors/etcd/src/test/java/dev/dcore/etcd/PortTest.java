@@ -1,0 +1,143 @@
+package dev.dcore.etcd;
+
+import static dev.dcore.etcd.GrpcClient.putOf;
+import static dev.dcore.etcd.GrpcClient.utf8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.etcd.GrpcClient.Open;
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.junit.DcoreCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The door's limits, and what it does without a leader.
+@DcoreCluster(nodes = 3)
+class PortTest {
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+  private static final Duration OFTEN = Duration.ofMillis(20);
+  private static final Duration NEVER = Duration.ofDays(1);
+  private static final String PUT = "etcdserverpb.KV/Put";
+  private static final String TOO_MANY = "RESOURCE_EXHAUSTED etcdserver: too many requests";
+  private static final Wire.PutRequest.Builder NOT_SMALL =
+      putOf("k", utf8("x".repeat(2 * Budget.SMALL_BYTES)));
+
+  private final LocalCluster cluster;
+
+  PortTest(LocalCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  private EtcdDoor open(Port.Limits limits) throws IOException {
+    EtcdDoor door = new EtcdDoor(ANY_PORT, limits);
+    door.serveInsecure(cluster.node(1));
+    return door;
+  }
+
+  /// Begins a read of 4 MiB that the client does not take.
+  private Open<Wire.RangeResponse> stall(GrpcClient client) throws Exception {
+    for (int i = 0; i < 10; i++) {
+      cluster.node(1).keyValues().put("large/" + i, "x".repeat(400 << 10));
+    }
+    return client
+        .call(
+            "etcdserverpb.KV/Range",
+            Wire.RangeRequest.newBuilder().setKey(utf8("large/")).setRangeEnd(utf8("large0")),
+            Wire.RangeResponse.getDefaultInstance())
+        .awaitBegun();
+  }
+
+  @Test
+  void unreadResponsesHoldBackLargeRequestsButNotSmallOnes() throws Exception {
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 10, NEVER));
+        GrpcClient client = new GrpcClient(door.endpoint())) {
+      Open<Wire.RangeResponse> stalled = stall(client);
+
+      assertEquals(TOO_MANY, client.outcome(PUT, NOT_SMALL));
+      assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("small"))));
+
+      assertEquals(10, stalled.next().getKvsCount());
+      assertEquals("OK ", client.outcome(PUT, NOT_SMALL));
+    }
+  }
+
+  @Test
+  void aClientThatDoesNotReadLosesItsCallWhenMemoryIsShort() throws Exception {
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 10, OFTEN));
+        GrpcClient client = new GrpcClient(door.endpoint())) {
+      Open<Wire.RangeResponse> stalled = stall(client);
+
+      GrpcClient.await("there is memory again", () -> client.outcome(PUT, NOT_SMALL).equals("OK "));
+      assertTrue(stalled.end().startsWith("RESOURCE_EXHAUSTED"), stalled.end());
+    }
+  }
+
+  @Test
+  void callsBeyondTheLimitAreRefusedUntilOneEnds() throws Exception {
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 1, NEVER));
+        GrpcClient client = new GrpcClient(door.endpoint())) {
+      Open<Wire.WatchResponse> only = client.watch("k", false);
+      assertEquals(TOO_MANY, client.outcome(PUT, putOf("k", utf8("v"))));
+
+      only.cancel();
+      assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("v"))));
+    }
+  }
+
+  @Test
+  void aSilentConnectionMakesRoomForAClient() throws Exception {
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 1, 10, NEVER));
+        PlainSocket silent = new PlainSocket(door.endpoint());
+        GrpcClient client = new GrpcClient(door.endpoint())) {
+      assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("v"))));
+      assertEquals("", silent.readThrough("anything"));
+    }
+  }
+
+  @Test
+  void clientsThatRequireALeaderLearnThatThereIsNone() throws Exception {
+    String none = "UNAVAILABLE etcdserver: no leader";
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 10, OFTEN));
+        GrpcClient client = new GrpcClient(door.endpoint());
+        PlainSocket probe = new PlainSocket(door.endpoint())) {
+      probe.write("GET /health HTTP/1.1\r\n\r\n").readThrough("true\"}");
+      Open<Wire.WatchResponse> patient = client.watch("lead", false);
+      Open<Wire.WatchResponse> demanding = client.watch("lead", true);
+
+      cluster.cutOff(1);
+      assertEquals(none, demanding.end());
+      assertEquals(none, client.open(PUT, Wire.Empty.getDefaultInstance(), true).end());
+      String health = probe.write("GET /health HTTP/1.1\r\n\r\n").readThrough("}");
+      assertTrue(health.contains(" 503 ") && health.contains("\"health\":\"false\""), health);
+
+      cluster.heal();
+      cluster.awaitHealthy().node(2).keyValues().put("lead", "again");
+      assertEquals(utf8("again"), patient.next().getEvents(0).getKv().getValue());
+    }
+  }
+
+  @Test
+  void withoutTlsOnlyLoopbackIsServed() {
+    IllegalArgumentException refused =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> EtcdDoor.insecure(cluster.node(1), new InetSocketAddress(0)));
+
+    assertTrue(refused.getMessage().contains("loopback only"), refused.getMessage());
+  }
+
+  @Test
+  void aClosedDoorWithdrawsItsEndpoint() throws Exception {
+    try (EtcdDoor door = EtcdDoor.insecure(cluster.node(1), ANY_PORT)) {
+      assertEquals(door.endpoint().toString(), cluster.node(1).tags().get("etcd"));
+    }
+    assertEquals(Map.of(), cluster.node(1).tags());
+  }
+}

@@ -1,0 +1,180 @@
+package dev.dcore.etcd;
+
+import static dev.dcore.etcd.GrpcClient.putOf;
+import static dev.dcore.etcd.GrpcClient.utf8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.etcd.GrpcClient.Open;
+import dev.dcore.etcd.wire.Wire;
+import dev.dcore.io.identity.Authority;
+import dev.dcore.io.identity.Client;
+import dev.dcore.io.identity.ClientCertificate;
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Peer;
+import dev.dcore.io.identity.Tls;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.node.Node;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TlsTest {
+  private static final String CLUSTER = "dcore";
+
+  @TempDir static Path directory;
+  private static Path authority;
+  private static Node node;
+  private static EtcdDoor door;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Path home = directory.resolve("n1");
+    Peer member = new Peer(CLUSTER, "n1", Node.identity(home));
+    authority = directory.resolve("authority");
+    Credentials.makeAuthority(authority, CLUSTER);
+    Authority.load(authority).copyTo(home.resolve(Credentials.DIRECTORY));
+    Credentials.issue(authority, member, List.of(), home.resolve(Credentials.DIRECTORY));
+    node = Node.builder().name("n1").dataDirectory(home).voters(member.id().toString()).start();
+    door =
+        new EtcdDoor(
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+            new Port.Limits(1 << 20, 100, 100, Duration.ofMillis(20)));
+    door.serveSecure(node.awaitUp(GrpcClient.PATIENCE));
+    node.keyValues().put("ready", "yes");
+  }
+
+  @AfterAll
+  static void stop() {
+    door.close();
+    node.halt();
+  }
+
+  private static ClientCertificate issue(Path by, Client client, Duration valid)
+      throws IOException {
+    Path files = directory.resolve(client.name());
+    client.issue(by, valid, files);
+    return ClientCertificate.read(files.resolve(Client.CERTIFICATE), files.resolve(Client.KEY));
+  }
+
+  private static ClientCertificate issue(String name) throws IOException {
+    return issue(authority, new Client(CLUSTER, name), Authority.VALID);
+  }
+
+  private static SslContextBuilder trusting() {
+    return GrpcSslContexts.forClient().trustManager(authority.resolve(Client.AUTHORITY).toFile());
+  }
+
+  private static GrpcClient connect(ClientCertificate own) throws IOException {
+    return connect(trusting().keyManager(own.key(), own.chain()));
+  }
+
+  private static GrpcClient connect(SslContextBuilder tls) throws IOException {
+    return new GrpcClient(GrpcClient.builder(door.endpoint()).sslContext(tls.build()));
+  }
+
+  /// Writes a key over a new connection, which it closes.
+  private static String write(GrpcClient client, String key) throws Exception {
+    try (client) {
+      return client.outcome("etcdserverpb.KV/Put", putOf(key, utf8("written")));
+    }
+  }
+
+  @Test
+  void onlyAValidCertificateOfThisClusterGetsIn() throws Exception {
+    Path other = directory.resolve("other");
+    Credentials.makeAuthority(other, CLUSTER);
+    List<GrpcClient> refused =
+        List.of(
+            new GrpcClient(door.endpoint()),
+            connect(trusting()),
+            connect(issue(other, new Client(CLUSTER, "stranger"), Authority.VALID)),
+            connect(issue(authority, new Client("another", "neighbour"), Authority.VALID)),
+            connect(issue(authority, new Client(CLUSTER, "expired"), Duration.ofHours(-1))));
+
+    for (GrpcClient each : refused) {
+      assertNotEquals("OK ", write(each, "guarded"));
+    }
+    assertEquals(Optional.empty(), node.keyValues().get("guarded"));
+    assertEquals("OK ", write(connect(issue("app")), "guarded"));
+  }
+
+  @Test
+  void aClientIsNoMember() throws Exception {
+    Tls members =
+        new Tls(Credentials.load(node.credentials().orElseThrow()), Secrets.NONE, CLUSTER);
+
+    // Even under a member's name.
+    X509Certificate certificate =
+        new Client(CLUSTER, "n1").issue(authority, Authority.VALID, directory.resolve("namesake"));
+
+    assertEquals(
+        "the certificate is for a client, not for a member: n1", members.distrust(certificate));
+    assertEquals(List.of("1.3.6.1.5.5.7.3.2"), certificate.getExtendedKeyUsage());
+  }
+
+  @Test
+  void revocationEndsOpenConnectionsAndRefusesNewOnes() throws Exception {
+    ClientCertificate own = issue("leaked");
+    try (GrpcClient client = connect(own);
+        GrpcClient bystander = connect(issue("bystander"))) {
+      Open<Wire.WatchResponse> revoked = client.watch("secret", false);
+      Open<Wire.WatchResponse> kept = bystander.watch("secret", false);
+
+      node.security().revokeName("leaked");
+
+      assertTrue(revoked.end().startsWith("UNAVAILABLE"), revoked.end());
+      String outcome = write(connect(own), "secret");
+      assertTrue(outcome.startsWith("UNAUTHENTICATED") && outcome.contains("revoked"), outcome);
+      bystander.put("secret", utf8("new"));
+      assertEquals(utf8("new"), kept.next().getEvents(0).getKv().getValue());
+    }
+  }
+
+  @Test
+  void aRenewedMemberShowsItsNewCertificateAndKeepsItsClients() throws Exception {
+    ClientCertificate own = issue("steady");
+    try (GrpcClient client = connect(own)) {
+      Open<Wire.WatchResponse> stream = client.watch("renewal", false);
+      X509Certificate before = shown(own);
+
+      node.security().renew();
+
+      assertNotEquals(before, shown(own));
+      client.put("renewal", utf8("done"));
+      assertEquals(utf8("done"), stream.next().getEvents(0).getKv().getValue());
+    }
+  }
+
+  /// Asks the gateway over HTTP/2, as curl does with TLS, and returns the member's certificate.
+  private static X509Certificate shown(ClientCertificate own) throws Exception {
+    var tls =
+        (io.netty.handler.ssl.JdkSslContext) trusting().keyManager(own.key(), own.chain()).build();
+    try (HttpClient http = HttpClient.newBuilder().sslContext(tls.context()).build()) {
+      HttpResponse<String> response =
+          http.send(
+              HttpRequest.newBuilder(door.endpoint().resolve("/v3/kv/range"))
+                  .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"cmVhZHk=\"}"))
+                  .build(),
+              HttpResponse.BodyHandlers.ofString());
+      assertEquals(HttpClient.Version.HTTP_2, response.version());
+      assertTrue(response.body().contains("\"value\":\"eWVz\""), response.body());
+      return (X509Certificate) response.sslSession().orElseThrow().getPeerCertificates()[0];
+    }
+  }
+}
