@@ -420,7 +420,7 @@ public final class AgentCommand implements Callable<Integer> {
       if (stopTimeout != null) {
         builder.stopTimeout(stopTimeout);
       }
-      etcd.nameInCertificate(builder);
+      etcd.prepare(builder, !insecure && encrypts());
       joinFiles.forEach(builder::seedFile);
       joinNames.forEach(builder::seedName);
       String advertised = advertise;
@@ -503,9 +503,7 @@ public final class AgentCommand implements Callable<Integer> {
     if (socket.isUnresolved()) {
       throw CommandFailed.usage("the host of --admin " + admin + " is not known");
     }
-    boolean loopback = NodeBuilder.listenAddress(bind).getAddress().isLoopbackAddress();
-    boolean encrypts = !loopback || joinToken != null || isCertified();
-    if (!socket.getAddress().isLoopbackAddress() && !insecure && !encrypts) {
+    if (!socket.getAddress().isLoopbackAddress() && !insecure && !encrypts()) {
       throw new CommandFailed(
           "--admin "
               + admin
@@ -513,6 +511,13 @@ public final class AgentCommand implements Callable<Integer> {
               + "cross the network unencrypted: use 127.0.0.1, or accept this with --insecure");
     }
     return socket;
+  }
+
+  /// Whether the agent has a certificate or will get one, unless it runs with `--insecure`.
+  private boolean encrypts() {
+    InetSocketAddress socket = NodeBuilder.listenAddress(bind);
+    boolean loopback = !socket.isUnresolved() && socket.getAddress().isLoopbackAddress();
+    return !loopback || joinToken != null || isCertified();
   }
 
   private void announce(AgentFacts facts) {

@@ -79,12 +79,20 @@ final class AgentEtcd implements AutoCloseable {
     return address;
   }
 
-  /// Clients check that the agent's certificate names the host that they call.
-  void nameInCertificate(NodeBuilder builder) throws CommandFailed {
+  /// Lets the agent's certificate name the host that clients call.
+  ///
+  /// @param certified whether the agent will have a certificate
+  void prepare(NodeBuilder builder, boolean certified) throws CommandFailed {
     String given = typed;
-    if (given != null && !insecure) {
-      builder.hosts(address(given).getHostString());
+    if (given == null || insecure) {
+      return;
     }
+    if (!certified) {
+      throw new CommandFailed(
+          "--etcd needs TLS, and the agent has no certificate: give it one as docs/security.md"
+              + " says, or add --etcd-insecure");
+    }
+    builder.hosts(address(given).getHostString());
   }
 
   /// Begins to answer. If the agent cannot serve the API, it is closed.
@@ -96,12 +104,8 @@ final class AgentEtcd implements AutoCloseable {
     try {
       if (insecure) {
         open.serveInsecure(agent.node());
-      } else if (agent.node().credentials().isPresent()) {
-        open.serveSecure(agent.node());
       } else {
-        throw new IllegalStateException(
-            "the agent has no certificate: give it one as docs/security.md says, or add"
-                + " --etcd-insecure");
+        open.serveSecure(agent.node());
       }
     } catch (IllegalArgumentException | IllegalStateException e) {
       agent.close();
