@@ -25,10 +25,6 @@ import org.junit.jupiter.api.Test;
 final class PowerLossOfAllTest {
   private static final int SEEDS = 40;
 
-  /// A write that is torn within a sector's last bytes looks like damage. Few disks do that; the
-  /// simulated one does.
-  private static final int UNSURE_MAX = 2;
-
   private static final Duration BETWEEN_WRITES = Duration.ofNanos(200_000);
   private static final LogConfig LOG =
       new LogConfig("wal", 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND);
@@ -41,7 +37,7 @@ final class PowerLossOfAllTest {
         silent.add(seed);
       }
     }
-    assertTrue(silent.size() <= UNSURE_MAX, () -> "with these seeds they do not: " + silent);
+    assertEquals(List.of(), silent, "seeds with which they do not");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.persistence.log;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// **Masked records.** The last eight bytes that the records have in each sector are XORed with the
 /// two checksums, so that no sector ends in zeros, whatever the records are. Files are zeros before
 /// they are written to. So a sector that the disk never got is told from one that was damaged
-/// ([#lacksSector], [#neverBegun]). In segments of versions 1 and 2, batches begin with `DCWB`, and
-/// nothing is masked.
+/// ([#lacksSector], [#neverBegun]), and so is a sector that lacks only its last bytes. Whatever one
+/// flipped bit explains counts as damage. In segments of versions 1 and 2, batches begin with
+/// `DCWB`, and nothing is masked.
 ///
 /// A header that is intact tells the truth about `durableThrough` even when its records are torn. A
 /// batch without records is a mark: it only says how far the log was synced, and no batch follows
@@ -73,6 +75,29 @@ record BatchHeader(
   private static final int CHECKSUM_OFFSET = 4;
   private static final int COVERED_OFFSET = 8;
   private static final int SEQUENCE_OFFSET = 40;
+
+  /// The fields of a header that follow from the log before it, and the limit of a batch's size.
+  record Expected(
+      long log, long ordinal, int offset, long firstSequence, int previous, int batchBytesMax) {
+    /// Whether this byte of a header belongs to one of those fields.
+    private static boolean covers(int at) {
+      return switch (at & -Integer.BYTES) {
+        case 0, 16, 20, 24, 28, 32, 40, 44, 56 -> true;
+        default -> false;
+      };
+    }
+
+    /// A header with zeros in all other fields.
+    private ByteBuffer bytes() {
+      return ByteBuffer.allocate(BYTES)
+          .putInt(0, MAGIC)
+          .putLong(16, log)
+          .putLong(24, ordinal)
+          .putInt(32, offset)
+          .putLong(40, firstSequence)
+          .putInt(56, previous);
+    }
+  }
 
   long lastSequence() {
     return firstSequence + records - 1;
@@ -168,18 +193,84 @@ record BatchHeader(
   }
 
   /// Whether a batch without an intact header was never wholly on the disk: there are zeros in that
-  /// header, or where the first record tells its length and index.
-  static boolean neverBegun(ByteBuffer from, int at, int limit) {
+  /// header, or where the first record tells its length and index, or a sector ends in zeros.
+  static boolean neverBegun(ByteBuffer from, int at, int limit, Expected expected) {
     boolean zeros = from.getLong(at) == 0;
     for (int i = at; i < at + SEQUENCE_OFFSET; i += 8) {
       zeros |= sixteenZeros(from, i);
     }
     boolean recordRead = at + BYTES + RecordFormat.HEADER_BYTES <= limit;
-    return zeros || (recordRead && sixteenZeros(from, at + BYTES));
+    if (zeros || (recordRead && sixteenZeros(from, at + BYTES))) {
+      return true;
+    }
+    int end = sectorEnd(expected.offset(), 0, SECTOR_BYTES);
+    if (end <= BYTES) {
+      return tornBefore(end, from.slice(at, BYTES), expected);
+    }
+    // This sector has too little of the first record for sixteen zeros.
+    boolean masked = from.getInt(at) == MAGIC;
+    return masked && recordRead && end == BYTES + 8 && from.getLong(at + BYTES) == 0;
   }
 
   private static boolean sixteenZeros(ByteBuffer from, int at) {
     return (from.getLong(at) | from.getLong(at + 8)) == 0;
+  }
+
+  /// Whether a header lacks the last bytes of the sector that ends within it. A header is not
+  /// masked, so zeros count only where another value is expected, or would satisfy the checksum.
+  private static boolean tornBefore(int end, ByteBuffer header, Expected expected) {
+    int kept = end;
+    while (kept > 0 && header.get(kept - 1) == 0) {
+      kept--;
+    }
+    ByteBuffer known = expected.bytes();
+    boolean lacksKnown = false;
+    for (int i = 0; i < BYTES; i++) {
+      if (Expected.covers(i) && known.get(i) != header.get(i)) {
+        if (i < kept || header.get(i) != 0) {
+          return false;
+        }
+        lacksKnown |= i < end;
+      }
+    }
+    int stored = header.getInt(CHECKSUM_OFFSET);
+    int difference = stored ^ checksum(header, 0, new CRC32C());
+    ChecksumError error = new ChecksumError(difference, BYTES - COVERED_OFFSET);
+    boolean lacksChecksum = kept < COVERED_OFFSET && (difference & ~lastZeros(stored)) == 0;
+    int unknown = lastZeros(header.getInt(end - 4)) & possibleBits(header, end - 4, expected);
+    boolean lacksField = error.isWithin(i -> COVERED_OFFSET + i == end - 4 ? unknown : 0);
+    return (lacksKnown || lacksChecksum || lacksField) && !error.isOneFlip();
+  }
+
+  /// The bits that four bytes of a header may have lost. Any checksum is satisfied by some value of
+  /// four bytes, so a field that is zero in intact headers too is limited to its range.
+  private static int possibleBits(ByteBuffer header, int at, Expected expected) {
+    int bytesMax = expected.batchBytesMax();
+    int recordsMax = bytesMax / RecordFormat.HEADER_BYTES;
+    return switch (at) {
+      case 12 -> showsRecords(header, header.getInt(36), recordsMax) ? -1 : 0;
+      case 36 -> showsRecords(header, header.getInt(12), bytesMax) ? bitsUpTo(recordsMax) : 0;
+      case 52 -> bitsUpTo(expected.firstSequence());
+      case 60 -> bitsUpTo(StreamTable.STREAMS_MAX);
+      default -> 0;
+    };
+  }
+
+  /// Whether the number or the size of the records shows that a header is not a mark, in which both
+  /// are zero. The value must be possible, and must not be damage to a mark.
+  private static boolean showsRecords(ByteBuffer header, int value, int valueMax) {
+    ByteBuffer mark = ByteBuffer.allocate(BYTES).put(0, header, 0, BYTES);
+    mark.putInt(8, 0).putInt(12, 0).putInt(36, 0);
+    return 0 < value && value <= valueMax && decode(mark, 0, new CRC32C()) == null;
+  }
+
+  private static int bitsUpTo(long value) {
+    return (int) (-1L >>> Long.numberOfLeadingZeros(value | 1));
+  }
+
+  /// The bits of the zero bytes with which a value ends.
+  private static int lastZeros(int value) {
+    return (int) ((1L << (Integer.numberOfTrailingZeros(value) & -Byte.SIZE)) - 1);
   }
 
   /// Whether a batch whose records are not intact was never wholly on the disk: one of its sectors
@@ -191,7 +282,23 @@ record BatchHeader(
         return true;
       }
     }
-    return false;
+    return !plain && lacksLastBytes(from, at);
+  }
+
+  /// An intact sector may end in a few zeros by chance. So fewer than eight count only if other
+  /// bytes in their place would satisfy the checksum.
+  private boolean lacksLastBytes(ByteBuffer from, int at) {
+    CRC32C crc = new CRC32C();
+    turn(from, at);
+    crc.update(from.slice(at + BYTES, bodyBytes));
+    turn(from, at);
+    ChecksumError error = new ChecksumError((int) crc.getValue() ^ bodyChecksum, bodyBytes);
+    IntUnaryOperator unknown =
+        i -> {
+          boolean last = BYTES + i + 4 == sectorEnd(offset, BYTES + i, bytes());
+          return last ? lastZeros(from.getInt(at + BYTES + i)) : 0;
+        };
+    return error.isWithin(unknown) && !error.isOneFlip();
   }
 
   /// Masks the records, and unmasks masked ones.

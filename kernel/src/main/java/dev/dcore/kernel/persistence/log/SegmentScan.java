@@ -225,7 +225,7 @@ final class SegmentScan {
         end(
             wrong,
             header == null && wrong.isEmpty(),
-            header == null && BatchHeader.neverBegun(area, at, limit));
+            header == null && BatchHeader.neverBegun(area, at, limit, expected()));
         return at;
       }
       if (limit - at < header.bytes()) {
@@ -252,6 +252,11 @@ final class SegmentScan {
       at += header.bytes();
     }
     return at;
+  }
+
+  private BatchHeader.Expected expected() {
+    return new BatchHeader.Expected(
+        log, ordinal, (int) position, nextSequence, chain, batchBytesMax);
   }
 
   private String cutShortReason() {

@@ -136,28 +136,30 @@ final class LogBytesTest {
     for (int offset = 512; offset < 1_024; offset += 8) {
       byte[] bytes = batchOfZeros(offset);
       for (int kept = 0; kept <= bytes.length - 8; kept++) {
-        assertTrue(neverWhole(Arrays.copyOf(Arrays.copyOf(bytes, kept), bytes.length)));
+        assertTrue(neverWhole(Arrays.copyOf(Arrays.copyOf(bytes, kept), bytes.length), offset));
       }
       for (int from = 0; from < bytes.length; ) {
         int to = Math.min(bytes.length, (offset + from) / 512 * 512 + 512 - offset);
         byte[] lost = bytes.clone();
         Arrays.fill(lost, from, to, (byte) 0);
-        assertTrue(neverWhole(lost), "sector lost from byte " + from + " on, at " + offset);
+        assertTrue(neverWhole(lost, offset), "sector lost from byte " + from + " on, at " + offset);
         from = to;
       }
       for (int bit = offset % 7; bit < 8 * bytes.length; bit += 7) {
         byte[] flipped = bytes.clone();
         flipped[bit / 8] ^= (byte) (1 << (bit % 8));
-        assertFalse(neverWhole(flipped), "bit " + bit + " flipped, at " + offset);
+        assertFalse(neverWhole(flipped, offset), "bit " + bit + " flipped, at " + offset);
       }
     }
   }
 
-  private boolean neverWhole(byte[] bytes) {
+  private boolean neverWhole(byte[] bytes, int offset) {
     ByteBuffer batch = ByteBuffer.wrap(bytes);
     BatchHeader header = BatchHeader.decode(batch, 0, crc);
     if (header == null) {
-      return BatchHeader.neverBegun(batch, 0, bytes.length);
+      BatchHeader.Expected expected =
+          new BatchHeader.Expected(IDENTITY.tag(), 1, offset, 1, 0, bytes.length);
+      return BatchHeader.neverBegun(batch, 0, bytes.length, expected);
     }
     assertFalse(header.bodyIntact(batch, 0, crc, new RecordRuns()));
     return header.lacksSector(batch, 0);

@@ -1,0 +1,44 @@
+package dev.dcore.kernel.persistence.log;
+
+import java.util.function.IntUnaryOperator;
+
+/// Finds changes of a message that would explain its wrong CRC32C. A CRC is linear, so running it
+/// backwards yields, for each position, the only change of four bytes there that has this effect.
+///
+/// @param difference the computed checksum XOR the stored one
+/// @param bytes the message's length
+record ChecksumError(int difference, int bytes) {
+  /// Castagnoli's polynomial, with the lowest bit first.
+  private static final int POLYNOMIAL = 0x82f63b78;
+
+  /// Whether one flipped bit explains it, in the message or in the stored checksum.
+  boolean isOneFlip() {
+    int change = difference;
+    for (int at = bytes; at > 0 && Integer.bitCount(change) != 1; at--) {
+      change = oneByteEarlier(change);
+    }
+    return Integer.bitCount(change) == 1;
+  }
+
+  /// Whether a change of four consecutive bytes explains it.
+  ///
+  /// @param unknownBits maps a position to the bits of the big-endian `int` there that may change
+  boolean isWithin(IntUnaryOperator unknownBits) {
+    int change = difference;
+    for (int at = bytes - 1; at >= 0 && change != 0; at--) {
+      change = oneByteEarlier(change);
+      if ((Integer.reverseBytes(change) & ~unknownBits.applyAsInt(at)) == 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static int oneByteEarlier(int change) {
+    int earlier = change;
+    for (int bit = 0; bit < Byte.SIZE; bit++) {
+      earlier = earlier < 0 ? ((earlier ^ POLYNOMIAL) << 1) | 1 : earlier << 1;
+    }
+    return earlier;
+  }
+}
