@@ -66,6 +66,9 @@ lock() {
 
 cli_modules=(kernel io sim adapters node cli)
 
+# The class path is sorted by name, and this jar must come before all packaged jars of the project.
+changed_jar=$lib/dcore-00-changed.jar
+
 # Sets roots to what the build of these modules reads.
 find_roots() {
   local module
@@ -121,7 +124,7 @@ compile() {
   local quick=(-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC)
   printf 'compiling…\n' >&2
   stamp_now "$started"
-  rm -rf "$classes" "$lib/dcore-changed.jar"
+  rm -rf "$classes" "$lib"/dcore-*changed.jar
   mkdir -p "$classes"
   set_class_path
   # Support for JUnit needs JUnit, which no command does.
@@ -131,7 +134,7 @@ compile() {
     -encoding UTF-8 -d "$classes" -cp "$class_path" "@$logs/sources") >&2 || fail 'the build failed'
   printf 'Implementation-Version: %s\n' "$(project_version)" >"$logs/manifest"
   "$JAVA_HOME/bin/jar" "${quick[@]}" --create --no-compress --manifest "$logs/manifest" \
-    --file "$lib/dcore-changed.jar" -C "$classes" .
+    --file "$changed_jar" -C "$classes" .
   mv -f "$started" "$root/cli/target/compiled"
 }
 

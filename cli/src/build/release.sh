@@ -50,7 +50,7 @@ release_dist() {
   local name folder
   find_jdk
   read_all_flags
-  if [[ -z ${DCORE_NO_BUILD:-} ]] && { needs_packaging || [[ -f $lib/dcore-changed.jar ]] || ! cli_is_built; }; then
+  if [[ -z ${DCORE_NO_BUILD:-} ]] && { needs_packaging || [[ -f $changed_jar ]] || ! cli_is_built; }; then
     lock
     package cli
     unlock "$logs/lock"

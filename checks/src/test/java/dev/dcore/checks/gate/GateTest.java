@@ -72,6 +72,24 @@ class GateTest {
   }
 
   @Test
+  void theJarOfAQuickCompileComesFirstOnTheClassPath() throws Exception {
+    write(
+        "cli/src/build/build.sh",
+        read("cli/src/build/build.sh")
+            + """
+            mkdir -p "$lib"
+            for module in "${cli_modules[@]}"; do : >"$lib/dcore-$module.jar"; done
+            : >"$changed_jar"
+            set_class_path
+            echo "$class_path"
+            [[ $class_path == "$changed_jar":* ]]
+            exit
+            """);
+
+    dcore(Map.of(), "version").is(0, "dcore-adapters.jar");
+  }
+
+  @Test
   void aRunInWhichAllPassEndsWithTheCounts() throws Exception {
     report("io.BTest", 1, PASSES);
 
