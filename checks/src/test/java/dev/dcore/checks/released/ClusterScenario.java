@@ -183,8 +183,10 @@ final class ClusterScenario {
     dcore.run("request --agent=n1 n2 echo hello");
     n1.ask("POST /v1/message/request?to=n2&name=echo hello");
     for (String name : List.of("echo", "unknown")) {
-      dcore.run(Transcript.ANY_EXIT, "query --agent=n1 " + name + " hello");
-      n1.ask("POST /v1/message/query?name=" + name + " hello");
+      String answered =
+          name.equals("echo") ? ".answers[].answer string" : ".answers[].error string";
+      dcore.run(Transcript.ANY_EXIT, "query --agent=n1 " + name + " hello", answered);
+      n1.ask("POST /v1/message/query?name=" + name + " hello", answered);
     }
     Feed stream = n2.open("GET /v1/message/subscribe?topic=news");
     subscriber.await("begin");
@@ -277,6 +279,15 @@ final class ClusterScenario {
   }
 
   private void resources() throws Exception {
+    // Agents offer themselves once a resource exists, and `create` does not wait for an owner if
+    // none of those that have offered fits. So all must have offered before one has needs.
+    dcore.run("resource create r0 --type=shard");
+    n1.ask(
+        "GET /v1/resources/explain?name=r0",
+        "\"name\":\"n1\"",
+        "\"name\":\"n2\"",
+        "\"name\":\"n3\"");
+    dcore.run("resource delete r0");
     String all = " --type=shard --from=a --to=m --spread=zone --needs=zone=a --tag=size=s";
     dcore.run("resource create r1" + all);
     n1.ask(
@@ -285,10 +296,11 @@ final class ClusterScenario {
     n1.ask("POST /v1/resources/type?type=shard&quota=10");
     dcore.run("resource move r1 n1");
     n1.ask("POST /v1/resources/move?name=r2&to=n1");
-    dcore.run("resource explain r1");
-    n1.ask("GET /v1/resources/explain?name=r1");
-    dcore.run("resource list");
-    n1.ask("GET /v1/resources");
+    String[] explained = {".owner string", ".nodes[].refusal string"};
+    dcore.run("resource explain r1", explained);
+    n1.ask("GET /v1/resources/explain?name=r1", explained);
+    dcore.run("resource list", ".resources[].owner string");
+    n1.ask("GET /v1/resources", ".resources[].owner string");
     dcore.run("rebalance --dry-run", ".moves[].name string");
     n1.ask("GET /v1/resources/balance", ".moves[].name string");
     n1.ask("POST /v1/resources/balance", ".moves[].name string");
@@ -299,8 +311,10 @@ final class ClusterScenario {
   private void services() throws Exception {
     // The admin API answers this check with 401, so the instance has a detail.
     int port = Address.parse(n1.facts().admin()).port();
-    dcore.run("service register web --agent=n1 --check=http:/v1/status --tag=a --port=" + port);
-    n1.ask("POST /v1/services/api?check=http:/v1/status&tag=a&port=" + port);
+    dcore.run(
+        "service register web --agent=n1 --check=http:/v1/status --tag=a --port=" + port,
+        ".detail string");
+    n1.ask("POST /v1/services/api?check=http:/v1/status&tag=a&port=" + port, ".detail string");
     dcore.run("service list", ".services[].tags[] string");
     dcore.run("service list web", ".instances[].detail string");
     n1.ask("GET /v1/services", ".services[].tags[] string");
@@ -316,9 +330,10 @@ final class ClusterScenario {
     n1.ask("POST /v1/group/voters?remove=n3");
     dcore.run("voters --add=n3");
     dcore.run("quorum set roles=db");
-    dcore.run("quorum show", ".voters[].role string");
-    dcore.run(Transcript.ANY_EXIT, "quorum what-if --lose=n1");
-    n1.ask("GET /v1/quorum?lose=n1");
+    String[] judged = {".leader string", ".voters[].role string", ".voters[].zone string"};
+    dcore.run("quorum show", judged);
+    dcore.run(Transcript.ANY_EXIT, "quorum what-if --lose=n1", judged);
+    n1.ask("GET /v1/quorum?lose=n1", judged);
     n1.ask("POST /v1/quorum?policy=none");
     dcore.run("checkpoint --agent=n1");
     dcore.run("compact --agent=n1");
@@ -412,12 +427,23 @@ final class ClusterScenario {
     n1.ask("DELETE /v1/chaos");
     // The other way stays open, so n3 remains a member.
     dcore.run("chaos net n1->n3 --drop=100% --for=10m");
-    String[] broken = {".broken[].from string", ".paths[].missedAgoMillis number"};
+    String[] broken = {
+      ".broken[].from string", ".paths[].missedAgoMillis number", ".paths[].roundTripMillis number"
+    };
     dcore.run(Transcript.ANY_EXIT, "reachability --agent=n2", broken);
     n2.ask("GET /v1/reachability", broken);
-    dcore.run(Transcript.ANY_EXIT, "overview --agent=n1", ".silent.* string");
-    n1.ask("GET /v1/overview", ".silent.* string");
-    dcore.run(Transcript.ANY_EXIT, "app list --agent=n1", ".silent.* string");
+    String[] reported = {
+      ".silent.* string",
+      ".members[].store.leader string",
+      ".members[].applications[].address string"
+    };
+    dcore.run(Transcript.ANY_EXIT, "overview --agent=n1", reported);
+    n1.ask("GET /v1/overview", reported);
+    dcore.run(
+        Transcript.ANY_EXIT,
+        "app list --agent=n1",
+        ".silent.* string",
+        ".applications[].address string");
     dcore.run("chaos heal");
   }
 
@@ -431,7 +457,8 @@ final class ClusterScenario {
       answered.addAll(api.ask("GET /v1/explain?member=n3", "\"state\":\"dead\"").facts());
       printed.addAll(dcore.run("explain n3 --agent=" + agent).facts());
     }
-    List<String> wanted = List.of(".accuserSteps[].at string", ".confirmedBy[] string");
+    List<String> wanted =
+        List.of(".accuserSteps[].via string", ".steps[].via string", ".confirmedBy[] string");
     return printed.containsAll(wanted) && answered.containsAll(wanted);
   }
 
