@@ -23,7 +23,7 @@ public record AgentTopics(StoreAgents agents) implements TopicPort {
     long asked = agents.scheduler().nanoTime();
     var read = new TopicApi.Read(reader(progress), roundedUp(lease), bounded(wait));
     TopicApi.ReadPage page = call(agents.waiting(read.waitTime()), TopicApi.READ, read);
-    return new Page(page.reader(), asked, 0, messages(page.messages()));
+    return new Page(page.reader(), asked, 0, messages(page.messages()), page.afterRestore());
   }
 
   @Override
@@ -45,7 +45,7 @@ public record AgentTopics(StoreAgents agents) implements TopicPort {
     if (cursor.born() != 0 && page.born() != 0 && page.born() != cursor.born()) {
       page = scan(cursor, null, Duration.ZERO);
     }
-    return new Page(0, 0, page.born(), messages(page.messages()));
+    return new Page(0, 0, page.born(), messages(page.messages()), page.afterRestore());
   }
 
   private TopicApi.ScanPage scan(Cursor cursor, @Nullable Long next, Duration wait)

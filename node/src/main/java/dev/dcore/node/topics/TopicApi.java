@@ -18,6 +18,9 @@ public final class TopicApi {
   static final long WAIT_MILLIS_MAX = 20_000;
 
   static final long NUMBER_MAX = Long.MAX_VALUE - 1;
+  static final String AFTER_RESTORE =
+      "If a restore made the numbers jump, the first message number after the jump. Otherwise 0.";
+
   static final String FROM = "The time to start reading from; 0 for the oldest message.";
 
   public static final Endpoint<Publish, Published> PUBLISH =
@@ -117,7 +120,8 @@ public final class TopicApi {
               "Pass this to the next `read`. It is 0 while another reader holds the "
                   + "subscriber, and when this reader must start over, such as after a move or "
                   + "a restore.")
-          long reader) {}
+          long reader,
+      @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}
 
   public record Message(
       long number,
@@ -159,7 +163,8 @@ public final class TopicApi {
                   "Changes when the topic is deleted and recreated, which restarts its "
                       + "numbering at 1.",
               since = "0.3")
-          long born) {}
+          long born,
+      @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}
 
   public record Retention(
       String topic,

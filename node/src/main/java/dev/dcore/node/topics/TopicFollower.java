@@ -37,9 +37,6 @@ public final class TopicFollower {
   /// Leaves time for an interrupted handler to end, and for clocks that drift.
   private static final int DEADLINE_TICK = 25;
 
-  /// No store keeps so many messages, so only a restore makes numbers jump that far.
-  private static final long RESTORE_JUMP = 1L << 31;
-
   /// Time for an interrupted handler to end and for the progress to be saved.
   private static final Duration CLEANUP = Duration.ofSeconds(3);
 
@@ -57,6 +54,15 @@ public final class TopicFollower {
 
     /// Another reader has the subscriber, and this one begins to wait for it.
     default void onStandby() {}
+
+    /// The next message is the first one after a restore, and this reader has handled earlier ones.
+    default void onRestored(String topic, long number) {
+      LOG.warn(
+          "The store was restored: \"{}\" has lost the messages that came after the backup, and"
+              + " continues with number {}",
+          topic,
+          number);
+    }
   }
 
   private enum Activity {
@@ -256,7 +262,7 @@ public final class TopicFollower {
     Thread watchdog = leased ? scheduler.start("dcore-reader", this::watch) : null;
     try {
       for (KeptMessage message : page.messages()) {
-        if (!handle(message)) {
+        if (!handle(message, page.afterRestore())) {
           return;
         }
       }
@@ -268,12 +274,15 @@ public final class TopicFollower {
   }
 
   /// @return false when the rest of the page is to be read again
-  private boolean handle(KeptMessage message) throws InterruptedException {
+  private boolean handle(KeptMessage message, long afterRestore) throws InterruptedException {
     long number = message.number();
     if (!begin(Activity.HANDLING)) {
       return false;
     }
-    noteRestore(number);
+    if (number == afterRestore && lastNumber != 0 && lastNumber < number) {
+      handler.onRestored(topic, number);
+    }
+    lastNumber = number;
     Throwable failure = call(message);
     if (failure == null) {
       failures = 0;
@@ -285,17 +294,6 @@ public final class TopicFollower {
       pause(backoff.apply(++failures));
     }
     return failure == null;
-  }
-
-  private void noteRestore(long number) {
-    if (lastNumber != 0 && number - lastNumber > RESTORE_JUMP) {
-      LOG.warn(
-          "The store was restored: \"{}\" has lost the messages that came after the backup, and"
-              + " continues with number {}",
-          topic,
-          number);
-    }
-    lastNumber = number;
   }
 
   private @Nullable Throwable call(KeptMessage message) {

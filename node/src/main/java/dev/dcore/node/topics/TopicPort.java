@@ -30,7 +30,10 @@ public interface TopicPort {
   /// @param reader 0 without a subscriber, and while this reader does not have the subscriber
   /// @param confirmedNanos on the monotonic clock, before the store last confirmed this reader
   /// @param born identifies the topic of a [#scan]; 0 when there is none, and at release 0.2
-  record Page(long reader, long confirmedNanos, long born, List<KeptMessage> messages) {}
+  /// @param afterRestore the number of the last message here that follows numbers which a restore
+  ///   has skipped, or 0
+  record Page(
+      long reader, long confirmedNanos, long born, List<KeptMessage> messages, long afterRestore) {}
 
   /// Saves the progress, and waits for messages. A new reader only waits until no other one reads.
   ///

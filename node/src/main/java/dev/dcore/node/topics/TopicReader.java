@@ -134,7 +134,7 @@ final class TopicReader {
             place -> {
               boolean none = place.reader() == 0;
               CompletableFuture<Page> found =
-                  none ? CompletableFuture.completedFuture(page(List.of())) : messages();
+                  none ? CompletableFuture.completedFuture(page(List.of(), 0)) : messages();
               return found.thenApply(
                   page ->
                       new StoreWaiter.Answer<>(
@@ -198,11 +198,16 @@ final class TopicReader {
   private synchronized Page page(TopicAnswer.Messages found) {
     List<KeptMessage> messages = new ArrayList<>();
     long expected = next;
+    long afterRestore = 0;
+    boolean skipped = false;
     for (TopicBatch batch : found.batches()) {
       long number = batch.first();
       if (batch.bodies().isEmpty()) {
         expected = number; // Numbers that a restore has skipped are no lost messages.
+      } else if (skipped) {
+        afterRestore = number;
       }
+      skipped = batch.bodies().isEmpty();
       for (byte[] body : batch.bodies()) {
         if (number >= expected) {
           Instant time = Instant.ofEpochMilli(batch.atMillis());
@@ -212,10 +217,10 @@ final class TopicReader {
         number++;
       }
     }
-    return page(messages);
+    return page(messages, afterRestore);
   }
 
-  private synchronized Page page(List<KeptMessage> messages) {
-    return new Page(reader, savedNanos, born, messages);
+  private synchronized Page page(List<KeptMessage> messages, long afterRestore) {
+    return new Page(reader, savedNanos, born, messages, afterRestore);
   }
 }

@@ -44,7 +44,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
   private static final int ANSWER_BYTES = 2 << 20;
 
   /// Ends the wait of a client that is gone.
-  private static final Page NO_PAGE = new Page(0, 0, 0, List.of());
+  private static final Page NO_PAGE = new Page(0, 0, 0, List.of(), 0);
 
   void serve(Server server) {
     server.serve(TopicApi.PUBLISH, this::publish);
@@ -88,7 +88,12 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
         });
     Page page = await(wanted);
     try {
-      return new ReadPage(store.origin(), progress.topic(), messages(page, request), page.reader());
+      return new ReadPage(
+          store.origin(),
+          progress.topic(),
+          messages(page, request),
+          page.reader(),
+          page.afterRestore());
     } catch (RequestRefused e) {
       await(topics.discard(progress, page));
       throw e;
@@ -119,7 +124,8 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     CompletableFuture<Page> wanted = topics.scan(cursor, scan.waitTime(), page -> page);
     request.onAbandoned(scan.waitTime().isPositive(), () -> wanted.complete(NO_PAGE));
     Page page = await(wanted);
-    return new ScanPage(store.origin(), scan.topic(), messages(page, request), page.born());
+    return new ScanPage(
+        store.origin(), scan.topic(), messages(page, request), page.born(), page.afterRestore());
   }
 
   private Changed retention(Retention retention) throws RequestRefused {

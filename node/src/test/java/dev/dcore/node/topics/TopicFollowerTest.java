@@ -72,7 +72,8 @@ class TopicFollowerTest {
         0,
         LongStream.rangeClosed(1, messages)
             .mapToObj(number -> new KeptMessage(number, Instant.EPOCH, new byte[0], 0))
-            .toList());
+            .toList(),
+        0);
   }
 
   private static Page closed() {
@@ -89,7 +90,12 @@ class TopicFollowerTest {
             seen.add("interrupted at " + message.number());
           }
         };
-    var reading = new TopicFollower.Reading("topic", "subscriber", Instant.EPOCH, LEASE);
+    read(source, "subscriber", handler);
+  }
+
+  private static void read(Source source, String subscriber, TopicFollower.Handler handler)
+      throws DcoreException {
+    var reading = new TopicFollower.Reading("topic", subscriber, Instant.EPOCH, LEASE);
     new TopicFollower(
             source,
             reading,
@@ -98,6 +104,34 @@ class TopicFollowerTest {
             () -> false,
             Retry.logged(Scheduler.SYSTEM))
         .run(null);
+  }
+
+  @Test
+  void readerIsToldOfARestoreByTheStoreAndNotByTheSizeOfAJump() throws DcoreException {
+    long far = 1L << 40;
+    List<KeptMessage> messages =
+        LongStream.of(1, far, far + 5)
+            .mapToObj(number -> new KeptMessage(number, Instant.EPOCH, new byte[0], 0))
+            .toList();
+    Source source =
+        new Source() {
+          @Override
+          public Page scan(Cursor cursor, Duration wait) {
+            return cursor.next() == null ? new Page(0, 0, 0, messages, far + 5) : closed();
+          }
+        };
+    var handler =
+        new TopicFollower.Handler() {
+          @Override
+          public void handle(KeptMessage message) {}
+
+          @Override
+          public void onRestored(String topic, long number) {
+            seen.add(topic + " continues with " + number);
+          }
+        };
+    read(source, "", handler);
+    assertEquals(List.of("topic continues with " + (far + 5)), seen);
   }
 
   @Test
