@@ -1,7 +1,5 @@
 package dev.dcore.node;
 
-import static dev.dcore.kernel.configuration.ConfigurationDuty.RESTORE_LEAP;
-
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -9,15 +7,8 @@ import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.KeyState;
-import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
-import dev.dcore.kernel.store.KvMutation;
-import dev.dcore.kernel.store.KvOp;
-import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
@@ -159,33 +150,6 @@ public final class Configuration implements AutoCloseable {
         .orElse(KeyState.NONE);
   }
 
-  /// The state that the next change follows. A restore takes the numbers of changes back, so they
-  /// first leap to the store's revision, which is above all numbers that were ever given.
-  private KeyState stateToChange(String key) throws KvStoreFailed, InterruptedException {
-    byte[] stored = ConfigurationKeys.state(check(key));
-    // ZooKeeper's revisions leap with every leader.
-    boolean steady = keys.guarantees().reads() == Guarantees.Reads.LINEARIZABLE;
-    while (true) {
-      KvAnswer.Found found =
-          StoreCalls.await(
-              keys.ask(new KvQuery.Get(stored, 0), ReadLevel.LINEARIZABLE), KvAnswer.Found.class);
-      Optional<KvItem> item = found.items().stream().findFirst();
-      KeyState state =
-          item.map(it -> decode(KeyState.CODEC, it, KeyState.NONE)).orElse(KeyState.NONE);
-      boolean leaps = steady && found.revision() - state.decided() >= RESTORE_LEAP;
-      if (!leaps || state.proposed().number() != 0) {
-        return state;
-      }
-      KeyState next = new KeyState(found.revision(), state.current(), Change.NONE, state.judges());
-      KvCompare unchanged = KvCompare.revisionIs(stored, item.map(KvItem::revision).orElse(0L));
-      KvOp put = new KvOp.Put(stored, KeyState.CODEC.encode(next));
-      var _ =
-          StoreCalls.await(
-              keys.execute(new KvMutation.Txn(List.of(unchanged), List.of(put), List.of())),
-              KvAnswer.Decided.class);
-    }
-  }
-
   /// @param none for bytes that a user put there
   private static <T> T decode(RecordCodec<T> codec, KvItem item, T none) {
     try {
@@ -217,7 +181,7 @@ public final class Configuration implements AutoCloseable {
           ErrorCode.LIMIT_EXCEEDED,
           "the value has " + value.length + " bytes; the limit is " + most);
     }
-    return session.propose(key, stateToChange(key), false, 0, value.clone(), by);
+    return session.propose(key, state(check(key)), false, 0, value.clone(), by);
   }
 
   /// Deletes the value of a key, so that programs fall back to their defaults.
@@ -226,7 +190,7 @@ public final class Configuration implements AutoCloseable {
   /// @return the change, or empty if the key had no value
   /// @throws ChangeRefused if a concurrent change wins
   public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
-    KeyState state = stateToChange(key);
+    KeyState state = state(check(key));
     return state.current().hasValue()
         ? Optional.of(session.propose(key, state, true, 0, new byte[0], by))
         : Optional.empty();
@@ -239,7 +203,7 @@ public final class Configuration implements AutoCloseable {
   /// @throws ChangeRefused as for [#set(String, byte\[\])]
   public Change rollback(String key, long to, String by)
       throws KvStoreFailed, InterruptedException {
-    KeyState state = stateToChange(key);
+    KeyState state = state(check(key));
     Change current = state.current();
     // After a rollback the next one goes further back.
     long before = current.restores() == 0 ? current.number() : current.restores();

@@ -42,6 +42,37 @@ class RestoredNumbersTest {
     return node.configuration().set("k", new byte[] {1}).number();
   }
 
+  private static void backUp(Node node, Path file) throws Exception {
+    try (OutputStream out = Files.newOutputStream(file)) {
+      node.group().orElseThrow().backup(out);
+    }
+  }
+
+  /// The second restore advances the revision only by the microseconds since the first.
+  @Test
+  void aSecondRestoreGivesNoNumberOfAChangeAgain() throws Exception {
+    Path backup = directory.resolve("backup");
+    NodeId voter = Node.identity(directory.resolve("n1"));
+    long kept = 0;
+    long absent = 0;
+    for (int restores = 0; restores <= 2; restores++) {
+      if (restores > 0) {
+        Group.restore(backup, List.of(directory.resolve("n1")), List.of(voter));
+      }
+      try (Node node = start(voter)) {
+        kept = above(kept, change(node));
+        backUp(node, backup);
+        kept = above(kept, change(node));
+        absent = above(absent, node.configuration().set("in no backup", new byte[1]).number());
+      }
+    }
+  }
+
+  private static long above(long before, long number) {
+    assertTrue(number > before, number + " after " + before);
+    return number;
+  }
+
   @Test
   void tokensAndNumbersOfChangesRiseThroughARestore() throws Exception {
     Path backup = directory.resolve("backup");
@@ -52,9 +83,7 @@ class RestoredNumbersTest {
       var order = Orders.create("r", ResourceSpec.of("t"));
       var _ = node.sharedKeyValues().store().execute(order).get();
       assertEquals(1, change(node));
-      try (OutputStream out = Files.newOutputStream(backup)) {
-        node.group().orElseThrow().backup(out);
-      }
+      backUp(node, backup);
       run(node);
       number = change(node);
       assertTrue(tokens.take() > 0);

@@ -10,7 +10,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// @param atMillis of that member's wall clock, for people
 /// @param deletes whether the key has no value after it
 /// @param restores the number of the change whose value it brings back, or 0
-/// @param refusedBy a member that refused it, or empty
+/// @param refusedBy a member that refused it, [#RESTORE], or empty
 /// @param reason why, in its words
 public record Change(
     long number,
@@ -22,6 +22,9 @@ public record Change(
     String refusedBy,
     String reason) {
   public static final Change NONE = new Change(0, 0, "", 0, false, 0, "", "");
+
+  /// The [#refusedBy] of a change that was pending in a backup that was restored.
+  public static final String RESTORE = "a restore";
 
   /// Stored below [ConfigurationKeys#past], and in a [KeyState].
   public static final RecordCodec<Change> CODEC =

@@ -16,10 +16,6 @@ import java.util.TreeMap;
 ///
 /// It needs a session only when it follows a key.
 public final class ConfigurationDuty implements Duty {
-  /// A jump of the revision by this much is taken for a restore. A restore continues at the wall
-  /// clock in microseconds, so the jump is smaller within 36 minutes of an earlier restore.
-  public static final long RESTORE_LEAP = 1L << 31;
-
   /// Of all values and their histories. Each program holds them in memory, a member beside its
   /// store, which does not count that.
   private static final long BYTES_MAX = 64L << 20;
@@ -51,7 +47,17 @@ public final class ConfigurationDuty implements Duty {
     of(key).judged(change, refusal);
   }
 
+  /// Proposes a change without regard to restores. A key that a restored backup lacks then reuses
+  /// its change numbers; [#propose(Proposal, long)] prevents that.
   public void propose(Proposal proposal) {
+    propose(proposal, ConfigurationKey.ANY_ERA);
+  }
+
+  /// Proposes a change that fails if the store has been restored since the era was read.
+  ///
+  /// @param proposal follows the key's state [in that era][KeyState#inEra]
+  /// @param era from [dev.dcore.kernel.store.KvEra]
+  public void propose(Proposal proposal, long era) {
     int more = proposal.deletes() ? 0 : proposal.value().length;
     if (more > SMALL_BYTES
         && more + keys.values().stream().mapToLong(ConfigurationKey::bytes).sum() > BYTES_MAX) {
@@ -61,7 +67,7 @@ public final class ConfigurationDuty implements Duty {
           "the configuration and its history are full with %d MiB: keep large data under keys"
               .formatted(BYTES_MAX >> 20));
     } else {
-      of(proposal.key()).propose(proposal);
+      of(proposal.key()).propose(proposal, era);
     }
   }
 

@@ -3,13 +3,16 @@ package dev.dcore.kernel.configuration;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvEra;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +34,10 @@ final class ConfigurationKey {
 
   private static final String PROPOSE = "/propose";
 
-  private static final String TOO_OLD =
-      "it was proposed before a restore of the store, or a failover of ZooKeeper";
+  /// The era of a proposal that is not fenced.
+  static final long ANY_ERA = -1;
 
   private record Known(long revision, Verdict verdict) {}
-
-  /// The value of a change, which is written when the change is proposed.
-  private record Stored(long revision, int length) {}
 
   private final String name;
   private final String member;
@@ -49,13 +49,15 @@ final class ConfigurationKey {
   private final SortedMap<Long, Known> verdicts = new TreeMap<>();
   private final SortedMap<Long, Change> past = new TreeMap<>();
   private final SortedMap<Long, byte[]> values = new TreeMap<>();
-  private final SortedMap<Long, Stored> stored = new TreeMap<>();
+  private final SortedMap<Long, Integer> lengths = new TreeMap<>();
 
   // What the program wants.
   private boolean follows;
   private boolean joined;
   private @Nullable Change told;
-  private final List<Proposal> proposals = new ArrayList<>();
+
+  /// With the era in which each was made.
+  private final Map<Proposal, Long> proposals = new LinkedHashMap<>();
 
   /// The id of the proposal that was written last, and how often it was.
   private long attempted;
@@ -88,8 +90,8 @@ final class ConfigurationKey {
     }
   }
 
-  void propose(Proposal proposal) {
-    proposals.add(proposal);
+  void propose(Proposal proposal, long era) {
+    proposals.put(proposal, era);
   }
 
   void forget(Proposal proposal) {
@@ -114,7 +116,7 @@ final class ConfigurationKey {
           put(past, key, gone ? null : read(Change.CODEC, item, Change.NONE));
       case ConfigurationKeys.VALUE -> {
         put(values, key, gone || !isNeeded(key.number()) ? null : item.value());
-        put(stored, key, gone ? null : new Stored(item.revision(), item.value().length));
+        put(lengths, key, gone ? null : item.value().length);
       }
       default -> {}
     }
@@ -122,7 +124,7 @@ final class ConfigurationKey {
 
   /// Of its value and those in its history.
   long bytes() {
-    return stored.values().stream().mapToLong(Stored::length).sum();
+    return lengths.values().stream().mapToLong(each -> each).sum();
   }
 
   private static <T> void put(SortedMap<Long, T> map, ConfigurationKeys key, @Nullable T value) {
@@ -155,9 +157,7 @@ final class ConfigurationKey {
       judge(writes);
       tell();
     }
-    for (Proposal each : List.copyOf(proposals)) {
-      propose(each, writes);
-    }
+    new LinkedHashMap<>(proposals).forEach((each, era) -> propose(each, era, writes));
     if (state.proposed().number() != 0) {
       decide(nowNanos, writes);
     }
@@ -219,31 +219,41 @@ final class ConfigurationKey {
 
   // ------------------------------------------------------------------------------------- proposals
 
-  private void propose(Proposal wanted, Duty.Writes writes) {
+  private void propose(Proposal wanted, long era, Duty.Writes writes) {
     long number = wanted.after() + 1;
     Change change = past.getOrDefault(number, state.proposed());
-    if (change.number() == number && (past.containsKey(number) || change.id() != wanted.id())) {
+    if (change.number() == number && change.refusedBy().equals(Change.RESTORE)) {
+      // Programs may have used its value between the backup and the restore.
+      forget(wanted);
+      listener.failed(wanted, ErrorCode.INDETERMINATE, "the store was restored");
+    } else if (change.number() == number
+        && (past.containsKey(number) || change.id() != wanted.id())) {
       forget(wanted);
       listener.decided(wanted, change);
     } else if (state.decided() >= number + KEPT) {
       forget(wanted);
-      listener.failed(wanted, ErrorCode.INDETERMINATE, "there were too many other changes");
-    } else if (state.decided() == wanted.after()
-        && change.number() != number
+      listener.failed(
+          wanted,
+          ErrorCode.INDETERMINATE,
+          "there were too many other changes, or the store was restored");
+    } else if (state.inEra(era).decided() == wanted.after()
+        && state.proposed().number() == 0
         && writes.free(name + PROPOSE)) {
       attempts = attempted == wanted.id() ? attempts + 1 : 1;
       attempted = wanted.id();
       Write write = new Write();
-      byte[] value = wanted.deletes() ? new byte[0] : wanted.value();
-      write.steps.add(new KvOp.Put(ConfigurationKeys.value(name, number), value));
-      write.to(writes, name + PROPOSE, state.propose(wanted.change(), write.living));
+      if (!wanted.deletes()) {
+        write.steps.add(new KvOp.Put(ConfigurationKeys.value(name, number), wanted.value()));
+      }
+      write.to(
+          writes, name + PROPOSE, state.inEra(era).propose(wanted.change(), write.living), era);
     }
   }
 
   /// Of what is not known the state will tell. The same is true of an attempt before this one.
   void onFailure(String subject, ErrorCode code, String reason) {
     if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
-      for (Proposal each : List.copyOf(proposals)) {
+      for (Proposal each : List.copyOf(proposals.keySet())) {
         if (each.id() == attempted) {
           forget(each);
           listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);
@@ -258,16 +268,13 @@ final class ConfigurationKey {
       seen = proposed.id();
       seenNanos = nowNanos;
     }
-    boolean own = proposals.stream().anyMatch(each -> each.id() == seen);
+    boolean own = proposals.keySet().stream().anyMatch(each -> each.id() == seen);
     if (!own && nowNanos < seenNanos + PATIENCE_NANOS) {
       writes.wakeAt(seenNanos + PATIENCE_NANOS);
       return;
     }
     Write write = new Write();
-    Change decided =
-        predatesRestore(proposed, writes.revision())
-            ? proposed.refused(member, TOO_OLD)
-            : verdict(proposed, write.living, nowNanos >= seenNanos + ANSWER_NANOS);
+    Change decided = verdict(proposed, write.living, nowNanos >= seenNanos + ANSWER_NANOS);
     if (decided != null) {
       write.steps.add(
           new KvOp.Put(
@@ -280,12 +287,6 @@ final class ConfigurationKey {
     } else {
       writes.wakeAt(seenNanos + ANSWER_NANOS);
     }
-  }
-
-  /// A change that is pending in a backup may have been reported as refused after that backup.
-  private boolean predatesRestore(Change proposed, long now) {
-    Stored value = stored.get(proposed.number());
-    return value != null && now - value.revision() >= ConfigurationDuty.RESTORE_LEAP;
   }
 
   /// @param late whether it has waited for long enough
@@ -350,8 +351,17 @@ final class ConfigurationKey {
     }
 
     private void to(Duty.Writes writes, String subject, KeyState next) {
+      to(writes, subject, next, ANY_ERA);
+    }
+
+    /// @param era needed where the key may have no state, whose revision a restore would change
+    private void to(Duty.Writes writes, String subject, KeyState next, long era) {
       steps.add(new KvOp.Put(ConfigurationKeys.state(name), KeyState.CODEC.encode(next)));
-      writes.write(subject, new KvMutation.Txn(compares, steps, List.of()));
+      writes.write(
+          subject,
+          era == ANY_ERA
+              ? new KvMutation.Txn(compares, steps, List.of())
+              : KvEra.fenced(era, compares, steps));
     }
   }
 }

@@ -5,7 +5,8 @@ import java.util.List;
 
 /// A key of the configuration.
 ///
-/// @param decided the number of the last change that took effect or was refused
+/// @param decided the number of the last change that took effect or was refused, or the store's era
+///   if that is higher
 /// @param current the change that is in effect, or [Change#NONE]
 /// @param proposed the change that is being judged, whose number is the next one; or [Change#NONE]
 /// @param judges leases of the programs that judge changes; those of dead ones are taken out by the
@@ -22,6 +23,12 @@ public record KeyState(long decided, Change current, Change proposed, List<Judge
 
   public KeyState {
     judges = List.copyOf(judges);
+  }
+
+  /// Returns this state such that its next change gets a number above the store's era, and
+  /// therefore above all numbers from before a restore.
+  public KeyState inEra(long era) {
+    return new KeyState(Math.max(decided, era), current, proposed, judges);
   }
 
   KeyState propose(Change change, List<Judge> living) {

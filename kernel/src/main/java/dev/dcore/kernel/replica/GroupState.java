@@ -13,7 +13,11 @@ import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.MachineFailed;
+import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UnknownCommand;
@@ -195,13 +199,20 @@ final class GroupState {
   void restored(List<NodeId> voters, Boundary replaced, NewEra era) {
     Boundary backup = boundary(voters);
     SortedMap<String, byte[]> records = new TreeMap<>();
-    records.put(TERM, Bytes.ofLong(Math.max(backup.term(), replaced.term()) + RESTORED_TERMS));
+    long term = Math.max(backup.term(), replaced.term()) + RESTORED_TERMS;
+    records.put(TERM, Bytes.ofLong(term));
     records.put(
         CONFIGURATION, Configuration.of(voters).with(backup.configuration().policy()).encode());
     if (unconfirmed(state.latest()) > 0) {
       records.put(UNCONFIRMED, NOTHING);
     }
     state.beginEra(era.position(Math.max(backup.index(), replaced.index())), records);
+    for (KvMutation write : RestoredSettings.writes(state.reader())) {
+      Operation operation = Operation.Execute.once(KvMessages.MUTATIONS.encode(write));
+      byte[] entry = new ReplicatedEntry(state.nowNanos(), operation).encode();
+      Applied applied = apply(new Entry(position() + 1, term, Entry.Kind.COMMAND, entry));
+      Invariant.check(applied != null, "a store that holds settings executes transactions");
+    }
   }
 
   /// @return null when this version cannot apply it; [#failure] says why

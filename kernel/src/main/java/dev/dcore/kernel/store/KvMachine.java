@@ -163,7 +163,7 @@ public final class KvMachine implements StateMachine {
 
   private static KvAnswer onGet(KvQuery.Get get, StateHistory state) {
     if (get.at() == 0) {
-      return KvState.found(state.position(), KvState.item(state, get.key()));
+      return KvState.found(state.position(), KvEra.item(state, get.key()));
     }
     if (get.at() < state.horizon() || get.at() > state.position()) {
       return outside(get.at(), state);
@@ -298,7 +298,7 @@ public final class KvMachine implements StateMachine {
           ErrorCode.LIMIT_EXCEEDED,
           "the transaction has " + most + " steps; the limit is " + limits.operationsMax());
     }
-    Refusal refusal = Refusal.NONE;
+    Refusal refusal = KvEra.refusal(txn, state);
     for (KvCompare compare : txn.compares()) {
       refusal = refusal.or(key(compare.key()));
     }

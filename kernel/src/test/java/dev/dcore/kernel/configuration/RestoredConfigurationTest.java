@@ -1,7 +1,6 @@
 package dev.dcore.kernel.configuration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Controller;
@@ -60,9 +59,9 @@ class RestoredConfigurationTest implements ConfigurationListener {
     assertEquals(List.of("bad", "newer"), told);
   }
 
-  /// It may have been refused after the backup, and its proposer told that it has no effect.
+  /// A failover of ZooKeeper makes revisions jump, and is no restore.
   @Test
-  void aChangeThatIsPendingInTheBackupIsRefused() throws Exception {
+  void aJumpOfTheRevisionDoesNotRefuseAPendingChange() throws Exception {
     Change pending = new Change(2, 202, "ann", 0, false, 0, "", "");
     Change current = new Change(1, 101, "ann", 0, false, 0, "", "");
     byte[] state = KeyState.CODEC.encode(new KeyState(1, current, pending, List.of()));
@@ -80,7 +79,17 @@ class RestoredConfigurationTest implements ConfigurationListener {
             .filter(put -> Arrays.equals(put.key(), ConfigurationKeys.past("k", 2)))
             .findAny()
             .orElseThrow();
-    assertTrue(Change.CODEC.decode(decision.value()).isRefused());
+    assertEquals(pending, Change.CODEC.decode(decision.value()));
+  }
+
+  /// The change may have been in effect between the backup and the restore.
+  @Test
+  void theOutcomeOfItsOwnChangeThatTheRestoreRefusedIsUnknown() {
+    duty.propose(new Proposal("k", 2, 303, "p", 0, true, 0, new byte[0]), 0);
+    byte[] refused = Change.CODEC.encode(new Change(3, 303, "p", 0, true, 0, Change.RESTORE, "x"));
+    KvItem past = new KvItem(ConfigurationKeys.past("k", 3), refused, NEW_ERA, NEW_ERA, 1, 0);
+    read(NEW_ERA, state(2, 202, 21), past, value(2, "bad", 20));
+    assertEquals(List.of("bad", "unknown"), told);
   }
 
   private void read(long revision, KvItem... items) {
@@ -126,5 +135,7 @@ class RestoredConfigurationTest implements ConfigurationListener {
   public void decided(Proposal proposal, Change change) {}
 
   @Override
-  public void failed(Proposal proposal, String reason, boolean unknown) {}
+  public void failed(Proposal proposal, String reason, boolean unknown) {
+    told.add(unknown ? "unknown" : "failed");
+  }
 }

@@ -3,6 +3,7 @@ package dev.dcore.node.configuration;
 import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationDuty;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
@@ -10,6 +11,9 @@ import dev.dcore.kernel.configuration.ConfigurationListener;
 import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.configuration.Proposal;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvEra;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
@@ -71,13 +75,18 @@ public final class ConfigurationSession {
   public Change propose(
       String key, KeyState state, boolean deletes, long restores, byte[] value, String by)
       throws KvStoreFailed, InterruptedException {
+    // A restore advances the numbers of the keys in its backup. Those of other keys advance here.
+    long era =
+        KvEra.of(
+            StoreCalls.await(
+                store.store().ask(KvEra.query(), ReadLevel.LINEARIZABLE), KvAnswer.Found.class));
+    long after = state.inEra(era).decided();
     long id = scheduler.random().nextLong(1, Long.MAX_VALUE);
     Proposal proposal =
-        new Proposal(
-            key, state.decided(), id, by, scheduler.currentMillis(), deletes, restores, value);
+        new Proposal(key, after, id, by, scheduler.currentMillis(), deletes, restores, value);
     CompletableFuture<Change> decided = new CompletableFuture<>();
     proposed.put(id, decided);
-    if (!control().run(() -> duty.propose(proposal))) {
+    if (!control().run(() -> duty.propose(proposal, era))) {
       throw new IllegalStateException("the node is stopped");
     }
     try {

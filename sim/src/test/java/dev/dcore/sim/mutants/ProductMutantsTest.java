@@ -36,9 +36,9 @@ class ProductMutantsTest {
               814),
           new Mutant(
               "numbers-changes-of-a-setting-again-after-a-restore",
-              NODE + "Configuration.java",
-              "boolean leaps = steady && found.revision() - state.decided() >= RESTORE_LEAP;",
-              "boolean leaps = false;",
+              KERNEL + "configuration/KeyState.java",
+              "return new KeyState(Math.max(decided, era), current, proposed, judges);",
+              "return this;",
               814),
           new Mutant(
               "closes-without-waiting-for-a-resources-state",

@@ -1,0 +1,68 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The store's [era][StateReader#era], for clients of the key-value store.
+///
+/// ```text
+/// dcore/era        a query for this key returns the era in digits, if the store was restored
+/// dcore/era/ERA    a read of this key, as the only step of `otherwise`, fences a transaction
+/// ```
+///
+/// Neither key is stored, and neither changes what a command does when it is applied. Earlier
+/// releases and other stores therefore see ordinary reads of missing keys.
+public final class KvEra {
+  private static final byte[] KEY = Bytes.utf8("dcore/era");
+  private static final byte[] FENCE = Bytes.utf8("dcore/era/");
+
+  private KvEra() {}
+
+  /// Returns the query for the era. Pass its answer to [#of].
+  public static KvQuery query() {
+    return new KvQuery.Get(KEY.clone(), 0);
+  }
+
+  /// Returns the era, or 0 if the store was never restored or is an external coordinator.
+  public static long of(KvAnswer.Found answer) {
+    return answer.items().isEmpty() ? 0 : Math.max(0, number(answer.items().getFirst().value(), 0));
+  }
+
+  /// Returns a transaction that the leader refuses with [ErrorCode#CONFLICT] in any later era.
+  public static KvMutation.Txn fenced(long era, List<KvCompare> compares, List<KvOp> steps) {
+    KvOp mark = new KvOp.Get(Bytes.joined(FENCE, Bytes.utf8(Long.toString(era))));
+    return new KvMutation.Txn(compares, steps, List.of(mark));
+  }
+
+  /// Returns the item that a query finds under a key.
+  static @Nullable KvItem item(StateReader state, byte[] key) {
+    long era = Arrays.equals(key, KEY) ? state.era() : 0;
+    return era == 0
+        ? KvState.item(state, key)
+        : new KvItem(key, Bytes.utf8(Long.toString(era)), era, era, 1, 0);
+  }
+
+  /// A restore discards the log, so a command is applied in the era of the leader that accepts it.
+  static Refusal refusal(KvMutation.Txn txn, StateReader state) {
+    if (txn.otherwise().size() != 1
+        || !(txn.otherwise().getFirst() instanceof KvOp.Get(byte[] key))
+        || Arrays.mismatch(key, FENCE) != FENCE.length) {
+      return Refusal.NONE;
+    }
+    long era = number(key, FENCE.length);
+    return era >= 0 && era < state.era()
+        ? new Refusal(ErrorCode.CONFLICT, "the store was restored during the call; try again")
+        : Refusal.NONE;
+  }
+
+  /// @return -1 if the bytes from the offset on are not a number
+  private static long number(byte[] bytes, int offset) {
+    String digits = new String(bytes, offset, bytes.length - offset, StandardCharsets.US_ASCII);
+    return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
+  }
+}
