@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.node.topics.TopicPort;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +86,33 @@ class KeptTopicTest {
       KeptMessage anew = topic.read("s", 0, 0, LONG, Duration.ZERO).get().messages().getFirst();
       assertEquals(List.of(number, 0L), List.of(anew.number(), anew.lost()));
     }
+  }
+
+  /// The second restore skips only as many numbers as microseconds have passed since the first.
+  @Test
+  void aPageNamesTheFirstMessageAfterEachRestore(@TempDir Path directory) throws Exception {
+    Path home = directory.resolve("alone");
+    Path backup = directory.resolve("backup");
+    for (int restores = 0; restores <= 2; restores++) {
+      if (restores > 0) {
+        long _ = NodeStore.restore(backup, home, "dcore");
+      }
+      try (Node node = Node.builder().name("alone").dataDirectory(home).start();
+          OutputStream out = Files.newOutputStream(backup)) {
+        KeptTopic<String> topic = node.durableTopic("t", String.class);
+        long first = topic.publish("first").get();
+        long _ = topic.publish("second").get();
+        long _ = node.store().backup(out);
+
+        assertEquals(restores == 0 ? 0 : first, scan(node, 1).afterRestore());
+        assertEquals(0, scan(node, first + 1).afterRestore());
+      }
+    }
+  }
+
+  private static TopicPort.Page scan(Node node, long next) throws Exception {
+    var cursor = new TopicPort.Cursor("t", Instant.EPOCH, next, 0);
+    return node.features.topics.topics().scan(cursor, Duration.ZERO, page -> page).get();
   }
 
   @Test

@@ -41,6 +41,10 @@ public final class TopicsFeature implements Feature, Served {
                 .thenAccept(all -> draft.topics(all.topics().size())));
   }
 
+  public Topics topics() {
+    return topics;
+  }
+
   public <T> KeptTopic<T> topic(String name, Class<T> type) {
     return topics.topic(name, type, payloads);
   }
