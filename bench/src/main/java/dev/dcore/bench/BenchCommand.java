@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
-      "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft; its queues, against"
-          + " beanstalkd and NATS JetStream.",
+      "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft; its etcd API,"
+          + " against etcd; its queues, against beanstalkd and NATS JetStream.",
       "messaging: messages between two nodes, against Netty, gRPC, JGroups and Artery.",
       "coordination: locks, elections and watches, against etcd, ZooKeeper and their clients.",
       "resources: placement of many resources, and requests during a rolling replacement.",
@@ -90,13 +90,14 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--part",
       paramLabel = "PART",
       description =
-          "Measures only this part; repeatable. all: store, failover, membership, locks, queues, "
-              + "messaging, log, simulator, detection, redis. "
+          "Measures only this part; repeatable. all: store, etcd, failover, membership, locks, "
+              + "queues, messaging, log, simulator, detection, redis. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "
               + "wal: appends, application, recovery, large, checkpoint, crashes. kv: load, "
-              + "client, queues, failures, state, monitoring. messaging: requests, messages. "
+              + "client, etcd, queues, failures, state, monitoring. "
+              + "messaging: requests, messages. "
               + "coordination: load, failover, handovers. "
               + "resources: plans, restarts. redis: load. dashboard: death, tasks.")
   private List<String> parts = new ArrayList<>();

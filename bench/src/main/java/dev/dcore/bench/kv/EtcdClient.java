@@ -4,6 +4,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.WatchOption;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,20 @@ final class EtcdClient implements KvClient {
                     .map(KeyValue::getValue)
                     .map(ByteSequence::getBytes)
                     .orElse(new byte[0]));
+  }
+
+  /// jetcd opens a gRPC stream for each watch.
+  @Override
+  public CompletableFuture<?> watch(String prefix, Runnable onEvent) {
+    CompletableFuture<?> confirmed = new CompletableFuture<>();
+    WatchOption option = WatchOption.builder().isPrefix(true).withCreateNotify(true).build();
+    var _ = client.getWatchClient().watch(bytes(prefix), option,
+        response -> {
+          confirmed.complete(null);
+          response.getEvents().forEach(_ -> onEvent.run());
+        },
+        confirmed::completeExceptionally);
+    return confirmed;
   }
 
   @Override

@@ -39,6 +39,7 @@ public final class Kv {
       - Syncs and bytes are counted in turns of their own. Bytes are all that the disk wrote.
       - *÷* is our value divided by that of the store in the column *beside*.
       - *Ours* in the rows with operations *under way*, and *our member*, is a node that joins the cluster and holds no replica. *Our client* is `DcoreClient`, which is no member and calls the admin API; it loads the same agents as the member. Like jetcd, it is given the leader's address. The rows with operations *in flight* and those of jobs have turns of two seconds, and at most ten of them that do not count; 256 in flight are measured before one.
+      - In the rows that begin with *jetcd*, the same client loads our agents, through their etcd API, and etcd, in five turns of two seconds. The watchers watch the prefix of all keys, each on its own stream. One key is written at a time, and its latency ends when the last watcher has the event.
       - *Jobs* have 256 bytes. One process puts them and runs 16 workers, with 256 jobs that are put and have not reached a worker yet. A worker takes one job, does nothing with it, acknowledges it, and waits for the answer before it takes the next. A job counts, and its latency ends, when its put is confirmed and a worker has it, so at most 16 of those counted are not acknowledged yet. Ours is `DcoreClient` with `JobQueue.work`.
       - The queues do not promise the same. Ours syncs each put, take and acknowledgement on a majority of three agents before it answers, many in one sync. beanstalkd is one process without a replica; it syncs each put and each delete by itself, and does not log a take. NATS JetStream confirms a put when a majority of three servers has it, but answers without a sync: it syncs on a timer, a minute or more apart, so a power failure can lose confirmed jobs. Version 2.9 has no setting for that.
       - *State*: agents with `--state rocksdb --memory 320m`, values of 60 KiB, 64 writes in flight.
@@ -57,6 +58,7 @@ public final class Kv {
           "all peers but etcd",
           "syncs with 256 under way",
           "the client",
+          "jetcd against our agents",
           "queues",
           "failover",
           "restart");
@@ -119,6 +121,7 @@ public final class Kv {
                 "load",
                 () -> kv.beside(all, each -> kv.load(each, OUTSTANDING, ROUNDS, TURN, 1_000))),
             new Benchmark.Part("client", () -> kv.among(ClientRaces.KEYS, clients::keys)),
+            new Benchmark.Part("etcd", () -> door(dcore, Extent.FULL, progress)),
             new Benchmark.Part("queues", () -> kv.among(ClientRaces.QUEUES, clients::queues)),
             // A leader that is killed, and a restart with a large log, beside etcd alone.
             new Benchmark.Part("failures", () -> kv.beside(etcd, new KvFailures(progress)::rows)),
@@ -138,6 +141,12 @@ public final class Kv {
       throws InterruptedException {
     Kv kv = new Kv(dcore, progress);
     return kv.among(PUBLISHED, contenders -> kv.published(contenders, extent));
+  }
+
+  /// Published figures: the same jetcd client against our etcd API and against etcd.
+  public static List<Row> door(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    return new Kv(dcore.in(dcore.scratch().resolve("jetcd")), progress).among(DoorRace.KINDS, new DoorRace(extent, progress)::rows);
   }
 
   /// Published figures: how soon a write succeeds after the leader is killed, here and in etcd.

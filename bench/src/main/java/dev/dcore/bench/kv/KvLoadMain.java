@@ -4,6 +4,7 @@ import dev.dcore.testbed.process.Child;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The one process that loads a store, a JVM of its own for each, so that what one client makes the
 /// compiler assume costs no other. It does what it reads, one line at a time, and answers each with
@@ -13,6 +14,7 @@ import java.util.List;
 /// fill OUTSTANDING WRITES KEYS BYTES    writes the keys in turn
 /// write OUTSTANDING MILLIS              writes random keys
 /// read OUTSTANDING MILLIS               reads random keys
+/// watched WATCHERS MILLIS               writes one key at a time, until all watchers have it
 /// failover                              begins to write every few milliseconds; answers at once
 /// killed NANOS                          when the first write begun after this moment had succeeded
 /// ```
@@ -22,6 +24,7 @@ public final class KvLoadMain {
   private final KvClient client;
   private final KvRecords records = new KvRecords();
   private final Failover failover;
+  private @Nullable WatchedWrites watched;
 
   private KvLoadMain(KvClient client) {
     this.client = client;
@@ -56,6 +59,13 @@ public final class KvLoadMain {
                   Integer.parseInt(words[1]),
                   Duration.ofMillis(Long.parseLong(words[2])).toNanos())
               .line();
+      case "watched" -> {
+        if (watched == null) {
+          watched = new WatchedWrites(client, Integer.parseInt(words[1]));
+        }
+        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
+        yield KvLoad.run(watched, records, KvLoad.Kind.WRITE, 1, nanos).line();
+      }
       case "failover" -> failover.begin();
       case "killed" -> failover.end(Long.parseLong(words[1]));
       default -> "error: what is " + words[0] + "?";

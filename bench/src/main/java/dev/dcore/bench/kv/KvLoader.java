@@ -41,6 +41,12 @@ public final class KvLoader implements AutoCloseable {
     return measured("read " + outstanding + " " + turn.toMillis(), turn.plus(MORE));
   }
 
+  /// Writes one key at a time, and waits until so many watchers have the event. The watchers of the
+  /// first call stay.
+  KvMeasured writeWatched(int watchers, Duration turn) throws TestbedFailed, InterruptedException {
+    return measured("watched " + watchers + " " + turn.toMillis(), turn.plus(MORE));
+  }
+
   /// From now on it writes every few milliseconds.
   public void beginFailover() throws TestbedFailed, InterruptedException {
     var _ = process.ask("failover", MORE);

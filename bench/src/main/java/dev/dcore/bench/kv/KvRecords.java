@@ -15,6 +15,9 @@ public final class KvRecords {
 
   public static final int VALUE_BYTES = 256;
 
+  /// Of every key.
+  static final String PREFIX = "key-";
+
   private static final int NOISE_BYTES = 1 << 16;
 
   private final String[] keys =
@@ -32,7 +35,7 @@ public final class KvRecords {
   }
 
   private static String name(int number) {
-    return String.format(Locale.ROOT, "key-%08d", number);
+    return String.format(Locale.ROOT, "%s%08d", PREFIX, number);
   }
 
   /// @param bytes at least as long as the key and a space

@@ -20,6 +20,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   private static final double READS_RATIO = 2;
   private static final double SYNCS_OF_ONE = 3.15;
   private static final double NANOS_PER_MICRO = 1e3;
+  private static final double NANOS_PER_MILLI = 1e6;
 
   static String writes(int outstanding) {
     return "writes, " + outstanding + " under way";
@@ -89,7 +90,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
       case RATIS -> 2;
       case ZOOKEEPER -> 1.5;
       case JRAFT -> 1.2;
-      case DCORE, CLIENT, QUEUE, BEANSTALKD, NATS -> NONE;
+      case DCORE, CLIENT, DOOR, QUEUE, BEANSTALKD, NATS -> NONE;
     };
   }
 
@@ -98,11 +99,21 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   }
 
   static Row own(KvContender contender, String title, String load, String unit) {
-    KvContender.Turns turns = contender.turns(load);
     Figure figure = Figure.atLeast(load + ": " + title, unit, NONE);
-    Samples rates = new Samples(turns.values(KvMeasured::perSecond)).withErrors(turns.error());
-    Row row = Row.of(figure, rates).with("version", contender.version());
-    if (!rates.isEmpty()) {
+    return own(contender, figure, load, KvMeasured::perSecond);
+  }
+
+  /// Its value is the median latency instead of the rate.
+  static Row latency(KvContender contender, String load) {
+    Figure figure = Figure.atMost(load + ": " + contender.kind().title(), "ms", NONE);
+    return own(contender, figure, load, turn -> turn.p50Nanos() / NANOS_PER_MILLI);
+  }
+
+  private static Row own(KvContender contender, Figure figure, String load, ToDoubleFunction<KvMeasured> value) {
+    KvContender.Turns turns = contender.turns(load);
+    Samples values = new Samples(turns.values(value)).withErrors(turns.error());
+    Row row = Row.of(figure, values).with("version", contender.version());
+    if (!values.isEmpty()) {
       row =
           row.with("p50Micros", micros(turns, KvMeasured::p50Nanos))
               .with("p99Micros", micros(turns, KvMeasured::p99Nanos))
@@ -129,7 +140,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   }
 
   /// Round by round.
-  private static Row ratio(
+  static Row ratio(
       Figure figure,
       KvContender one,
       KvContender peer,

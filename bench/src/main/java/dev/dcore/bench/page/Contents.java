@@ -39,6 +39,7 @@ final class Contents {
                   store("Writes, 1 in flight", "writes, 1", ""),
                   store("Linearizable reads, 256 in flight", "reads, 256", ZOOKEEPER_READS),
                   store("Linearizable reads, 1 in flight", "reads, 1", ZOOKEEPER_READS))),
+          new Section("etcd", false, jetcd()),
           new Section("failover", false, List.of(FAILOVER)),
           new Section("locks", true, List.of(locks())),
           new Section("queues", true, List.of(queues())),
@@ -102,6 +103,17 @@ final class Contents {
             peer("etcd", ""),
             peer("ZooKeeper", zooKeeper),
             peer("SOFAJRaft", "a plain map: no revisions, sessions or watches")));
+  }
+
+  private static List<Measurement> jetcd() {
+    Subject etcd = peer("etcd", "");
+    String watchers = "jetcd, a write reaches 1000 watchers";
+    return List.of(
+        rate("Writes, 256 in flight", "ops/s", "jetcd, writes, 256 in flight", etcd),
+        rate("Writes, 1 in flight", "ops/s", "jetcd, writes, 1 in flight", etcd),
+        rate("Linearizable reads, 256 in flight", "ops/s", "jetcd, reads, 256 in flight", etcd),
+        rate("Linearizable reads, 1 in flight", "ops/s", "jetcd, reads, 1 in flight", etcd),
+        new Measurement("A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, etcd)));
   }
 
   private static Measurement locks() {

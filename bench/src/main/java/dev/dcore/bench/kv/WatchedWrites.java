@@ -1,0 +1,75 @@
+package dev.dcore.bench.kv;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// A client whose write is done only when it is acknowledged and every watcher has its event. It
+/// takes one write at a time.
+final class WatchedWrites implements KvClient {
+  /// A watch that is not confirmed by then fails the load instead of hanging it.
+  private static final long CONFIRMED_SECONDS_MAX = 30;
+
+  private final KvClient client;
+
+  /// By watcher, how many events it has received.
+  private final long[] received;
+
+  private long written;
+  private int waiting;
+  private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
+
+  /// Returns when the store has confirmed all watches.
+  WatchedWrites(KvClient client, int watchers) {
+    this.client = client;
+    this.received = new long[watchers];
+    List<CompletableFuture<?>> confirmed = new ArrayList<>();
+    for (int i = 0; i < watchers; i++) {
+      int watcher = i;
+      confirmed.add(client.watch(KvRecords.PREFIX, () -> onEvent(watcher)));
+    }
+    CompletableFuture.allOf(confirmed.toArray(CompletableFuture<?>[]::new))
+        .orTimeout(CONFIRMED_SECONDS_MAX, TimeUnit.SECONDS)
+        .join();
+  }
+
+  @Override
+  public CompletableFuture<?> put(String key, byte[] value) {
+    CompletableFuture<Void> all = new CompletableFuture<>();
+    synchronized (this) {
+      for (long events : received) {
+        if (events != written) {
+          return CompletableFuture.failedFuture(
+              new IOException("a watcher has " + events + " events of " + written + " writes"));
+        }
+      }
+      written++;
+      waiting = received.length;
+      delivered = all;
+    }
+    return client.put(key, value).thenCompose(_ -> all);
+  }
+
+  private void onEvent(int watcher) {
+    CompletableFuture<Void> all;
+    synchronized (this) {
+      if (++received[watcher] != written || --waiting > 0) {
+        return;
+      }
+      all = delivered;
+    }
+    all.complete(null);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> get(String key) {
+    return client.get(key);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}
