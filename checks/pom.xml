@@ -20,6 +20,13 @@
   </properties>
 
   <dependencies>
+    <!-- First, so that its classes hide those of the kernel's protobuf-javalite. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-cli</artifactId>
@@ -41,6 +48,13 @@
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-kernel</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- A stock client of the etcd API. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- To run the tests that pages show. -->

@@ -11,7 +11,7 @@ source "$root/checks/src/gate/summary.sh"
 
 gate_check() {
   [[ ${1:--} == -* ]] || usage_error "check takes only --install and options for Maven, not '$1'"
-  read_arguments "$@"
+  read_arguments check "$@"
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
   if [[ -n $chosen ]]; then
     gate check check_chosen
@@ -55,7 +55,7 @@ gate_soak() {
     fi
     before=$argument
   done
-  read_arguments ${others[@]+"${others[@]}"}
+  read_arguments soak ${others[@]+"${others[@]}"}
   [[ -z $chosen || ${#parts[@]} == 0 ]] || usage_error 'name either a part or modules and tests for Maven, not both'
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed "$(date -u +%F)")"
     -Dgroups=soak -Ddcore.test.excludedTags= -Ddcore.soak=true -Ddcore.seeds.times=10
@@ -71,10 +71,11 @@ gate_soak() {
 
 install=''
 
-# Sets given_options to the arguments for Maven, and chosen if they choose modules or tests. Then looks
-# for the programs that tests need.
+# read_arguments COMMAND ARGUMENT…: sets given_options to the arguments for Maven, and chosen if they
+# choose modules or tests. Then looks for the programs that the command's tests need.
 read_arguments() {
-  local argument
+  local command=$1 argument
+  shift
   chosen='' given_options=()
   for argument in "$@"; do
     case $argument in
@@ -83,10 +84,10 @@ read_arguments() {
     esac
     given_options+=("$argument")
   done
-  [[ -z $install ]] || install_programs
-  find_missing_programs
+  [[ -z $install ]] || install_programs "$command"
+  find_missing_programs "$command"
   [[ -n $missing_programs ]] || return 0
-  if ! programs_are_required; then
+  if ! programs_are_required || [[ -z $missing_packages ]]; then
     printf 'not installed, so their tests are left out:%s\n%s\n' "$missing_programs" "$(install_line)"
   elif [[ -z $chosen ]]; then
     fail "this run may leave nothing out, but these are not installed:$missing_programs; $(install_line)"

@@ -2,28 +2,39 @@
 
 programs_table=$root/kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt
 
-# Debian puts nft there, and only on root's PATH.
-export PATH=$PATH:/usr/sbin:/sbin
+conda_prefix=$logs/conda-forge
 
-# Sets missing_programs and missing_packages, each to words with a space before them.
+# Debian puts nft in sbin, which is only on root's PATH.
+export PATH=$PATH:/usr/sbin:/sbin:$conda_prefix/bin
+
+# find_missing_programs COMMAND: sets missing_programs, and for them missing_packages (Debian's) and
+# missing_conda_packages, each to words with a space before them.
 find_missing_programs() {
-  local name program package
-  missing_programs='' missing_packages=''
-  while read -r name program package; do
-    [[ $name != '#'* ]] || continue
+  local name program package only
+  missing_programs='' missing_packages='' missing_conda_packages=''
+  while read -r name program package only; do
+    [[ $name != '#'* && ${only:-$1} == "$1" ]] || continue
     if [[ $program == /* ]]; then [[ -f $program ]]; else [[ -x $(type -P "$program") ]]; fi && continue
     missing_programs+=" $name"
-    [[ "$missing_packages " == *" $package "* ]] || missing_packages+=" $package"
+    if [[ $package == conda-forge::* ]]; then
+      missing_conda_packages+=" ${package#*::}"
+    elif [[ "$missing_packages " != *" $package "* ]]; then
+      missing_packages+=" $package"
+    fi
   done <"$programs_table"
 }
 
-# The line that installs what is missing.
+# The lines that install what is missing.
 install_line() {
-  if command -v apt-get >/dev/null; then
+  if [[ -z $missing_packages ]]; then
+    :
+  elif command -v apt-get >/dev/null; then
     printf 'to install them: %sapt-get install%s\n' "$( ((EUID == 0)) || echo 'sudo ')" "$missing_packages"
   else
     printf 'to install them, find these Debian packages for your system:%s\n' "$missing_packages"
   fi
+  [[ -z $missing_conda_packages ]] \
+    || printf 'with micromamba on the PATH, --install takes these from conda-forge:%s\n' "$missing_conda_packages"
 }
 
 # Whether a test that lacks its program fails. The class `Programs` decides in the same way.
@@ -54,11 +65,23 @@ install_packages() {
     || fail "could not install $*: $(tail -n 1 "$logs/apt.log"); see ${logs#"$PWD"/}/apt.log"
 }
 
+install_conda_packages() {
+  printf 'installing %s from conda-forge\n' "$*"
+  mkdir -p "$logs"
+  micromamba create -y -p "$conda_prefix" --override-channels -c conda-forge "$@" >>"$logs/micromamba.log" 2>&1 </dev/null \
+    || fail "could not install $*; see ${logs#"$PWD"/}/micromamba.log"
+}
+
+# install_programs COMMAND
 install_programs() {
-  find_missing_programs
+  find_missing_programs "$1"
   command -v mvn >/dev/null || missing_packages+=' maven'
   # shellcheck disable=SC2086 # several packages in one variable
   [[ -z $missing_packages ]] || install_packages $missing_packages
+  if [[ -n $missing_conda_packages ]] && command -v micromamba >/dev/null; then
+    # shellcheck disable=SC2086 # several packages in one variable
+    install_conda_packages $missing_conda_packages
+  fi
   # Where that package does not exist, find_jdk says later what else to do.
   (find_jdk) 2>/dev/null || (install_packages "openjdk-$jdk_min-jdk-headless") || true
   export DCORE_LEAVE_NOTHING_OUT=1

@@ -39,7 +39,8 @@ record DoorRace(Extent extent, Consumer<String> progress) {
     Duration time = extent.time(TURN);
     List<Row> rows = new ArrayList<>();
     for (Load load : LOADS) {
-      String name = "jetcd, " + (load.writes ? "writes, " : "reads, ") + load.inFlight + " in flight";
+      String name =
+          "jetcd, " + (load.writes ? "writes, " : "reads, ") + load.inFlight + " in flight";
       race(
           contenders,
           name,

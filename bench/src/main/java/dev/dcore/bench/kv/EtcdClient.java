@@ -41,12 +41,17 @@ final class EtcdClient implements KvClient {
   public CompletableFuture<?> watch(String prefix, Runnable onEvent) {
     CompletableFuture<?> confirmed = new CompletableFuture<>();
     WatchOption option = WatchOption.builder().isPrefix(true).withCreateNotify(true).build();
-    var _ = client.getWatchClient().watch(bytes(prefix), option,
-        response -> {
-          confirmed.complete(null);
-          response.getEvents().forEach(_ -> onEvent.run());
-        },
-        confirmed::completeExceptionally);
+    var _ =
+        client
+            .getWatchClient()
+            .watch(
+                bytes(prefix),
+                option,
+                response -> {
+                  confirmed.complete(null);
+                  response.getEvents().forEach(_ -> onEvent.run());
+                },
+                confirmed::completeExceptionally);
     return confirmed;
   }
 

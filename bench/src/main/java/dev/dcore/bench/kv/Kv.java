@@ -146,7 +146,8 @@ public final class Kv {
   /// Published figures: the same jetcd client against our etcd API and against etcd.
   public static List<Row> door(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    return new Kv(dcore.in(dcore.scratch().resolve("jetcd")), progress).among(DoorRace.KINDS, new DoorRace(extent, progress)::rows);
+    return new Kv(dcore.in(dcore.scratch().resolve("jetcd")), progress)
+        .among(DoorRace.KINDS, new DoorRace(extent, progress)::rows);
   }
 
   /// Published figures: how soon a write succeeds after the leader is killed, here and in etcd.

@@ -109,7 +109,8 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
     return own(contender, figure, load, turn -> turn.p50Nanos() / NANOS_PER_MILLI);
   }
 
-  private static Row own(KvContender contender, Figure figure, String load, ToDoubleFunction<KvMeasured> value) {
+  private static Row own(
+      KvContender contender, Figure figure, String load, ToDoubleFunction<KvMeasured> value) {
     KvContender.Turns turns = contender.turns(load);
     Samples values = new Samples(turns.values(value)).withErrors(turns.error());
     Row row = Row.of(figure, values).with("version", contender.version());

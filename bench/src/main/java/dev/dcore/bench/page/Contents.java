@@ -113,7 +113,8 @@ final class Contents {
         rate("Writes, 1 in flight", "ops/s", "jetcd, writes, 1 in flight", etcd),
         rate("Linearizable reads, 256 in flight", "ops/s", "jetcd, reads, 256 in flight", etcd),
         rate("Linearizable reads, 1 in flight", "ops/s", "jetcd, reads, 1 in flight", etcd),
-        new Measurement("A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, etcd)));
+        new Measurement(
+            "A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, etcd)));
   }
 
   private static Measurement locks() {

@@ -18,15 +18,16 @@ import java.util.Optional;
 /// Real agents that keep one replicated store, started with what is shipped. Each has an address of
 /// its own where there is a namespace for them, so that they can be cut off from each other.
 /// Confined to one thread.
-final class StoreAgents implements AutoCloseable {
+public final class StoreAgents implements AutoCloseable {
   private final Place place;
   private final Map<String, Agent> agents = new LinkedHashMap<>();
   private final List<String> voters = new ArrayList<>();
+  private final Map<String, List<String>> options = new LinkedHashMap<>();
   private final Map<String, Child> running = new LinkedHashMap<>();
 
   /// @param root of the project, which is built
   /// @param directory for their data and for what they print
-  StoreAgents(Path root, Path directory, Place place, int count) throws TestbedFailed {
+  public StoreAgents(Path root, Path directory, Place place, int count) throws TestbedFailed {
     this.place = place;
     for (int number = 1; number <= count; number++) {
       String host = place instanceof ThisHost ? "127.0.0.1" : "127.0.1." + number;
@@ -36,7 +37,7 @@ final class StoreAgents implements AutoCloseable {
     }
   }
 
-  List<String> names() {
+  public List<String> names() {
     return List.copyOf(agents.keySet());
   }
 
@@ -49,23 +50,30 @@ final class StoreAgents implements AutoCloseable {
     return voters;
   }
 
+  /// Sets the additional options with which this agent starts.
+  public void options(String name, List<String> additional) {
+    options.put(name, additional);
+  }
+
   /// Starts these, and does not wait for them.
-  void start(List<String> names) throws TestbedFailed {
+  public void start(List<String> names) throws TestbedFailed {
     for (String name : names) {
       Agent agent = agents.get(name);
       List<String> others = RealCluster.without(addresses(), List.of(agent.address()));
       Path said = agent.home().resolve("agent.out");
-      running.put(name, Child.start(name, agent.command(others, voters), said));
+      List<String> command = new ArrayList<>(agent.command(others, voters));
+      command.addAll(options.getOrDefault(name, List.of()));
+      running.put(name, Child.start(name, command, said));
     }
   }
 
   /// With SIGKILL, all at once; returns when they are gone.
-  void kill(List<String> names) {
-    names.parallelStream().forEach(name -> running.get(name).close());
+  public void kill(List<String> names) {
+    names.stream().map(running::remove).toList().parallelStream().forEach(Child::close);
   }
 
   /// @param signal `STOP` or `CONT`
-  void signal(List<String> names, String signal) throws TestbedFailed {
+  public void signal(List<String> names, String signal) throws TestbedFailed {
     for (String name : names) {
       running.get(name).signal(signal);
     }
@@ -103,13 +111,13 @@ final class StoreAgents implements AutoCloseable {
   }
 
   /// @throws TestbedFailed when one has ended by itself
-  void requireRunning() throws TestbedFailed {
+  public void requireRunning() throws TestbedFailed {
     for (Child agent : running.values()) {
       agent.requireRunning();
     }
   }
 
-  String awaitLeader() throws TestbedFailed, InterruptedException {
+  public String awaitLeader() throws TestbedFailed, InterruptedException {
     return Child.await("an election", Agent.START_MAX, running.values(), this::leader);
   }
 
@@ -134,7 +142,7 @@ final class StoreAgents implements AutoCloseable {
   /// Writes one key through this agent.
   ///
   /// @return whether that was acknowledged soon
-  boolean write(String name) {
+  public boolean write(String name) {
     try {
       byte[] value = {'v'};
       agents.get(name).ask(agent -> agent.send("PUT", "/v1/kv", value, "key", "k"));

@@ -207,6 +207,28 @@ class GateTest {
   }
 
   @Test
+  void checkDoesNotInstallWhatOnlySoakNeeds() throws Exception {
+    write(PROGRAMS, "absent no-such-program its-package soak\n");
+    write("bin/apt-get", "#!/bin/sh\nexit 1\n");
+    report("io.BTest", 1, PASSES);
+
+    dcore(Map.of(), "check", "--install").is(0, "check passed");
+    dcore(Map.of("CI", "true"), "soak").is(1, "not installed: absent");
+  }
+
+  @Test
+  void aProgramFromCondaForgeIsLeftOutUntilMicromambaInstallsIt() throws Exception {
+    write(PROGRAMS, "absent no-such-program conda-forge::its-package soak\n");
+    write("bin/micromamba", "#!/bin/sh\nmkdir -p $4/bin; cp $0 $4/bin/no-such-program\n");
+
+    dcore(Map.of("CI", "true"), "soak", "mutants").is(0, "left out: absent", "forge: its-package");
+
+    Ended ended = dcore(Map.of(), "soak", "--install", "mutants");
+    ended.is(0, "installing its-package from conda-forge\n");
+    assertFalse(ended.said.contains("not installed"), ended.said);
+  }
+
+  @Test
   void aClassBelongsToTheFirstPartThatNamesIt() throws Exception {
     write("checks/src/gate/parts.txt", "soak one a/b/ a/OneIT\ncheck other c/\nsoak rest /\n");
 

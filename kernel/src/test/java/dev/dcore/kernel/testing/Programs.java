@@ -16,9 +16,17 @@ import org.junit.jupiter.api.Assumptions;
 
 /// Finds the programs of `programs.txt`. A test that lacks one is skipped, unless they are
 /// required: `CI=true` requires them, and so does `DCORE_LEAVE_NOTHING_OUT`, which `./dcore check
-/// --install` sets.
+/// --install` sets. A program from conda-forge is never required.
 public final class Programs {
-  private record Row(String name, String command, String debianPackage) {}
+  private record Row(String name, String command, String source) {
+    String absence() {
+      return name + " is not installed (package " + source + ")";
+    }
+
+    boolean isOptional() {
+      return source.startsWith("conda-forge::");
+    }
+  }
 
   private static final List<Row> TABLE = table();
 
@@ -47,16 +55,14 @@ public final class Programs {
   }
 
   Optional<String> reasonToSkip(String... names) {
-    Optional<String> reason =
-        Stream.of(names)
-            .map(Programs::row)
-            .filter(row -> find(row).isEmpty())
-            .map(row -> row.name + " is not installed (package " + row.debianPackage + ")")
-            .findFirst();
-    if (reason.isPresent() && areRequired()) {
-      throw new AssertionError(reason.orElseThrow() + ", and this run may leave nothing out");
+    List<Row> absent =
+        Stream.of(names).map(Programs::row).filter(row -> find(row).isEmpty()).toList();
+    for (Row row : absent) {
+      if (areRequired() && !row.isOptional()) {
+        throw new AssertionError(row.absence() + ", and this run may leave nothing out");
+      }
     }
-    return reason;
+    return absent.stream().map(Row::absence).findFirst();
   }
 
   private boolean areRequired() {

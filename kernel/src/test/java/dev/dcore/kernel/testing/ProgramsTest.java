@@ -37,6 +37,15 @@ class ProgramsTest {
   }
 
   @Test
+  void aProgramFromCondaForgeIsNeverRequired() {
+    Programs programs = new Programs(Map.of("PATH", directory.toString(), "CI", "true"));
+
+    assertEquals(
+        Optional.of("kube-apiserver is not installed (package conda-forge::kubernetes-server)"),
+        programs.reasonToSkip("kube-apiserver"));
+  }
+
+  @Test
   void aNameThatIsNotInTheTableIsAMistake() {
     assertThrows(IllegalArgumentException.class, () -> new Programs(Map.of()).reasonToSkip("ectd"));
   }

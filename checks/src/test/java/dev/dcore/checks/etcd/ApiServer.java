@@ -1,0 +1,170 @@
+package dev.dcore.checks.etcd;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.kernel.testing.Programs;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/// A real kube-apiserver on loopback, and a client of its HTTP API. Thread-safe.
+final class ApiServer implements AutoCloseable {
+  /// It starts slowly on few cores, and a request may have to wait for an election.
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /// Served from the server's cache, which one watch of the store fills.
+  static final String CACHED = "configmaps";
+
+  /// Has no cache, so each watch and each page of a list reaches the store.
+  static final String UNCACHED = "secrets";
+
+  /// Instead of five minutes, so that compactions happen between the kills.
+  private static final String COMPACTION_INTERVAL = "1m";
+
+  record Response(int status, String body) {
+    Map<String, Object> json() throws IOException {
+      return JSON.std.mapFrom(body);
+    }
+  }
+
+  private final String token = UUID.randomUUID().toString();
+  private final int port;
+  private final Child process;
+  private final HttpClient http;
+
+  /// Returns when the server is ready.
+  ///
+  /// @param endpoints of the store, as `HOST:PORT`
+  ApiServer(Path directory, List<String> endpoints) throws Exception {
+    this.port = ThisHost.freePorts(1).getFirst();
+    this.process =
+        Child.start(
+            "kube-apiserver", command(directory, endpoints), directory.resolve("apiserver.out"));
+    Path certificates = directory.resolve("certificates/apiserver.crt");
+    this.http = Child.await("the start", PATIENCE, List.of(process), () -> client(certificates));
+    Child.await("readiness", PATIENCE, List.of(process), () -> found("/readyz"));
+    Child.await(
+        "a namespace", PATIENCE, List.of(process), () -> found("/api/v1/namespaces/default"));
+  }
+
+  private List<String> command(Path directory, List<String> endpoints) throws Exception {
+    Path tokens =
+        Files.writeString(directory.resolve("tokens.csv"), token + ",test,1,system:masters\n");
+    byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate().getEncoded();
+    String pem =
+        "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+            .formatted(Base64.getMimeEncoder().encodeToString(key));
+    Path keyFile = Files.writeString(directory.resolve("accounts.key"), pem);
+    return List.of(
+        Programs.path("kube-apiserver").toString(),
+        "--etcd-servers=http://" + String.join(",http://", endpoints),
+        "--etcd-compaction-interval=" + COMPACTION_INTERVAL,
+        "--watch-cache-sizes=" + UNCACHED + "#0",
+        "--bind-address=127.0.0.1",
+        "--advertise-address=127.0.0.1",
+        "--secure-port=" + port,
+        "--endpoint-reconciler-type=none",
+        "--cert-dir=" + directory.resolve("certificates"),
+        "--token-auth-file=" + tokens,
+        "--service-account-issuer=https://127.0.0.1",
+        "--service-account-key-file=" + keyFile,
+        "--service-account-signing-key-file=" + keyFile);
+  }
+
+  /// A client that trusts the certificates, once the server has written them.
+  private static Optional<HttpClient> client(Path certificates) {
+    try (InputStream file = Files.newInputStream(certificates)) {
+      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+      trusted.load(null, null);
+      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
+        trusted.setCertificateEntry("certificate " + trusted.size(), each);
+      }
+      if (trusted.size() == 0) {
+        return Optional.empty();
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(trusted);
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(null, trust.getTrustManagers(), null);
+      return Optional.of(
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build());
+    } catch (IOException | GeneralSecurityException _) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Response> found(String path) throws TestbedFailed, InterruptedException {
+    try {
+      return Optional.of(send("GET", path, "")).filter(response -> response.status == 200);
+    } catch (IOException e) {
+      throw new TestbedFailed(e.toString(), e);
+    }
+  }
+
+  static String collection(String resource) {
+    return "/api/v1/namespaces/default/" + resource;
+  }
+
+  Response send(String method, String path, String json) throws IOException, InterruptedException {
+    HttpRequest request = request(path).method(method, BodyPublishers.ofString(json)).build();
+    HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+    return new Response(response.statusCode(), response.body());
+  }
+
+  /// Retries until the server has the object.
+  Response get(String path) throws TestbedFailed, InterruptedException {
+    return Child.await("GET " + path, PATIENCE, List.of(process), () -> found(path));
+  }
+
+  /// The lines of a response that does not end, such as a watch's.
+  Stream<String> lines(String path) throws IOException, InterruptedException {
+    return http.send(request(path).build(), BodyHandlers.ofLines()).body();
+  }
+
+  private HttpRequest.Builder request(String path) {
+    return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
+        .header("Authorization", "Bearer " + token)
+        .header("Content-Type", "application/json")
+        .timeout(PATIENCE);
+  }
+
+  /// How often the cache of this resource was filled by a list: once, unless its watch broke.
+  int cacheFills(String resource) throws TestbedFailed, InterruptedException {
+    return get("/metrics")
+        .body
+        .lines()
+        .filter(line -> line.startsWith("apiserver_watch_cache_initializations_total{"))
+        .filter(line -> line.contains("resource=\"" + resource + "\""))
+        .mapToInt(line -> Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+    process.close();
+  }
+}

@@ -1,0 +1,172 @@
+package dev.dcore.checks.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import dev.dcore.checks.etcd.GrpcClient.Answer;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.ResponseHeader;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
+import io.etcd.jetcd.api.WatchResponse;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Sends each drawn request to a real etcd and to our store, and requires the same answer.
+final class Comparison {
+  /// Short enough that few large values stay in the store.
+  static final int ROUND_CALLS = 200;
+
+  /// A value may have megabytes.
+  private static final int SHOWN_CHARACTERS_MAX = 4_000;
+
+  /// etcd rounds a lease's remaining time down, and the test takes some of it.
+  private static final long LEASE_USED_SECONDS_MAX = 1_800;
+
+  private static final Comparator<Event> BY_REVISION_AND_KEY =
+      Comparator.<Event>comparingLong(event -> event.getKv().getModRevision())
+          .thenComparing(
+              event -> event.getKv().getKey(), ByteString.unsignedLexicographicalComparator());
+
+  private final GrpcClient etcd;
+  private final GrpcClient ours;
+  private final RevisionMap revisions;
+  private final DrawnRequests draw;
+  private final Map<String, Integer> outcomes = new TreeMap<>();
+  private long compacted;
+
+  /// Both stores are empty.
+  Comparison(GrpcClient etcd, GrpcClient ours, long seed) {
+    this.etcd = etcd;
+    this.ours = ours;
+    Message read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+    this.revisions = new RevisionMap(header(ours.call(read).response()).getRevision());
+    this.draw = new DrawnRequests(seed, revisions::current);
+  }
+
+  /// How often each status, and each way in which a watch ends, has been compared.
+  Map<String, Integer> outcomes() {
+    return outcomes;
+  }
+
+  /// The first half has the compactions and the second half the watches: whether a compaction ends
+  /// a watch that is still catching up depends on timing.
+  void round() throws InterruptedException {
+    for (int call = 0; call < ROUND_CALLS / 2; call++) {
+      compare(draw.oneIn(30) ? draw.compaction() : draw.call());
+    }
+    try (WatchStream theirs = etcd.watchStream();
+        WatchStream own = ours.watchStream()) {
+      Map<Long, WatchCreateRequest> watches = new LinkedHashMap<>();
+      for (int call = 0; call < ROUND_CALLS / 2; call++) {
+        // Most are early, so that they can reach back to the last compaction.
+        if (draw.oneIn(call < 10 ? 2 : 10)) {
+          create(theirs, own, watches);
+        } else {
+          compare(draw.call());
+        }
+      }
+      compare(DrawnRequests.putAll());
+      compare(DrawnRequests.deleteAll());
+      for (Map.Entry<Long, WatchCreateRequest> watch : watches.entrySet()) {
+        finish(theirs, own, watch.getKey(), watch.getValue());
+      }
+    }
+  }
+
+  private void compare(Message request) {
+    Answer expected = etcd.call(request);
+    Answer actual = ours.call(revisions.toOurs(request));
+    assertEquals(expected.status(), actual.status(), () -> shown(request));
+    outcomes.merge(expected.status(), 1, Integer::sum);
+    if (expected.response() == null) {
+      return;
+    }
+    if (header(expected.response()).getRevision() > revisions.current()) {
+      revisions.add(header(actual.response()).getRevision());
+    }
+    if (request instanceof CompactionRequest compaction) {
+      compacted = compaction.getRevision();
+    }
+    assertSame(request, expected.response(), actual.response());
+  }
+
+  private void create(WatchStream theirs, WatchStream own, Map<Long, WatchCreateRequest> watches)
+      throws InterruptedException {
+    WatchCreateRequest watch = draw.watch();
+    // etcd 3.4 loses the deletes of the revision at which it compacted; later versions keep them.
+    if (compacted > 0 && watch.getStartRevision() == compacted) {
+      return;
+    }
+    WatchResponse expected = theirs.create(watch);
+    assertSame(watch, expected, own.create(revisions.toOurs(watch)));
+    if (expected.getCanceled()) {
+      outcomes.merge("watch refused", 1, Integer::sum);
+    } else {
+      watches.put(expected.getWatchId(), watch);
+    }
+  }
+
+  private void finish(WatchStream theirs, WatchStream own, long id, WatchCreateRequest watch)
+      throws InterruptedException {
+    boolean seesDeletes = !watch.getFiltersList().contains(FilterType.NODELETE);
+    long last = revisions.current() - (seesDeletes ? 0 : 1);
+    WatchResponse expected = theirs.finish(id, last);
+    assertSame(watch, expected, own.finish(id, revisions.ours(last)));
+    outcomes.merge(
+        expected.getCompactRevision() > 0 ? "watch compacted" : "watch served", 1, Integer::sum);
+  }
+
+  private void assertSame(Message request, Message expected, Message actual) {
+    Message theirs = Messages.rewritten(expected, Comparison::makeComparable);
+    Message own = Messages.rewritten(revisions.toEtcds(actual), Comparison::makeComparable);
+    if (!theirs.equals(own)) {
+      throw new AssertionError(
+          "%s%netcd: %s%nours: %s".formatted(shown(request), shown(theirs), shown(own)));
+    }
+  }
+
+  /// Removes what differs between two runs of etcd itself: the ids and the term in headers, the
+  /// order of a lease's keys, and how much of its time has passed. Also removes one difference that
+  /// the manual lists: the order of the events of one revision.
+  private static void makeComparable(Message.Builder builder) {
+    if (builder instanceof ResponseHeader.Builder header) {
+      header.clearClusterId().clearMemberId().clearRaftTerm();
+    } else if (builder instanceof LeaseTimeToLiveResponse.Builder lease) {
+      List<ByteString> keys =
+          lease.getKeysList().stream()
+              .sorted(ByteString.unsignedLexicographicalComparator())
+              .toList();
+      long used = lease.getGrantedTTL() - lease.getTTL();
+      if (lease.getTTL() > 0 && used >= 0 && used < LEASE_USED_SECONDS_MAX) {
+        lease.setTTL(lease.getGrantedTTL());
+      }
+      lease.clearKeys().addAllKeys(keys);
+    } else if (builder instanceof WatchResponse.Builder watch) {
+      List<Event> events = watch.getEventsList().stream().sorted(BY_REVISION_AND_KEY).toList();
+      watch.clearEvents().addAllEvents(events);
+    }
+  }
+
+  private static ResponseHeader header(Message response) {
+    FieldDescriptor header = response.getDescriptorForType().findFieldByName("header");
+    return (ResponseHeader) response.getField(header);
+  }
+
+  private static String shown(Message message) {
+    String text = TextFormat.printer().emittingSingleLine(true).printToString(message);
+    return message.getClass().getSimpleName()
+        + " { "
+        + text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS_MAX))
+        + "}";
+  }
+}

@@ -1,0 +1,24 @@
+package dev.dcore.checks.etcd;
+
+import java.util.Map;
+
+/// One version of a Kubernetes object that a test has written.
+///
+/// @param version its `resourceVersion`, which is the store's revision
+/// @param step the label that says which write made it
+record ObjectState(String name, long version, String step) {
+  static ObjectState of(Object json) {
+    Map<?, ?> labels = (Map<?, ?>) metadata(json).get("labels");
+    return new ObjectState(
+        (String) metadata(json).get("name"), version(json), (String) labels.get("step"));
+  }
+
+  /// Of an object, a list or a bookmark.
+  static long version(Object json) {
+    return Long.parseLong((String) metadata(json).get("resourceVersion"));
+  }
+
+  static Map<?, ?> metadata(Object json) {
+    return (Map<?, ?>) ((Map<?, ?>) json).get("metadata");
+  }
+}

@@ -1,0 +1,65 @@
+package dev.dcore.checks.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.etcd.LocalEtcd;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Thousands of drawn calls get the same responses, status codes and error texts from our store as
+/// from a real etcd. Revisions are compared through a [RevisionMap].
+@Tag("slow")
+@Tag("soak")
+@Needs("etcd")
+class SameAnswersTest {
+  private static final int CALLS = Soak.size("dcore.etcd.calls", 2_000, 100_000);
+  private static final int MEMBERS = Soak.size("dcore.etcd.members", 1, 3);
+
+  /// Any seed draws each of these many times.
+  private static final List<String> OUTCOMES =
+      List.of(
+          "FAILED_PRECONDITION: etcdserver: lease already exists",
+          "INVALID_ARGUMENT: etcdserver: duplicate key given in txn request",
+          "INVALID_ARGUMENT: etcdserver: key is not provided",
+          "INVALID_ARGUMENT: etcdserver: key not found",
+          "INVALID_ARGUMENT: etcdserver: lease is provided",
+          "INVALID_ARGUMENT: etcdserver: value is provided",
+          "NOT_FOUND: etcdserver: requested lease not found",
+          "OK",
+          "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted",
+          "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision",
+          "watch compacted",
+          "watch refused",
+          "watch served");
+
+  @Test
+  void drawnCallsGetTheAnswersOfARealEtcd(@TempDir Path directory) throws Exception {
+    try (RealEtcd etcd = RealEtcd.start(directory);
+        LocalEtcd door = LocalEtcd.start(MEMBERS);
+        GrpcClient theirs = new GrpcClient(etcd.endpoint());
+        GrpcClient ours = new GrpcClient(follower(door))) {
+      Comparison comparison = new Comparison(theirs, ours, Soak.FRESH_SEED);
+      for (int calls = 0; calls < CALLS; calls += Comparison.ROUND_CALLS) {
+        try {
+          comparison.round();
+        } catch (AssertionError e) {
+          throw new AssertionError(
+              e.getMessage() + "\nto replay: -Ddcore.seeds.fresh=" + Soak.FRESH_SEED, e);
+        }
+      }
+      System.out.println(comparison.outcomes());
+      assertEquals(OUTCOMES, OUTCOMES.stream().filter(comparison.outcomes()::containsKey).toList());
+    }
+  }
+
+  /// A follower, if there is one: it may learn of a write's result before it has applied the write.
+  private static String follower(LocalEtcd door) throws Exception {
+    int leader = door.cluster().leader();
+    return door.endpoints().get(leader % door.endpoints().size()).getAuthority();
+  }
+}
