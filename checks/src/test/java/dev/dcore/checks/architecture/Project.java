@@ -13,7 +13,12 @@ import java.util.stream.Stream;
 /// Where things are in the working tree.
 final class Project {
   static final Path ROOT = root();
-  static final List<String> MODULES = modules();
+
+  /// The directory of each module, relative to the root.
+  private static final List<Path> DIRECTORIES = directories();
+
+  static final List<String> MODULES =
+      DIRECTORIES.stream().map(each -> each.getFileName().toString()).toList();
 
   private Project() {}
 
@@ -31,8 +36,8 @@ final class Project {
   }
 
   static List<ClassFacts> classesOf(String module) {
-    Path classes = ROOT.resolve(module).resolve("target").resolve("classes");
-    boolean hasSources = Files.isDirectory(ROOT.resolve(module).resolve("src/main/java"));
+    Path classes = directory(module).resolve("target").resolve("classes");
+    boolean hasSources = Files.isDirectory(directory(module).resolve("src/main/java"));
     if (hasSources && !Files.isDirectory(classes)) {
       throw new AssertionError(module + " is not compiled; run the test by ./dcore check");
     }
@@ -45,7 +50,7 @@ final class Project {
   /// Main sources of all modules.
   static List<Path> mainSources() {
     return MODULES.stream()
-        .flatMap(module -> files(ROOT.resolve(module).resolve("src/main/java"), ".java").stream())
+        .flatMap(module -> files(directory(module).resolve("src/main/java"), ".java").stream())
         .toList();
   }
 
@@ -93,11 +98,15 @@ final class Project {
     return directory;
   }
 
-  private static List<String> modules() {
-    return Pattern.compile("<module>([a-z]+)</module>")
+  private static Path directory(String module) {
+    return ROOT.resolve(DIRECTORIES.get(MODULES.indexOf(module)));
+  }
+
+  private static List<Path> directories() {
+    return Pattern.compile("<module>([a-z/]+)</module>")
         .matcher(text(ROOT.resolve("pom.xml")))
         .results()
-        .map((MatchResult module) -> module.group(1))
+        .map((MatchResult module) -> Path.of(module.group(1)))
         // The BOM has no code.
         .filter(module -> Files.exists(ROOT.resolve(module).resolve("src")))
         .toList();

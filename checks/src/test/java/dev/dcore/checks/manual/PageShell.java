@@ -36,8 +36,9 @@ final class PageShell implements AutoCloseable {
   private static final Pattern NEVER_RUN =
       Pattern.compile("\\./dcore (check|test|soak|bench|install)\\b.*");
 
-  private static final Pattern PROGRAM = Pattern.compile("\\b(curl|dig|redis-cli) ");
-  private static final Pattern PORT = Pattern.compile("(?:127\\.0\\.0\\.1:|--dns |-p )(\\d+)");
+  private static final Pattern PROGRAM = Pattern.compile("\\b(curl|dig|etcdctl|redis-cli) ");
+  private static final Pattern PORT =
+      Pattern.compile("(?:127\\.0\\.0\\.1:|--dns |--etcd |-p )(\\d+)");
 
   /// The port of a server that the reader is supposed to have: a collector, or a service to check.
   private static final Pattern READERS_PORT =

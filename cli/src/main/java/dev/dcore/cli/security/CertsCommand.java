@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "certs",
     description = {
-      "Shows, issues, renews and revokes certificates of agents and clients.",
+      "Shows, issues, renews and revokes agent certificates.",
       "Most clusters need only `dcore up` and `dcore join-token`. Use `init` and `issue` to "
-          + "keep the certificate authority outside the cluster."
+          + "keep the certificate authority outside the cluster, and `client` for etcd's API."
     },
     subcommands = {
       CertsCommand.Show.class,
