@@ -20,6 +20,10 @@ final class Budget {
     return size <= SMALL_BYTES || !isSpent();
   }
 
+  long bytesMax() {
+    return bytesMax;
+  }
+
   boolean isSpent() {
     return bytes >= bytesMax;
   }

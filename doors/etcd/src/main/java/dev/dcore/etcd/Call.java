@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// One call of a [Method]. It turns the request's bytes into messages for the method's handler, and
 /// accounts for the memory that the call holds. Confined to the port's loop, except for [#later].
 final class Call {
+  /// A client that reads this much between two sweeps is slow, but not stalled.
+  private static final int READ_BYTES_MIN = 1 << 20;
+
   private final Port port;
   private final Exchange exchange;
   private final Encoding encoding;
@@ -32,8 +35,10 @@ final class Call {
   private boolean paused;
   private boolean finished;
 
-  /// The responses that the socket has not taken yet.
+  /// The responses that the socket has not taken yet, and their size.
   private int unsent;
+
+  private long unsentBytes;
 
   /// The number of sweeps since the socket last took a response.
   private int stalledSweeps;
@@ -180,13 +185,19 @@ final class Call {
       return;
     }
     int size = response.getSerializedSize();
+    if (size > encoding.responseBytesMax(port.budget())) {
+      finish(Status.of(EtcdError.RESPONSE_TOO_LARGE));
+      return;
+    }
     ChannelFuture written = encoding.write(response);
     port.budget().add(size);
     unsent++;
+    unsentBytes += size;
     written.addListener(
         _ -> {
           port.budget().add(-size);
           unsent--;
+          unsentBytes -= size;
           stalledSweeps = 0;
           if (sent != null) {
             later(sent);
@@ -230,12 +241,12 @@ final class Call {
     finish(Status.of(inFlight ? EtcdError.TIMEOUT : EtcdError.STOPPED));
   }
 
-  /// Counts a sweep, and returns for how many the call has held memory while waiting for its
-  /// client.
-  int sweep() {
+  /// Counts a sweep, and returns by how many the client is overdue with what the call holds memory
+  /// for: reading a response, or completing a request.
+  long sweep() {
     boolean waits = unsent > 0 || input.isReadable();
     stalledSweeps = waits ? stalledSweeps + 1 : 0;
-    return stalledSweeps;
+    return stalledSweeps - unsentBytes / READ_BYTES_MIN;
   }
 
   void abort() {

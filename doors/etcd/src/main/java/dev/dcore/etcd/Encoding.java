@@ -19,6 +19,11 @@ interface Encoding {
   /// @return null if no whole request is there
   @Nullable Message read(ByteBuf input, boolean ended) throws Status.Refusal;
 
+  /// Returns the size of the largest response that can be written. The service has its own limit.
+  default long responseBytesMax(Budget budget) {
+    return Long.MAX_VALUE;
+  }
+
   /// Sends a response. The future completes when the socket has taken it.
   ChannelFuture write(Message response);
 

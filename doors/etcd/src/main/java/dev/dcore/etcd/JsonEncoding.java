@@ -26,6 +26,9 @@ final class JsonEncoding implements Encoding {
   /// The parser's messages quote the request.
   private static final int REASON_CHARS_MAX = 200;
 
+  /// Printing a response takes about this many times its size.
+  private static final int PRINTING_COPIES = 4;
+
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
@@ -100,6 +103,11 @@ final class JsonEncoding implements Encoding {
           reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
     }
     return request.build();
+  }
+
+  @Override
+  public long responseBytesMax(Budget budget) {
+    return budget.bytesMax() / PRINTING_COPIES;
   }
 
   @Override

@@ -16,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ final class Port {
   /// etcd waits three election timeouts, so that an ordinary election ends no stream.
   private static final int LEADERLESS_SWEEPS_MAX = 3;
 
-  /// When memory is short, a client that has not read for this many sweeps loses its call.
+  /// When memory is short, a client that is this many sweeps overdue loses its call.
   private static final int STALLED_SWEEPS_MAX = 5;
 
   /// Lets many small responses go out in one write.
@@ -88,16 +87,12 @@ final class Port {
   ///
   /// @param tls gives the node's current certificates; null for plain connections
   void serve(Routes served, @Nullable Supplier<Tls> tls) {
-    long period = limits.sweepPeriod().toNanos();
     later(
         () -> {
           routes = served;
           certificates = tls;
           server.config().setAutoRead(true);
-          var _ =
-              thread
-                  .loop()
-                  .scheduleWithFixedDelay(this::sweep, period, period, TimeUnit.NANOSECONDS);
+          thread.after(limits.sweepPeriod(), this::sweep);
         });
   }
 
@@ -152,6 +147,8 @@ final class Port {
   }
 
   private void sweep() {
+    // First, so that no failure ends the checks of certificates.
+    thread.after(limits.sweepPeriod(), this::sweep);
     Tls tls = tls();
     Instant now = Instant.now();
     for (Connection each : List.copyOf(connections)) {

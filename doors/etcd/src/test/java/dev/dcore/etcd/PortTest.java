@@ -80,6 +80,18 @@ class PortTest {
   }
 
   @Test
+  void theGatewayRefusesAResponseThatItHasNoMemoryToPrint() throws Exception {
+    cluster.node(1).keyValues().put("wide", "x".repeat(300 << 10));
+    String range = "{\"key\":\"d2lkZQ==\"}";
+    try (EtcdDoor door = open(new Port.Limits(1 << 20, 10, 10, NEVER));
+        PlainSocket socket = new PlainSocket(door.endpoint())) {
+      socket.write("POST /v3/kv/range HTTP/1.1\r\ncontent-length: " + range.length() + "\r\n\r\n");
+
+      assertTrue(socket.write(range).readThrough("}").contains("read the keys in pages"));
+    }
+  }
+
+  @Test
   void callsBeyondTheLimitAreRefusedUntilOneEnds() throws Exception {
     try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 1, NEVER));
         GrpcClient client = new GrpcClient(door.endpoint())) {
