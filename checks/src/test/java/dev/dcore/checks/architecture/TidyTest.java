@@ -10,9 +10,14 @@ import org.junit.jupiter.api.Test;
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
 
+  /// The build generates this package with protoc.
+  private static final String GENERATED = "dev.dcore.etcd.wire.";
+
   @Test
   void methodsFitOnAScreen() {
-    assertEquals("", String.join("\n", longMethods(Project.mainClasses(), METHOD_LINES_MAX)));
+    List<ClassFacts> written =
+        Project.mainClasses().stream().filter(each -> !each.name().startsWith(GENERATED)).toList();
+    assertEquals("", String.join("\n", longMethods(written, METHOD_LINES_MAX)));
   }
 
   @Test

@@ -78,7 +78,7 @@ class GateTest {
         read("cli/src/build/build.sh")
             + """
             mkdir -p "$lib"
-            for module in "${cli_modules[@]}"; do : >"$lib/dcore-$module.jar"; done
+            for module in "${cli_modules[@]}"; do : >"$lib/dcore-${module##*/}.jar"; done
             : >"$changed_jar"
             set_class_path
             echo "$class_path"

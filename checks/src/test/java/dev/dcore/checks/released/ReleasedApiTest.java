@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.adapters.rocksdb.RocksBytes;
 import dev.dcore.cli.Main;
 import dev.dcore.cli.released.Promises;
+import dev.dcore.etcd.EtcdDoor;
 import dev.dcore.io.persistence.WriteAheadLog;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.node.Node;
@@ -29,6 +30,7 @@ class ReleasedApiTest {
           WriteAheadLog.class,
           Simulation.class,
           Node.class,
+          EtcdDoor.class,
           RocksBytes.class,
           Main.class);
 
