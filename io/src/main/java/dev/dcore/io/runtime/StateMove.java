@@ -43,7 +43,7 @@ final class StateMove {
     KeptState.delete(dataDirectory);
   }
 
-  private static void requireRoom(StateView all, String kind, long memoryMax) throws IOException {
+  static void requireRoom(StateView all, String kind, long memoryMax) throws IOException {
     long bytes = all.keyAndValueBytes() + all.keys() * StoreLimits.KEY_OVERHEAD_BYTES;
     long bytesMax = StoreLimits.ofHeap(memoryMax).stateBytesMax();
     if (bytes > bytesMax) {

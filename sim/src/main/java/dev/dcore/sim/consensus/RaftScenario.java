@@ -41,7 +41,7 @@ public final class RaftScenario {
   /// Fewer have no majority without one of them.
   public static final int NODES_MIN = 3;
 
-  /// So short that a run reaches both limits, and that watchers fall behind the horizon.
+  /// So short that the leader has to set it, and that a busy run reaches its limits.
   private static final HistoryLimits HISTORY = new HistoryLimits(2_000_000_000L, 24 << 10);
 
   private static final String CLUSTER = "simulated";
