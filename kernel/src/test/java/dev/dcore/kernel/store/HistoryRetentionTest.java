@@ -78,7 +78,7 @@ class HistoryRetentionTest {
     for (int i = 0; i < 20; i++) {
       put("k", 20_000);
     }
-    assertEquals(20, kept());
+    assertEquals(1, horizon(), "all since the version was allowed");
     assertTrue(idle(6 * MINUTE) > 0);
     assertTrue(historyBytes() <= SHARE_MIN, historyBytes() + " bytes");
   }

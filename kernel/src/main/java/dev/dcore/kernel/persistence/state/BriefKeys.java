@@ -16,6 +16,9 @@ final class BriefKeys {
   private final int from;
   private final Map<Key, byte[]> records = new LinkedHashMap<>();
 
+  /// The backend has no key of this kind after this one.
+  private byte[] highest = {};
+
   /// @param from users' keys are of this kind when their first byte is this one or larger
   BriefKeys(int from) {
     this.from = from;
@@ -53,13 +56,31 @@ final class BriefKeys {
     return reach(key) && records.remove(new Key(key)) != null;
   }
 
-  void clear() {
+  /// Whether the backend certainly lacks the key. New keys mostly count up, and then need no
+  /// search.
+  boolean beyondBackend(byte[] key) {
+    return reach(key) && Arrays.compareUnsigned(key, highest) > 0;
+  }
+
+  /// Forgets all, after other code has filled the backend.
+  void reload(OrderedView backend) {
     records.clear();
+    if (from != NONE) {
+      byte[] first = {StateKeys.CURRENT, (byte) from};
+      try (var keys =
+          backend.cursor(first, StateKeys.currentEnd(null), OrderedView.Order.DESCENDING)) {
+        highest = keys.next() ? keys.key() : new byte[0];
+      }
+    }
   }
 
   /// Gives all to the backend.
   void moveTo(ByteWrites writes) {
-    records.forEach((key, record) -> writes.put(key.bytes, record));
+    records.forEach(
+        (key, record) -> {
+          writes.put(key.bytes, record);
+          highest = beyondBackend(key.bytes) ? key.bytes : highest;
+        });
     records.clear();
   }
 

@@ -210,7 +210,7 @@ public final class StateStore {
   /// Rereads the progress record after other code has filled the backend.
   public void reload() {
     recent.clear();
-    brief.clear();
+    brief.reload(bytes);
     unsettled = false;
     expiries.reload();
     garbage.reload();
@@ -445,7 +445,10 @@ public final class StateStore {
 
     private byte @Nullable [] current(byte[] at) {
       byte[] held = brief.get(at);
-      return held != null ? held : writes.decides(at) ? writes.decided(at) : bytes.get(at);
+      if (held != null || brief.beyondBackend(at)) {
+        return held;
+      }
+      return writes.decides(at) ? writes.decided(at) : bytes.get(at);
     }
   }
 }

@@ -29,13 +29,17 @@ class LateStateTest extends StateStoreContract {
   void aSnapshotHasTheBytesOfAStoreThatWritesAllAtOnce() {
     Choice draw = Choices.seeded(1, "late").choice("batch");
     StateStore atOnce = new StateStore(new MemoryBytes());
-    StateStore late = StateStore.late(new MemoryBytes(), 10);
+    MemoryBytes backend = new MemoryBytes();
+    StateStore late = StateStore.late(backend, 10);
     for (int position = 1; position <= 3_000; position++) {
       StateBatch batch =
           new StateBatch(position, position, Math.max(0, position - 50), changes(draw, position));
       assertEquals(atOnce.apply(batch), late.apply(batch));
       if (draw.below(40) == 0) {
         assertSame(atOnce, late);
+        if (draw.chance(0.5)) {
+          late = StateStore.late(backend, 10);
+        }
       } else if (draw.below(10) == 0) {
         byte[] key = {(byte) draw.below(30)};
         assertEquals(atOnce.latest().has(key), late.latest().has(key));
