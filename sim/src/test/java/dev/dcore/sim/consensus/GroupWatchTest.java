@@ -66,9 +66,23 @@ final class GroupWatchTest {
     assertEquals(List.of("key11"), new Heard().take(group.node(4), watch, 1).keys);
   }
 
-  /// Who gets another's state instead of the log goes on without a gap, or knows of it.
   @Test
-  void aWatcherOfAReplicaThatWasAwayIsToldToReadAgain() {
+  void aWatcherOfAReplicaThatWasAwayCatchesUpFromTheSnapshotsHistory() {
+    List<WatchNotice> heard = heardAfterASnapshot(false);
+
+    assertEquals(30, heard.size());
+    assertTrue(heard.stream().allMatch(notice -> notice instanceof WatchNotice.Events));
+  }
+
+  @Test
+  void aWatcherOfAReplicaThatWasAwayDuringACompactionIsToldToReadAgain() {
+    List<WatchNotice> heard = heardAfterASnapshot(true);
+
+    assertTrue(heard.stream().anyMatch(notice -> notice instanceof WatchNotice.Resync));
+  }
+
+  /// What a watcher gets of 30 writes that its replica receives as a state, in place of the log.
+  private List<WatchNotice> heardAfterASnapshot(boolean compacts) {
     group.startAll();
     group.runFor(5);
     put(group.node(1), 1, 3);
@@ -84,7 +98,9 @@ final class GroupWatchTest {
       put(group.node(1), "key" + i, "x".repeat(100_000));
     }
     long revision = group.status(group.leader()).state();
-    group.submit(group.node(1), new KvMutation.Compact(revision));
+    if (compacts) {
+      group.submit(group.node(1), new KvMutation.Compact(revision));
+    }
     for (int round = 0; round < 2; round++) {
       for (int i = 1; i <= 3; i++) {
         group.request(group.node(i), new GroupRequest.Checkpoint(1));
@@ -94,11 +110,10 @@ final class GroupWatchTest {
     group.runFor(30);
 
     List<WatchNotice> heard = new ArrayList<>();
-    long last = group.status(group.leader()).state();
-    while (heard.isEmpty() || heard.getLast().revision() < last) {
+    while (heard.isEmpty() || heard.getLast().revision() < revision) {
       heard.addAll(group.notices(late, watch));
     }
-    assertTrue(heard.stream().anyMatch(notice -> notice instanceof WatchNotice.Resync));
+    return heard;
   }
 
   @Test

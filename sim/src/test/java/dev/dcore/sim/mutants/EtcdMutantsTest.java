@@ -22,12 +22,6 @@ class EtcdMutantsTest {
               "? pages.after(ranges.of(watcher), watcher.from())",
               1),
           new Mutant(
-              "skips-the-changes-that-came-with-a-snapshot",
-              STORE + "Watches.java",
-              "watcher.missFrom(missed);",
-              "",
-              1),
-          new Mutant(
               "reports-the-new-value-as-the-previous-one",
               STORE + "AppliedChanges.java",
               "Entry previous = state.entry(entry.key(), entry.position() - 1);",

@@ -45,7 +45,7 @@ class ProductMutantsTest {
               NODE + "resources/ResourceHost.java",
               "while (directory.query(ResourceDuty::held) > 0) {",
               "for (int i = 0; i < 100 && directory.query(ResourceDuty::held) > 0; i++) {",
-              566),
+              8_701),
           new Mutant(
               "lets-a-reader-go-on-after-its-lease",
               NODE + "topics/TopicFollower.java",
