@@ -142,7 +142,8 @@ final class Call {
             if (!finished) {
               task.run();
             }
-          } catch (RuntimeException e) {
+          } catch (Throwable e) {
+            // Whatever failed, the client must not wait forever.
             finish(Status.of(e));
           }
         });
