@@ -38,7 +38,7 @@ class EtcdMutantsTest {
               ETCD + "StreamWatches.java",
               "least = Math.max(least, watch.start);",
               "",
-              1),
+              2),
           new Mutant(
               "reports-progress-beyond-the-replica",
               ETCD + "StreamWatches.java",
