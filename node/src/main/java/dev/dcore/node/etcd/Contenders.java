@@ -16,7 +16,6 @@ import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvWatch;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -49,8 +48,8 @@ final class Contenders {
     this.watches = watches;
   }
 
-  /// Joins the queue, unless the lease has a place in it, and waits to be first. If the future is
-  /// cancelled or fails while it waits, the contender leaves the queue.
+  /// Joins the queue, or takes over the place that the lease has, and waits to be first. If the
+  /// future is cancelled or fails while it waits, the contender leaves the queue.
   ///
   /// @param value null to keep the value of an existing key
   /// @param gone the error if the key is deleted before its turn
@@ -139,9 +138,8 @@ final class Contenders {
     private final Function<Turn, T> result;
     private volatile KvStore.@Nullable Notices watch;
 
-    /// The place to give up if the call does not succeed. A call that finds its lease first already
-    /// has none: an earlier call owns the key.
-    private final CompletableFuture<Turn> place = new CompletableFuture<>();
+    /// What gives up the place if the call does not succeed. It is known once the call has joined.
+    private final CompletableFuture<Txn> leaving = new CompletableFuture<>();
 
     Contender(byte[] name, byte @Nullable [] value, EtcdError gone, Function<Turn, T> result) {
       this.name = name;
@@ -154,30 +152,46 @@ final class Contenders {
 
     void join(long lease) {
       byte[] key = Bytes.joined(queue(name).from(), Bytes.utf8(Long.toString(lease, 16)));
-      Op put = EtcdRequest.Put.of(key, value == null ? new byte[0] : value, lease);
+      byte[] written = value == null ? new byte[0] : value;
+      Op takeOver = new EtcdRequest.Put(key, written, 0, false, value == null, true);
       Txn join =
           new Txn(
               List.of(createdAt(key, 0)),
-              List.of(put, first(name)),
-              List.of(Range.of(key), first(name)));
-      then(calls.txn(join), response -> onJoined(key, lease, put, response));
+              List.of(EtcdRequest.Put.of(key, written, lease), first(name)),
+              List.of(takeOver, first(name), Range.of(key)));
+      then(calls.txn(join), response -> onJoined(key, lease, response));
     }
 
-    private void onJoined(byte[] key, long lease, Op put, EtcdResponse.Txn response) {
-      KeyValue before = response.succeeded() ? null : found(response, 0).getFirst();
-      long created = before == null ? response.revision() : before.createRevision();
-      Turn turn = new Turn(response.revision(), key, created, lease);
-      boolean first = found(response, 1).getFirst().createRevision() == created;
-      if (before == null || !first) {
-        place.complete(turn);
-      }
-      if (before != null && value != null && !Arrays.equals(before.value(), value)) {
-        then(calls.txn(ifCreatedAt(key, created, put)), _ -> look(turn));
-      } else if (first) {
+    private void onJoined(byte[] key, long lease, EtcdResponse.Txn response) {
+      long joined = response.revision();
+      long created = response.succeeded() ? joined : found(response, 2).getFirst().createRevision();
+      Turn turn = new Turn(joined, key, created, lease);
+      leaving.complete(leave(turn, joined));
+      if (found(response, 1).getFirst().createRevision() == created) {
         outcome.complete(result.apply(turn));
       } else {
         look(turn);
       }
+    }
+
+    /// The transaction may arrive long after the client has repeated its call and got the lock. So
+    /// it spares a key that a later call has taken over. A call that took the key over itself also
+    /// spares it once it is first, because an earlier call may hold the lock.
+    private Txn leave(Turn turn, long joined) {
+      Op delete = EtcdRequest.DeleteRange.of(turn.key);
+      KeyRange queue = queue(name);
+      Compare isFirst =
+          new Compare(
+              queue.from(),
+              Objects.requireNonNull(queue.to()),
+              Compare.Target.CREATE,
+              Compare.Result.GREATER,
+              turn.created - 1,
+              new byte[0]);
+      Op step =
+          turn.created == joined ? delete : new Txn(List.of(isFirst), List.of(), List.of(delete));
+      return new Txn(
+          List.of(Compare.equal(turn.key, Compare.Target.MOD, joined)), List.of(step), List.of());
     }
 
     private void look(Turn turn) {
@@ -221,11 +235,7 @@ final class Contenders {
       }
       if (failed) {
         // If this fails too, the key goes with its lease. A closed service refuses it.
-        var _ =
-            place.thenCompose(
-                turn ->
-                    calls.txn(
-                        ifCreatedAt(turn.key, turn.created, EtcdRequest.DeleteRange.of(turn.key))));
+        var _ = leaving.thenCompose(calls::txn);
       }
     }
 

@@ -65,6 +65,41 @@ class EtcdLocksTest {
   }
 
   @Test
+  void aCallThatIsCancelledLateDoesNotReleaseTheLockOfItsRetry() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int follower = cluster.leader() % 3 + 1;
+    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
+    Locked held = lock(etcd, 1).get();
+    CompletableFuture<Locked> abandoned = queued(EtcdService.of(cluster.node(follower)), 2, 2);
+    CompletableFuture<Locked> next = queued(etcd, 3, 3);
+    cluster.cutOff(follower);
+    etcd.locks().unlock(held.key()).get();
+    Locked retried = etcd.locks().lock(NAME, 2).get();
+
+    abandoned.cancel(false);
+    cluster.heal();
+
+    assertFalse(Awaited.within(Duration.ofSeconds(10), next::isDone), "two hold the lock");
+    etcd.locks().unlock(retried.key()).get();
+    next.get();
+  }
+
+  @Test
+  void aCancelledRetryLeavesTheQueue() throws Exception {
+    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    lock(etcd, 1).get();
+    CompletableFuture<Locked> first = queued(etcd, 2, 2);
+    CompletableFuture<Locked> retry = etcd.locks().lock(NAME, 2);
+    assertFalse(Awaited.within(A_WHILE, retry::isDone));
+
+    first.cancel(false);
+    assertFalse(Awaited.within(A_WHILE, () -> contenders(etcd) == 1));
+    retry.cancel(false);
+
+    assertEquals(1, Awaited.value(() -> contenders(etcd), count -> count == 1));
+  }
+
+  @Test
   void aWaiterWhoseLeaseEndedDoesNotGetTheLock() throws Exception {
     EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
     Locked held = etcd.locks().lock(NAME, 0).get();
