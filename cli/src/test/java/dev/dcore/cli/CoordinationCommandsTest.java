@@ -275,8 +275,8 @@ class CoordinationCommandsTest {
             "the key is no base 64",
             "{'key': 'k', 'value': 'ff', 'encoding': 'hex'}",
             "neither in utf-8 nor",
-            "{'key': 'k', 'value': '" + "v".repeat(600_000) + "'}",
-            "the value has more than",
+            "{'key': 'k', 'value': '" + "v".repeat(1_600_000) + "'}",
+            "the key and the value have more than",
             "{'keys': 1}",
             "line 4 comes after its end");
     for (var each : refusals.entrySet()) {
@@ -284,6 +284,25 @@ class CoordinationCommandsTest {
       run("coordinator", "import", file).is(1, each.getValue());
     }
     assertEquals(1, run("kv", "get", "first").exitCode());
+  }
+
+  @Test
+  void theLargestKeyAndValueOfAnEtcdAreImportedAndExported() throws Exception {
+    String key = "k".repeat(64 << 10);
+    String value = "v".repeat((1_536 << 10) - key.length());
+    String file = exportOf("{'key': '" + key + "', 'value': '" + value + "'}", "{'keys': 1}");
+
+    run("coordinator", "import", file).succeeded();
+    run("coordinator", "import", file).succeeded();
+    file = exportOf("{'key': '" + key + "', 'value': 'other'}", "{'keys': 1}");
+    run("coordinator", "import", file).is(1, "had another value");
+    run("coordinator", "export", file).succeeded();
+    assertTrue(Files.readString(Path.of(file)).contains(value));
+
+    file = exportOf("{'key': '" + key + "', 'value': 'other'}", "{'keys': 1}");
+    run("coordinator", "import", file, "--replace").succeeded();
+    assertEquals("other", run("kv", "get", key).succeeded().out().strip());
+    run("kv", "delete", key).succeeded();
   }
 
   @Test

@@ -153,7 +153,9 @@ public final class KeyValues {
                     new KvAnswer.Decided(found.revision(), false, List.of(found)));
               }
               KvItem held = found.items().getFirst();
-              KvOp put = new KvOp.Put(key, value, lease == KEPT_LEASE ? held.lease() : lease);
+              KvOp put =
+                  new KvOp.Put(
+                      key, value, lease == KEPT_LEASE ? KvMachine.keeping(held.lease()) : lease);
               return transact(ifHolds(KvCompare.revisionIs(key, held.revision()), put))
                   .thenCompose(
                       decided ->

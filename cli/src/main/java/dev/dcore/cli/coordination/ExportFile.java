@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.LargePut;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -116,9 +117,13 @@ final class ExportFile {
   }
 
   private static KvAnswer.Found base(KvStore store) throws KvStoreFailed, InterruptedException {
+    return get(store, TokenBase.key());
+  }
+
+  private static KvAnswer.Found get(KvStore store, byte[] key)
+      throws KvStoreFailed, InterruptedException {
     return StoreCalls.await(
-        store.ask(new KvQuery.Get(TokenBase.key(), 0), ReadLevel.LINEARIZABLE),
-        KvAnswer.Found.class);
+        store.ask(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE), KvAnswer.Found.class);
   }
 
   /// No token that the store has given is higher, and all that it gives later are.
@@ -197,6 +202,12 @@ final class ExportFile {
   /// @return whether the store has this value now
   private static boolean put(KvStore store, KvOp.Put put, boolean replace)
       throws KvStoreFailed, InterruptedException {
+    StoreLimits usual = StoreLimits.DEFAULT;
+    if (put.key().length > usual.keyBytesMax() || put.value().length > usual.valueBytesMax()) {
+      KvMutation large = LargePut.of(put.key(), put.value(), replace);
+      return StoreCalls.await(store.execute(large), KvAnswer.Decided.class).succeeded()
+          || holds(get(store, put.key()), put.value());
+    }
     if (replace) {
       KvAnswer _ = StoreCalls.await(store.execute(put), KvAnswer.Stored.class);
       return true;
@@ -285,12 +296,12 @@ final class ExportFile {
   private static KvOp.Put putting(JsonObject item) throws IOException {
     byte[] key = item.bytes("key", "keyEncoding");
     byte[] value = item.bytes("value", "encoding");
-    StoreLimits most = StoreLimits.DEFAULT;
-    if (key.length == 0 || key.length > most.keyBytesMax()) {
-      throw new IOException("the key does not have 1 to " + most.keyBytesMax() + " bytes");
+    if (key.length == 0 || key.length > LargePut.KEY_BYTES_MAX) {
+      throw new IOException("the key does not have 1 to " + LargePut.KEY_BYTES_MAX + " bytes");
     }
-    if (value.length > most.valueBytesMax()) {
-      throw new IOException("the value has more than " + most.valueBytesMax() + " bytes");
+    if (key.length + value.length > LargePut.BYTES_MAX) {
+      throw new IOException(
+          "the key and the value have more than " + LargePut.BYTES_MAX + " bytes");
     }
     return new KvOp.Put(key, value);
   }

@@ -38,7 +38,8 @@ public enum EtcdError {
       Code.PERMISSION_DENIED, "dcore: keys that begin with dcore/ are reserved; use another key"),
   KEY_TOO_LONG(Code.INVALID_ARGUMENT, "dcore: a key can have at most 65536 bytes"),
   LEASE_FULL(
-      Code.FAILED_PRECONDITION, "dcore: a lease can have at most 10000 keys; use another lease"),
+      Code.FAILED_PRECONDITION,
+      "dcore: a lease can have at most 10000 keys, or 12 MiB of them; use another lease"),
   TOO_MANY_KEYS(
       Code.INVALID_ARGUMENT,
       "dcore: the request reads or deletes too many keys for one write; split its ranges"),

@@ -18,7 +18,9 @@ import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one command of etcd's API. A command that fails changes nothing.
@@ -48,7 +50,7 @@ final class EtcdCommands {
   private final StateWriter state;
   private final KvState writes;
   private final EtcdReads reads;
-  private int deleted;
+  private final DeletedKeys deleted = new DeletedKeys(DELETED_MAX, DeletedKeys.BYTES_MAX);
   private long rewrittenBytes;
 
   /// etcd checks all puts of a transaction before its reads, so a later put's error comes first.
@@ -74,25 +76,45 @@ final class EtcdCommands {
     return EtcdMessages.RESPONSES.encode(response);
   }
 
-  /// Returns the puts and the deletions of single keys that a branch may execute, for the check of
-  /// the store's capacity. Of nested transactions it includes the puts of both branches.
-  static List<KvOp> growing(List<Op> branch) {
+  /// Returns the puts and the deletions of single keys that count when the store's capacity is
+  /// checked for this branch.
+  static List<KvOp> growing(List<Op> branch, StateReader state) {
     List<KvOp> steps = new ArrayList<>(branch.size());
     for (Op op : branch) {
       switch (op) {
         case Put put when !put.ignoreValue() && put.key().length > 0 ->
-            steps.add(new KvOp.Put(put.key(), put.value(), put.lease() == 0 ? 0 : 1));
-        case DeleteRange delete when delete.rangeEnd().length == 0 ->
-            steps.add(new KvOp.Delete(EtcdKeys.range(delete.key(), delete.rangeEnd())));
-        case Txn nested -> {
-          for (List<Op> either : List.of(nested.success(), nested.failure())) {
-            growing(either).stream().filter(KvOp.Put.class::isInstance).forEach(steps::add);
-          }
-        }
+            steps.add(effect(put, state));
+        case DeleteRange(byte[] key, byte[] end, boolean _)
+            when end.length == 0 && !EtcdKeys.isReserved(key) ->
+            steps.add(new KvOp.Delete(EtcdKeys.range(key, end)));
+        case Txn nested -> steps.addAll(growing(nested, state));
         case Put _, DeleteRange _, Range _ -> {}
       }
     }
     return steps;
+  }
+
+  /// Either branch may run, so nothing that one of them frees counts. Of several puts of a key the
+  /// last one counts, which is here the largest.
+  private static List<KvOp.Put> growing(Txn nested, StateReader state) {
+    return Stream.of(nested.success(), nested.failure())
+        .flatMap(branch -> growing(branch, state).stream())
+        .filter(KvOp.Put.class::isInstance)
+        .map(KvOp.Put.class::cast)
+        .filter(put -> heldBytes(put) > KvState.heldBytes(put.key(), state))
+        .sorted(Comparator.comparingLong(EtcdCommands::heldBytes))
+        .toList();
+  }
+
+  private static long heldBytes(KvOp.Put put) {
+    return KvState.heldBytes(put.key(), put.value().length, put.lease());
+  }
+
+  /// Returns a put of the same size, with the lease that the key keeps.
+  private static KvOp.Put effect(Put put, StateReader state) {
+    Entry before = put.ignoreLease() ? state.entry(KvState.data(put.key())) : null;
+    long lease = before == null ? put.lease() : KvState.leaseOfData(before);
+    return new KvOp.Put(put.key(), put.value(), lease == 0 ? 0 : 1);
   }
 
   private EtcdResponse apply(EtcdRequest.Command command) throws EtcdFailed {
@@ -179,8 +201,7 @@ final class EtcdCommands {
   }
 
   private EtcdResponse.DeleteRange delete(DeleteRange delete) throws EtcdFailed {
-    List<Entry> found = reads.heads(delete.key(), delete.rangeEnd(), DELETED_MAX - deleted);
-    deleted += found.size();
+    List<Entry> found = reads.heads(delete.key(), delete.rangeEnd(), deleted);
     List<KeyValue> previous = new ArrayList<>();
     if (delete.prevKv()) {
       for (Entry head : found) {

@@ -34,6 +34,10 @@ final class EtcdReads {
   /// Reading this many bytes costs about as much as visiting a key.
   private static final int BYTES_PER_KEY = 4_096;
 
+  /// Finding what a key was at an earlier revision costs up to this many visits, even if it did not
+  /// exist then.
+  private static final int VISITS_PER_PAST_KEY = 7;
+
   private static final int WHOLE = Integer.MAX_VALUE;
   private static final int HEAD = KvState.LEASE_BYTES;
   private static final byte[] NO_BYTES = {};
@@ -244,12 +248,10 @@ final class EtcdReads {
   }
 
   /// Returns the keys that a deletion removes, with the leases that they have.
-  List<Entry> heads(byte[] key, byte[] rangeEnd, long keysMax) throws EtcdFailed {
-    List<Entry> heads = new ArrayList<>();
-    long count =
-        visit(at(0), key, rangeEnd, HEAD, data -> heads.add(data) && heads.size() <= keysMax);
-    EtcdRules.require(count <= keysMax, EtcdError.TOO_MANY_KEYS);
-    return heads;
+  List<Entry> heads(byte[] key, byte[] rangeEnd, DeletedKeys deleted) throws EtcdFailed {
+    long _ = visit(at(0), key, rangeEnd, HEAD, deleted);
+    EtcdRules.require(deleted.fit(), EtcdError.TOO_MANY_KEYS);
+    return deleted.take();
   }
 
   /// Returns a key's current value for the response, or null.
@@ -283,6 +285,11 @@ final class EtcdReads {
     bytesLeft -= KEY_OVERHEAD_BYTES;
     checkKeys();
     checkBytes();
+  }
+
+  private boolean onPastKey() {
+    keysLeft -= VISITS_PER_PAST_KEY;
+    return keysLeft >= 0;
   }
 
   private KeyValue take(Entry data, boolean keyOnly) {
@@ -375,7 +382,8 @@ final class EtcdReads {
 
       @Override
       public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
-        base.walkAt(data, Order.ASCENDING, revision, valueBytes, visitor);
+        base.walkAt(
+            data, Order.ASCENDING, revision, valueBytes, EtcdReads.this::onPastKey, visitor);
       }
     };
   }

@@ -236,6 +236,12 @@ public final class KvMachine implements StateMachine {
     return state.list(range, limit, Order.ASCENDING).stream().map(LeaseKind::leaseOf).toList();
   }
 
+  /// Returns the lease that a [KvOp.Put] names to keep this lease of its key. That is the lease's
+  /// own id, unless a client of etcd's API has chosen a negative one.
+  public static long keeping(long lease) {
+    return lease < 0 ? Long.MAX_VALUE : lease;
+  }
+
   @Override
   public long heldBytesMax() {
     return limits.stateBytesMax();
@@ -337,10 +343,10 @@ public final class KvMachine implements StateMachine {
   private Refusal refusal(EtcdRequest.Command command, StateReader state) {
     long most = bytesMax(state);
     return switch (command) {
-      case EtcdRequest.Put put -> full(EtcdCommands.growing(List.of(put)), state, most);
+      case EtcdRequest.Put put -> full(EtcdCommands.growing(List.of(put), state), state, most);
       case EtcdRequest.Txn txn ->
-          full(EtcdCommands.growing(txn.success()), state, most)
-              .or(full(EtcdCommands.growing(txn.failure()), state, most));
+          full(EtcdCommands.growing(txn.success(), state), state, most)
+              .or(full(EtcdCommands.growing(txn.failure(), state), state, most));
       case EtcdRequest.LeaseGrant _ -> full(StoreLimits.KEY_OVERHEAD_BYTES, state, most);
       case EtcdRequest.DeleteRange _, EtcdRequest.Compact _, EtcdRequest.LeaseRevoke _ ->
           Refusal.NONE;
@@ -349,7 +355,7 @@ public final class KvMachine implements StateMachine {
   }
 
   private static boolean deletesOneKey(KvOp.Delete delete, StateReader state) {
-    return KvOp.isOnly(delete.range()) && held(delete.range().from(), state) > 0;
+    return KvOp.isOnly(delete.range()) && KvState.heldBytes(delete.range().from(), state) > 0;
   }
 
   private Refusal refusal(KvMutation.Txn txn, StateReader state) {
@@ -358,6 +364,11 @@ public final class KvMachine implements StateMachine {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
           "the transaction has " + most + " steps; the limit is " + limits.operationsMax());
+    }
+    if (LargePut.is(txn)
+        && state instanceof StateHistory store
+        && store.storeVersion() >= EtcdCommands.VERSION) {
+      return full(txn.then(), state, bytesMax(state));
     }
     Refusal refusal = KvEra.refusal(txn, state);
     for (KvCompare compare : txn.compares()) {
@@ -429,22 +440,17 @@ public final class KvMachine implements StateMachine {
       switch (step) {
         case KvOp.Put(byte[] key, byte[] value, long lease) -> {
           long size = KvState.heldBytes(key, value.length, lease);
-          growth += size - sizes.computeIfAbsent(key, each -> held(each, state));
+          growth += size - sizes.computeIfAbsent(key, each -> KvState.heldBytes(each, state));
           sizes.put(key, size);
         }
         case KvOp.Delete(KeyRange range) when KvOp.isOnly(range) -> {
-          growth -= sizes.computeIfAbsent(range.from(), each -> held(each, state));
+          growth -= sizes.computeIfAbsent(range.from(), each -> KvState.heldBytes(each, state));
           sizes.put(range.from(), 0L);
         }
         case KvOp.Delete _, KvOp.Get _, KvOp.Scan _ -> {}
       }
     }
     return growth;
-  }
-
-  private static long held(byte[] key, StateReader state) {
-    Entry data = state.entry(KvState.data(key));
-    return data == null ? 0 : KvState.heldBytes(key, data);
   }
 
   /// A command that does not add to a store is taken however full it is: else no space could ever

@@ -50,7 +50,7 @@ final class KvState {
   static final byte[] OWN = {1};
 
   private final StateWriter state;
-  private int deleted;
+  private @Nullable DeletedKeys deleted;
 
   KvState(StateWriter state) {
     this.state = state;
@@ -129,6 +129,12 @@ final class KvState {
     return heldBytes(key, data.value().length - (lease == 0 ? 1 : LEASE_BYTES), lease);
   }
 
+  /// Returns the bytes that a key takes now, or 0 if it does not exist.
+  static long heldBytes(byte[] key, StateReader state) {
+    Entry data = state.entry(data(key));
+    return data == null ? 0 : heldBytes(key, data);
+  }
+
   static byte[] keyOfAttached(byte[] attached) {
     return Arrays.copyOfRange(attached, LeaseKind.KEY_BYTES, attached.length);
   }
@@ -196,17 +202,14 @@ final class KvState {
 
   /// Each write returns its answer; one that failed may have written something, which the caller
   /// undoes.
+  ///
+  /// A put that [names][KvMachine#keeping] the lease which its key has keeps that lease, even if it
+  /// is one of etcd's API. That is how a compare-and-set keeps it.
   KvAnswer put(KvOp.Put put) {
-    return put(put.key(), put.value(), kindOfLease(put), put.lease());
-  }
-
-  /// A put that names the lease which its key has keeps that lease, even if it is one of etcd's
-  /// API. That is how a compare-and-set keeps it.
-  private LeaseKind kindOfLease(KvOp.Put put) {
     Entry before = put.lease() == 0 ? null : state.head(data(put.key()), LEASE_BYTES);
-    return before != null && leaseOfData(before) == put.lease()
-        ? LeaseKind.ofData(before)
-        : LeaseKind.NATIVE;
+    return before != null && KvMachine.keeping(leaseOfData(before)) == put.lease()
+        ? put(put.key(), put.value(), LeaseKind.ofData(before), leaseOfData(before))
+        : put(put.key(), put.value(), LeaseKind.NATIVE, put.lease());
   }
 
   KvAnswer put(byte[] key, byte[] value, LeaseKind kind, long lease) {
@@ -246,12 +249,14 @@ final class KvState {
   }
 
   KvAnswer delete(KeyRange range) {
-    List<Entry> found = list(range, KEYS_MAX + 1);
-    deleted += found.size();
-    if (deleted > KEYS_MAX) {
-      return failed(KvFailure.TOO_MANY_KEYS, KEYS_MAX);
+    if (deleted == null) {
+      boolean longKeys = state.version() >= EtcdCommands.VERSION;
+      deleted = new DeletedKeys(KEYS_MAX, longKeys ? DeletedKeys.BYTES_MAX : Long.MAX_VALUE);
     }
-    return delete(found);
+    state.walk(data(range), Order.ASCENDING, LEASE_BYTES, deleted);
+    return deleted.fit()
+        ? delete(deleted.take())
+        : failed(KvFailure.TOO_MANY_KEYS, deleted.limit());
   }
 
   KvAnswer delete(KvMutation.DeletePart part) {
@@ -336,8 +341,11 @@ final class KvState {
     if (lease == null) {
       return failed(KvFailure.NO_SUCH_LEASE, id);
     }
-    if (lease.keys() >= KEYS_MAX) {
-      return failed(KvFailure.LEASE_FULL, KEYS_MAX);
+    // The end of a lease cannot fail, so a long key is attached only to a lease with few keys.
+    long keysMax =
+        kind == LeaseKind.ETCD ? Math.min(KEYS_MAX, DeletedKeys.BYTES_MAX / key.length) : KEYS_MAX;
+    if (lease.keys() >= keysMax) {
+      return failed(KvFailure.LEASE_FULL, keysMax);
     }
     write(kind, lease.withKeys(lease.keys() + 1));
     Entry _ = state.overwrite(kind.attached(id, key), use);

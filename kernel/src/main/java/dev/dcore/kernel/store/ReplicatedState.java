@@ -322,11 +322,7 @@ public final class ReplicatedState {
     // First, since the limit of a value tells its user more than that of all that a request has.
     Refusal refusal = machine.codedRefusal(execute.command(), reader);
     int length = execute.command().length;
-    boolean ofKeys = machine instanceof KvMachine || machine instanceof NamedMachines;
-    int lengthMax =
-        ofKeys && EtcdMessages.isRequest(execute.command())
-            ? EtcdRules.REQUEST_BYTES_MAX
-            : requestBytesMax;
+    int lengthMax = lengthMax(execute.command());
     if (refusal.isEmpty() && length > lengthMax) {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED,
@@ -336,6 +332,18 @@ public final class ReplicatedState {
         ? new Refusal(
             ErrorCode.UNSUPPORTED, "not all voters support this command yet; upgrade all of them")
         : refusal;
+  }
+
+  private int lengthMax(byte[] command) {
+    if (!(machine instanceof KvMachine || machine instanceof NamedMachines)) {
+      return requestBytesMax;
+    }
+    if (EtcdMessages.isRequest(command)) {
+      return EtcdRules.REQUEST_BYTES_MAX;
+    }
+    return command.length > requestBytesMax && LargePut.isIn(command)
+        ? LargePut.COMMAND_BYTES_MAX
+        : requestBytesMax;
   }
 
   /// Returns whether a command that the state machine does not refuse is allowed in the log yet.

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ public final class StateHistory implements StateReader {
 
   /// As [StateView#walkAt].
   void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
-    walkAt(range, order, at, Integer.MAX_VALUE, visitor);
+    walkAt(range, order, at, Integer.MAX_VALUE, () -> true, visitor);
   }
 
   /// The same, with no more than the first bytes of each value.
@@ -144,8 +145,10 @@ public final class StateHistory implements StateReader {
       OrderedView.Order order,
       long at,
       int valueBytesMax,
+      BooleanSupplier examine,
       Predicate<Entry> visitor) {
-    view.walkAt(space.in(range), order, at, valueBytesMax, each -> visitor.test(space.out(each)));
+    view.walkAt(
+        space.in(range), order, at, valueBytesMax, examine, each -> visitor.test(space.out(each)));
   }
 
   /// Returns the key's entry as of a position.

@@ -32,7 +32,9 @@ import dev.dcore.kernel.etcd.EtcdRequest.Txn;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.etcd.KeyValue;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -160,6 +162,27 @@ class EtcdMachineTest {
     assertEquals(" of 2", shown(only(false, true)));
   }
 
+  /// A command holds several copies of each key that it deletes.
+  @Test
+  void noCommandDeletesLongKeysWithoutBound() throws Exception {
+    replica.write(new LeaseGrant(7, 10));
+    int attached = 0;
+    for (int i = 0; i < 200; i++) {
+      byte[] key = Arrays.copyOf(utf8("k" + i), EtcdRules.KEY_BYTES_MAX);
+      if (replica.write(Put.of(key, NONE, 7)) instanceof EtcdResponse.Put) {
+        attached++;
+      } else {
+        replica.write(Put.of(key, NONE, 0));
+      }
+    }
+
+    assertEquals(192, attached);
+    assertFails(EtcdError.TOO_MANY_KEYS, replica.write(new DeleteRange(NUL, NUL, false)));
+    assertInstanceOf(KvAnswer.Failed.class, replica.write(new KvOp.Delete(KeyRange.ALL)));
+    var some = (EtcdResponse.DeleteRange) replica.write(new DeleteRange(NUL, utf8("k2"), false));
+    assertEquals(112, some.deleted());
+  }
+
   @Test
   void aDeletionOfTooManyKeysChangesNothing() throws Exception {
     putMany(EtcdCommands.DELETED_MAX, 0);
@@ -171,6 +194,18 @@ class EtcdMachineTest {
   }
 
   // ---------------------------------------------------------------------------------- transactions
+
+  @Test
+  void aScanOfThePastPaysForTheKeysThatCameLater() throws Exception {
+    long revision = put("a=1");
+    putMany(1_000, 0);
+    Range past = Range.of(NUL, NUL, 0, revision);
+    Txn scans = all(Collections.nCopies(100, past).toArray(Op[]::new));
+
+    assertFails(EtcdError.TOO_MANY_KEYS, replica.write(all(scans, DeleteRange.of(utf8("a")))));
+    assertFails(EtcdError.TOO_MANY_KEYS, replica.read(past));
+    assertEquals(1, ((EtcdResponse.Range) replica.readSnapshot(past)).count());
+  }
 
   @Test
   void aComparisonMustHoldForEveryKeyOfItsRange() throws Exception {
@@ -370,6 +405,27 @@ class EtcdMachineTest {
     }
     assertTrue(small.refusal(first).isEmpty());
     assertTrue(small.refusal(all(DeleteRange.of(utf8("a")), second)).isEmpty());
+  }
+
+  @Test
+  void aFullStoreGivesNoCreditForStepsThatFreeNothing() throws Exception {
+    EtcdReplica small = new EtcdReplica(StoreLimits.DEFAULT.withStateBytes(2_000), 4);
+    byte[] key = utf8("a");
+    small.write(new LeaseGrant(7, 10));
+    small.write(Put.of(key, new byte[1_000], 7));
+    small.write(new KvOp.Put(utf8("dcore/own"), new byte[1_000]));
+    Put more = Put.of(utf8("b"), new byte[100], 0);
+    Put smaller = Put.of(key, NONE, 7);
+
+    for (EtcdRequest.Command growing :
+        List.of(
+            all(new Txn(List.of(), List.of(Put.of(key, new byte[9_000], 7)), List.of(smaller))),
+            all(new Txn(List.of(), List.of(), List.of(smaller)), more),
+            all(DeleteRange.of(utf8("dcore/own")), more),
+            new Put(key, new byte[1_100], 0, false, false, true))) {
+      assertEquals(ErrorCode.STORE_FULL, small.refusal(growing).code());
+    }
+    assertTrue(small.refusal(all(all(smaller))).isEmpty());
   }
 
   @Test

@@ -110,28 +110,13 @@ final class EtcdCalls {
       EtcdRequest.Query query, ReadLevel level, Class<T> type) {
     return checked(
         query,
-        () -> {
-          // For a read that needs a snapshot anyway, the loop only waits for the read's level.
-          boolean past = query instanceof EtcdRequest.Op op && scansThePast(op);
-          EtcdRequest.Query first = past ? new EtcdRequest.Supported() : query;
-          return (level == ReadLevel.LOCAL ? askLocally(first) : ask(first, level))
-              .thenCompose(
-                  response ->
-                      past || isTooLarge(response)
-                          ? large.read(query).thenCompose(whole -> completed(whole, type))
-                          : completed(response, type));
-        });
-  }
-
-  /// Such a scan also passes over all keys that were created since, which no budget counts.
-  private static boolean scansThePast(EtcdRequest.Op op) {
-    return switch (op) {
-      case EtcdRequest.Range range -> range.revision() > 0 && range.rangeEnd().length > 0;
-      case EtcdRequest.Txn txn ->
-          txn.success().stream().anyMatch(EtcdCalls::scansThePast)
-              || txn.failure().stream().anyMatch(EtcdCalls::scansThePast);
-      case EtcdRequest.Put _, EtcdRequest.DeleteRange _ -> false;
-    };
+        () ->
+            (level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level))
+                .thenCompose(
+                    response ->
+                        isTooLarge(response)
+                            ? large.read(query).thenCompose(whole -> completed(whole, type))
+                            : completed(response, type)));
   }
 
   /// In etcd, a member's serializable read sees the writes that the member has acknowledged. A

@@ -1,6 +1,7 @@
 package dev.dcore.node.remote;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.LargePut;
 import dev.dcore.kernel.store.ReadLevel;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class CallFrames {
   static final int END = -1;
 
   /// No larger command fits a record of the log.
-  static final int BODY_BYTES_MAX = 1 << 20;
+  static final int BODY_BYTES_MAX = LargePut.COMMAND_BYTES_MAX;
 
   private static final int CALL_HEAD_BYTES = 7;
   private static final int CALL_BYTES_MAX = CALL_HEAD_BYTES + 255 + BODY_BYTES_MAX;

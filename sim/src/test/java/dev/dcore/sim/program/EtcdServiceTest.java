@@ -141,6 +141,22 @@ class EtcdServiceTest {
   }
 
   @Test
+  void aNativeCompareAndSetKeepsALeaseWithANegativeId() throws Exception {
+    Node node = LocalCluster.start(1).node(1);
+    EtcdService etcd = EtcdService.of(node);
+    for (long lease : List.of(-1L, Long.MIN_VALUE, Long.MAX_VALUE)) {
+      etcd.leaseGrant(lease, 600).get();
+      etcd.put(Put.of(KEY, NUL, lease)).get();
+
+      assertTrue(node.sharedKeyValues().compareAndSet(KEY, NUL, KEY).get().succeeded());
+
+      assertEquals(lease, etcd.range(Range.of(KEY)).get().kvs().getFirst().lease());
+      etcd.leaseRevoke(lease).get();
+      assertEquals(0, etcd.range(Range.of(KEY)).get().count());
+    }
+  }
+
+  @Test
   void onlyATimeoutLeavesOpenWhetherAWriteHappened() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int leader = cluster.leader();

@@ -143,7 +143,7 @@ final class PastChanges {
       return true;
     }
     OrderedView whole = view.bytes();
-    view.walkRecords(range, Order.ASCENDING, upTo, (key, version) -> addScanned(key, version));
+    view.walkRecords(range, Order.ASCENDING, upTo, () -> true, this::addScanned);
     byte[] from = StateKeys.upTo(StateKeys.GARBAGE, after);
     byte[] to = StateKeys.upTo(StateKeys.GARBAGE, Long.MAX_VALUE);
     try (OrderedView.Cursor cursor = whole.cursor(from, to, Order.ASCENDING)) {

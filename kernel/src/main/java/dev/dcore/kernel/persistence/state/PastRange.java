@@ -3,6 +3,7 @@ package dev.dcore.kernel.persistence.state;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import java.util.Arrays;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Walks a range as it was at a position. It merges the keys that exist now with those that have a
@@ -33,7 +34,8 @@ final class PastRange {
   }
 
   /// @param visitor gets a key and its [StateRecord], and says whether it wants the next one
-  void walk(BiPredicate<byte[], byte[]> visitor) {
+  /// @param examine as for [StateView#walkAt]
+  void walk(BooleanSupplier examine, BiPredicate<byte[], byte[]> visitor) {
     try (OrderedView.Cursor cursor =
         backend.cursor(StateKeys.current(range.from()), StateKeys.currentEnd(range.to()), order)) {
       byte[] current = next(cursor);
@@ -45,6 +47,9 @@ final class PastRange {
           return;
         }
         boolean exists = Arrays.equals(key, current);
+        if ((exists || Arrays.equals(key, indexed)) && !examine.getAsBoolean()) {
+          return;
+        }
         byte[] then = versions.at(key, exists ? cursor.value() : null, at);
         if (then != null && !visitor.test(key, then)) {
           return;

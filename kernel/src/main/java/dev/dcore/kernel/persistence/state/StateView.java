@@ -3,6 +3,7 @@ package dev.dcore.kernel.persistence.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -190,7 +191,7 @@ public final class StateView implements AutoCloseable {
   /// @param visitor says whether it wants the next one
   public void walk(
       KeyRange range, OrderedView.Order order, int valueBytesMax, Predicate<Entry> visitor) {
-    walkAt(range, order, meta.position(), valueBytesMax, visitor);
+    walkAt(range, order, meta.position(), valueBytesMax, () -> true, visitor);
   }
 
   /// How many keys a range has; walks all of them.
@@ -222,31 +223,41 @@ public final class StateView implements AutoCloseable {
   /// @param visitor says whether it wants the next one
   /// @throws Forgotten when that is before the horizon
   public void walkAt(KeyRange range, OrderedView.Order order, long at, Predicate<Entry> visitor) {
-    walkAt(range, order, at, Integer.MAX_VALUE, visitor);
+    walkAt(range, order, at, Integer.MAX_VALUE, () -> true, visitor);
   }
 
   /// The same, with no more than the first bytes of each value.
+  ///
+  /// @param examine bounds the work at an earlier position. It is asked whether the walk may
+  ///   continue before each key that exists now or has a journaled change, even if the key did not
+  ///   exist at that position
   public void walkAt(
       KeyRange range,
       OrderedView.Order order,
       long at,
       int valueBytesMax,
+      BooleanSupplier examine,
       Predicate<Entry> visitor) {
     check(at, horizon(range));
     walkRecords(
         range,
         order,
         at,
+        examine,
         (key, record) -> visitor.test(StateRecord.decode(key, record, valueBytesMax)));
   }
 
   /// As [#walkAt], with each key and its [StateRecord].
   void walkRecords(
-      KeyRange range, OrderedView.Order order, long at, BiPredicate<byte[], byte[]> visitor) {
+      KeyRange range,
+      OrderedView.Order order,
+      long at,
+      BooleanSupplier examine,
+      BiPredicate<byte[], byte[]> visitor) {
     if (at < meta.position()) {
       boolean onlyJournal = journal.covers(range) && at >= journal.since();
       new PastRange(onlyJournal ? bytes : bytes(), past(), range, order, at, onlyJournal)
-          .walk(visitor);
+          .walk(examine, visitor);
       return;
     }
     try (OrderedView.Cursor cursor = current(range, order)) {

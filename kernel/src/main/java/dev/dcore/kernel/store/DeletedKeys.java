@@ -1,0 +1,49 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.persistence.state.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Collects the keys that one command deletes by ranges, until they exceed its limits.
+final class DeletedKeys implements Predicate<Entry> {
+  /// A command holds several copies of each key that it deletes, and keys of etcd's API can be
+  /// long. The native API's shorter keys never reach this size. It is part of what a command means.
+  static final long BYTES_MAX = 12L << 20;
+
+  private final int keysMax;
+  private final long bytesMax;
+  private List<Entry> found = new ArrayList<>();
+  private int keys;
+  private long bytes;
+
+  DeletedKeys(int keysMax, long bytesMax) {
+    this.keysMax = keysMax;
+    this.bytesMax = bytesMax;
+  }
+
+  /// Adds a key, and returns whether all keys so far are within the limits.
+  @Override
+  public boolean test(Entry data) {
+    found.add(data);
+    keys++;
+    bytes += data.key().length;
+    return fit();
+  }
+
+  boolean fit() {
+    return keys <= keysMax && bytes <= bytesMax;
+  }
+
+  /// Returns how many keys the command may delete, once they no longer [#fit].
+  int limit() {
+    return keys - 1;
+  }
+
+  /// Returns the keys that were added since the last call. They still count.
+  List<Entry> take() {
+    List<Entry> taken = found;
+    found = new ArrayList<>();
+    return taken;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.Arrays;
+import java.util.List;
+
+/// A put that has the size limits of etcd's API, so that all keys of an etcd can be imported.
+///
+/// It is a transaction whose other branch reads a key that is never stored. Earlier releases and
+/// other stores therefore see an ordinary transaction, and apply their own limits.
+public final class LargePut {
+  /// The maximum size of the key.
+  public static final int KEY_BYTES_MAX = EtcdRules.KEY_BYTES_MAX;
+
+  /// The maximum size of the key and the value together.
+  public static final int BYTES_MAX = EtcdRules.REQUEST_BYTES_MAX;
+
+  /// The maximum size of the command, whose comparison repeats the key.
+  public static final int COMMAND_BYTES_MAX = BYTES_MAX + KEY_BYTES_MAX + (1 << 10);
+
+  private static final byte[] MARK = Bytes.utf8("dcore/large");
+
+  private LargePut() {}
+
+  /// Returns the transaction, which succeeds if it has written the key.
+  ///
+  /// @param replace whether an existing key is overwritten
+  public static KvMutation.Txn of(byte[] key, byte[] value, boolean replace) {
+    return new KvMutation.Txn(
+        replace ? List.of() : List.of(KvCompare.absent(key)),
+        List.of(new KvOp.Put(key, value)),
+        List.of(new KvOp.Get(MARK.clone())));
+  }
+
+  /// Returns whether the transaction is such a put within its limits.
+  static boolean is(KvMutation.Txn txn) {
+    return txn.otherwise().size() == 1
+        && txn.otherwise().getFirst() instanceof KvOp.Get(byte[] mark)
+        && Arrays.equals(mark, MARK)
+        && txn.then().size() == 1
+        && txn.then().getFirst() instanceof KvOp.Put(byte[] key, byte[] value, long _)
+        && key.length <= KEY_BYTES_MAX
+        && key.length + value.length <= BYTES_MAX;
+  }
+
+  static boolean isIn(byte[] command) {
+    try {
+      return KvMessages.MUTATIONS.decode(command) instanceof KvMutation.Txn txn && is(txn);
+    } catch (MalformedFrame _) {
+      return false;
+    }
+  }
+}
