@@ -158,7 +158,8 @@ final class EtcdReads {
             source,
             range.key(),
             range.rangeEnd(),
-            range.keysOnly() ? HEAD : WHOLE,
+            // A value that is cut short here exceeds the budget anyway.
+            range.keysOnly() ? HEAD : HEAD + Math.clamp(bytesLeft, 0, WHOLE - HEAD),
             data -> {
               if (range.filter().accepts(data.position(), data.createdPosition())) {
                 kvs.add(take(data, range.keysOnly()));

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdRequest.Compact;
 import dev.dcore.kernel.etcd.EtcdRequest.Compare;
@@ -114,6 +115,21 @@ class EtcdMachineTest {
     assertEquals("a=1 of 1", shown(Range.of(utf8("a"), NONE, 0, second)));
     assertFails(EtcdError.COMPACTED, replica.read(Range.of(utf8("a"), NONE, 0, first)));
     assertFails(EtcdError.COMPACTED, replica.write(new Compact(second)));
+  }
+
+  @Test
+  void aBriefReadFailsUnlessItsResponseIsSmall() throws Exception {
+    put("a=1");
+    replica.write(Put.of(utf8("b"), new byte[20_000], 0));
+
+    assertInstanceOf(EtcdResponse.Range.class, briefly(Range.of(utf8("a"))));
+    assertFails(EtcdError.RESPONSE_TOO_LARGE, briefly(Range.of(utf8("b"))));
+    assertEquals(20_000, get("b").value().length);
+  }
+
+  private EtcdResponse briefly(Range range) throws Exception {
+    byte[] query = EtcdQueries.brief(EtcdMessages.QUERIES.encode(range));
+    return EtcdMessages.RESPONSES.decode(replica.state.query(query));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.dcore.node.etcd;
 
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.etcd.EtcdError;
@@ -9,6 +10,7 @@ import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.store.Client;
+import dev.dcore.kernel.store.EtcdQueries;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.TooManyRequests;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +37,14 @@ final class EtcdCalls {
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(50);
 
+  /// More of the largest responses in one step would delay the loop by too much.
+  private static final int TURNS_MAX = 32;
+
+  /// The heap for each read that may have the loop's largest response, which is copied twice.
+  private static final long HEAP_BYTES_PER_TURN = 32 << 20;
+
   private final Replica replica;
+  private final Turns turns;
   private final LargeReads large;
   private final AtomicLong revision = new AtomicLong();
 
@@ -48,6 +58,10 @@ final class EtcdCalls {
 
   EtcdCalls(Replica replica) {
     this.replica = replica;
+    this.turns =
+        new Turns(
+            Math.clamp(Platform.current().memoryMax() / HEAP_BYTES_PER_TURN, 2, TURNS_MAX),
+            replica.context().scheduler());
     this.large = new LargeReads(replica);
   }
 
@@ -106,22 +120,54 @@ final class EtcdCalls {
         EtcdCalls::failure);
   }
 
+  /// Cancel the future to give up the read's place among those that wait for memory.
   <T extends EtcdResponse> CompletableFuture<T> read(
       EtcdRequest.Query query, ReadLevel level, Class<T> type) {
-    return checked(
-        query,
-        () ->
-            (level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level))
-                .thenCompose(
-                    response ->
-                        isTooLarge(response)
-                            ? large.read(query).thenCompose(whole -> completed(whole, type))
-                            : completed(response, type)));
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var _ =
+        checked(query, () -> answer(query, level, result::isDone))
+            .thenCompose(response -> completed(response, type))
+            .whenComplete(
+                (response, failure) -> {
+                  if (failure == null) {
+                    result.complete(response);
+                  } else {
+                    result.completeExceptionally(failure);
+                  }
+                });
+    return result;
+  }
+
+  /// The size of a response is not known in advance, and the loop may answer thousands of reads in
+  /// one step. So only a few at a time may have a large one. The others are asked briefly, and wait
+  /// for their turn only if that fails.
+  private CompletableFuture<EtcdResponse> answer(
+      EtcdRequest.Query query, ReadLevel level, BooleanSupplier abandoned) {
+    byte[] body = EtcdMessages.QUERIES.encode(query);
+    CompletableFuture<EtcdResponse> onLoop = turns.tryRun(() -> askAt(body, level));
+    if (onLoop == null) {
+      onLoop =
+          askAt(EtcdQueries.brief(body), level)
+              .thenCompose(
+                  brief ->
+                      isFailure(brief, EtcdError.RESPONSE_TOO_LARGE)
+                          ? turns.run(abandoned, () -> askAt(body, level))
+                          : CompletableFuture.completedFuture(brief));
+    }
+    return onLoop.thenCompose(
+        response ->
+            isTooLarge(response)
+                ? large.read(query, abandoned)
+                : CompletableFuture.completedFuture(response));
+  }
+
+  private CompletableFuture<EtcdResponse> askAt(byte[] query, ReadLevel level) {
+    return level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level);
   }
 
   /// In etcd, a member's serializable read sees the writes that the member has acknowledged. A
   /// follower here may not have applied them yet, so it then catches up if it can.
-  private CompletableFuture<EtcdResponse> askLocally(EtcdRequest.Query query) {
+  private CompletableFuture<EtcdResponse> askLocally(byte[] query) {
     long answered = revision.get();
     return ask(query, ReadLevel.LOCAL)
         .thenCompose(
@@ -131,16 +177,19 @@ final class EtcdCalls {
                     : ask(query, ReadLevel.FOLLOWER).exceptionally(_ -> local));
   }
 
-  private CompletableFuture<EtcdResponse> ask(EtcdRequest.Query query, ReadLevel level) {
-    byte[] body = EtcdMessages.QUERIES.encode(query);
-    return replica.ask(body, level, TIMEOUT, EtcdCalls::decode, EtcdCalls::failure);
+  private CompletableFuture<EtcdResponse> ask(byte[] query, ReadLevel level) {
+    return replica.ask(query, level, TIMEOUT, EtcdCalls::decode, EtcdCalls::failure);
   }
 
   /// Returns whether a read must be repeated on a snapshot. That is taken after the first attempt,
   /// so it is as recent as the read's level requires.
   private static boolean isTooLarge(EtcdResponse response) {
-    return response instanceof EtcdResponse.Failed(long _, EtcdError error)
-        && (error == EtcdError.TOO_MANY_KEYS || error == EtcdError.RESPONSE_TOO_LARGE);
+    return isFailure(response, EtcdError.TOO_MANY_KEYS)
+        || isFailure(response, EtcdError.RESPONSE_TOO_LARGE);
+  }
+
+  private static boolean isFailure(EtcdResponse response, EtcdError error) {
+    return response instanceof EtcdResponse.Failed failed && failed.error() == error;
   }
 
   <T extends EtcdResponse> CompletableFuture<T> askLeader(
@@ -177,7 +226,7 @@ final class EtcdCalls {
   }
 
   private CompletableFuture<Boolean> probe(int left) {
-    return ask(new EtcdRequest.Supported(), ReadLevel.FOLLOWER)
+    return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.FOLLOWER)
         .exceptionallyCompose(
             failure ->
                 // The call that waits for this was not sent, so it must not look timed out.

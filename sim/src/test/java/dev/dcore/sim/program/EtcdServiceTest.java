@@ -121,6 +121,44 @@ class EtcdServiceTest {
     assertEquals(2_000, etcd.range(Range.of(NUL, NUL, 0, revision)).get().kvs().size());
   }
 
+  /// The responses of one step are all in memory at once.
+  @Test
+  void onlyAFewOfManyLargeReadsAreAnsweredInOneStep() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    AtomicInteger large = new AtomicInteger();
+    Node node = cluster.node(cluster.leader());
+    EtcdService etcd = EtcdService.of(node);
+    byte[] value = new byte[100_000];
+    etcd.put(Put.of(KEY, value, 0)).get();
+    List<CompletableFuture<EtcdResponse.Range>> reads = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      reads.add(etcd.range(Range.of(KEY)).whenComplete((_, _) -> large.incrementAndGet()));
+    }
+
+    int beforeASmallOne = etcd.range(Range.of(NUL)).thenApply(_ -> large.get()).get();
+
+    assertTrue(beforeASmallOne < 100, beforeASmallOne + " came first");
+    for (var read : reads) {
+      assertArrayEquals(value, read.get().kvs().getFirst().value());
+    }
+  }
+
+  @Test
+  void aMemberWhoseReplicaHasStoppedSendsLargeReadsElsewhere() throws Exception {
+    AtomicInteger started = new AtomicInteger();
+    LocalCluster cluster =
+        LocalCluster.start(
+            3, node -> node.stateMachine("stopping", new Stopping(started.incrementAndGet() == 3)));
+    EtcdService etcd = EtcdService.of(cluster.node(3));
+    etcd.put(Put.of(utf8("a"), new byte[1 << 20], 0)).get();
+    etcd.put(Put.of(utf8("b"), new byte[1 << 20], 0)).get();
+
+    cluster.node(1).stateMachine("stopping").submit(NUL).get();
+
+    assertEquals(1, etcd.range(Range.of(utf8("a"))).get().count());
+    assertFails(EtcdError.STOPPED, etcd.range(Range.of(NUL, NUL, 0, 0)));
+  }
+
   @Test
   void aLeaseOutlivesItsLeaderWhileItIsRenewed() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
@@ -275,6 +313,27 @@ class EtcdServiceTest {
 
   private static StateMachine store(StoreLimits limits) {
     return GroupConfig.everyStore(new KvMachine(limits), new TreeMap<>());
+  }
+
+  /// Stops its replica at the first command, or does nothing.
+  private record Stopping(boolean stops) implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+      if (stops) {
+        throw new UnknownCommand("this replica stops");
+      }
+      return command;
+    }
+
+    @Override
+    public byte[] query(byte[] query, StateHistory state) {
+      return query;
+    }
+
+    @Override
+    public String refusal(byte[] command, StateReader state) {
+      return "";
+    }
   }
 
   /// The store as release 0.2 announces it.
