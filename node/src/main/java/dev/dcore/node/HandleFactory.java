@@ -9,6 +9,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.messaging.RequestPort;
@@ -51,6 +52,11 @@ final class HandleFactory extends Handles {
   @Override
   public NodeStore nodeStore(NodeContext context, Group alone) {
     return new NodeStore(context, alone);
+  }
+
+  @Override
+  public EtcdService etcd(Node node) {
+    return EtcdService.of(node.features.store, node.cluster().label());
   }
 
   @Override

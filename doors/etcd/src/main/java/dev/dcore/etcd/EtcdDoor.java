@@ -79,7 +79,7 @@ public final class EtcdDoor implements AutoCloseable {
   }
 
   /// Serves clients that show a certificate of the cluster's authority. The door uses the node's
-  /// own certificate, which must name the host that clients call: see [NodeBuilder#hosts].
+  /// own certificate, which must name the host that clients call: see `NodeBuilder.hosts`.
   ///
   /// @throws IllegalStateException if the node has no credentials or no replicated store, or if
   ///   this door has served a node before
@@ -114,7 +114,7 @@ public final class EtcdDoor implements AutoCloseable {
     if (closed || service != null) {
       throw new IllegalStateException("a door serves one node, once: open another");
     }
-    EtcdService started = EtcdService.of(served);
+    EtcdService started = Handles.make().etcd(served);
     service = started;
     InetSocketAddress bound = port.address();
     String named = bound.getAddress().isAnyLocalAddress() ? served.address().host() : host;

@@ -22,6 +22,7 @@ import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.applications.ApplicationRuns;
 import dev.dcore.node.catalogue.ServiceRegistry;
 import dev.dcore.node.configuration.ConfigurationSession;
+import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.messaging.RequestPort;
@@ -78,6 +79,9 @@ public abstract class Handles {
   public abstract List<Feature> features(Node node);
 
   public abstract Platform platformOf(Node node);
+
+  /// As [EtcdService#of], on the store of this node.
+  public abstract EtcdService etcd(Node node);
 
   public abstract Configuration configuration(ConfigurationSession session);
 

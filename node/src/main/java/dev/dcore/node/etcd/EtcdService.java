@@ -5,8 +5,6 @@ import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.Node;
-import dev.dcore.node.context.Handles;
 import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.List;
@@ -43,21 +41,17 @@ public final class EtcdService implements AutoCloseable {
     this.elections = new EtcdElections(calls, contenders);
   }
 
-  /// Starts a service, which runs until it is closed or the node stops.
+  /// Starts a service, which runs until it is closed or the node stops. For a node, call
+  /// `Handles.make().etcd(node)`.
   ///
+  /// @param label the cluster's
   /// @throws IllegalStateException in one sentence, unless the node has a replica of the keys
-  public static EtcdService of(Node node) {
-    StoreFeature store =
-        Handles.make().features(node).stream()
-            .filter(StoreFeature.class::isInstance)
-            .map(StoreFeature.class::cast)
-            .findFirst()
-            .orElseThrow();
+  public static EtcdService of(StoreFeature store, String label) {
     String lacking = store.whyNoReplicaOfKeys();
     if (!lacking.isEmpty()) {
       throw new IllegalStateException("etcd's API needs a replica of the Raft store, " + lacking);
     }
-    EtcdService service = new EtcdService(store, node.cluster().label());
+    EtcdService service = new EtcdService(store, label);
     service.members.poll();
     return service;
   }

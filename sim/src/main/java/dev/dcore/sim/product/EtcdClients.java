@@ -11,6 +11,7 @@ import dev.dcore.kernel.etcd.EtcdRequest.Op;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.context.Handles;
 import dev.dcore.node.etcd.EtcdService;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,7 @@ final class EtcdClients implements Workload {
     if (!load.life.hasReplica()) {
       return () -> {};
     }
-    EtcdService etcd = EtcdService.of(load.node());
+    EtcdService etcd = Handles.make().etcd(load.node());
     services.put(load.life.number, etcd);
     repeat(load, "write keys", 700, () -> write(load, etcd, drawn(load)));
     repeat(load, "read keys", 900, () -> read(load, etcd));

@@ -11,6 +11,7 @@ import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdRequest.Range;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
+import dev.dcore.node.context.Handles;
 import dev.dcore.node.etcd.ElectionObserver;
 import dev.dcore.node.etcd.EtcdElections;
 import dev.dcore.node.etcd.EtcdElections.LeaderKey;
@@ -31,8 +32,8 @@ class EtcdLocksTest {
   void waitersGetTheLockInOrderAcrossAChangeOfLeader() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int leader = cluster.leader();
-    EtcdService one = EtcdService.of(cluster.node(leader % 3 + 1));
-    EtcdService other = EtcdService.of(cluster.node((leader + 1) % 3 + 1));
+    EtcdService one = Handles.make().etcd(cluster.node(leader % 3 + 1));
+    EtcdService other = Handles.make().etcd(cluster.node((leader + 1) % 3 + 1));
     Locked first = lock(one, 26).get();
     CompletableFuture<Locked> second = queued(other, 2, 2);
     CompletableFuture<Locked> third = queued(one, 1, 3);
@@ -49,7 +50,7 @@ class EtcdLocksTest {
 
   @Test
   void aCancelledWaiterLeavesTheQueueAndTheNextKeepsWaiting() throws Exception {
-    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
     Locked held = lock(etcd, 1).get();
     CompletableFuture<Locked> cancelled = queued(etcd, 2, 2);
     CompletableFuture<Locked> last = queued(etcd, 3, 3);
@@ -68,9 +69,9 @@ class EtcdLocksTest {
   void aCallThatIsCancelledLateDoesNotReleaseTheLockOfItsRetry() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int follower = cluster.leader() % 3 + 1;
-    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
+    EtcdService etcd = Handles.make().etcd(cluster.node(cluster.leader()));
     Locked held = lock(etcd, 1).get();
-    CompletableFuture<Locked> abandoned = queued(EtcdService.of(cluster.node(follower)), 2, 2);
+    CompletableFuture<Locked> abandoned = queued(Handles.make().etcd(cluster.node(follower)), 2, 2);
     CompletableFuture<Locked> next = queued(etcd, 3, 3);
     cluster.cutOff(follower);
     etcd.locks().unlock(held.key()).get();
@@ -86,7 +87,7 @@ class EtcdLocksTest {
 
   @Test
   void aCancelledRetryLeavesTheQueue() throws Exception {
-    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
     lock(etcd, 1).get();
     CompletableFuture<Locked> first = queued(etcd, 2, 2);
     CompletableFuture<Locked> retry = etcd.locks().lock(NAME, 2);
@@ -101,7 +102,7 @@ class EtcdLocksTest {
 
   @Test
   void aWaiterWhoseLeaseEndedDoesNotGetTheLock() throws Exception {
-    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
     Locked held = etcd.locks().lock(NAME, 0).get();
     CompletableFuture<Locked> waiter = queued(etcd, 2, 2);
 
@@ -116,8 +117,8 @@ class EtcdLocksTest {
   @Test
   void aWaiterKeepsItsPlaceWhenItsServiceCloses() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    EtcdService closing = EtcdService.of(node);
-    EtcdService other = EtcdService.of(node);
+    EtcdService closing = Handles.make().etcd(node);
+    EtcdService other = Handles.make().etcd(node);
     Locked held = lock(other, 1).get();
     CompletableFuture<Locked> second = queued(closing, 2, 2);
     CompletableFuture<Locked> third = queued(other, 3, 3);
@@ -132,7 +133,7 @@ class EtcdLocksTest {
 
   @Test
   void anObserverSeesEachLeaderAndEachValue() throws Exception {
-    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
     EtcdElections elections = etcd.elections();
     assertFails(EtcdError.ELECTION_NO_LEADER, elections.leader(NAME));
     ElectionObserver observer = elections.observe(NAME);
@@ -162,7 +163,7 @@ class EtcdLocksTest {
   @Test
   void anObserverSeesNoneOfTheProductsKeys() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    var seen = EtcdService.of(node).elections().observe(utf8("dcore")).next();
+    var seen = Handles.make().etcd(node).elections().observe(utf8("dcore")).next();
     assertFalse(Awaited.within(A_WHILE, seen::isDone));
 
     node.sharedKeyValues().put(utf8("dcore/own"), NAME).get();

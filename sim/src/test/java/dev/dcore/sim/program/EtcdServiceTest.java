@@ -28,6 +28,7 @@ import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
+import dev.dcore.node.context.Handles;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class EtcdServiceTest {
   @Test
   void aFollowersSerializableReadSeesTheWritesThatItAcknowledged() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
-    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader() % 3 + 1));
+    EtcdService etcd = Handles.make().etcd(cluster.node(cluster.leader() % 3 + 1));
     for (int i = 0; i < 20; i++) {
       long revision = etcd.put(Put.of(KEY, NUL, 0)).get().revision();
 
@@ -62,13 +63,13 @@ class EtcdServiceTest {
   void aRestartedNodeServesNoStaleReadBeforeItHasCaughtUp() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int late = cluster.leader() % 3 + 1;
-    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
+    EtcdService etcd = Handles.make().etcd(cluster.node(cluster.leader()));
     etcd.put(Put.of(KEY, NUL, 0)).get();
-    EtcdService.of(cluster.node(late)).range(Range.of(KEY)).get();
+    Handles.make().etcd(cluster.node(late)).range(Range.of(KEY)).get();
     cluster.kill(late);
     etcd.deleteRange(DeleteRange.of(KEY)).get();
 
-    assertEquals(0, EtcdService.of(cluster.restart(late)).range(serializable()).get().count());
+    assertEquals(0, Handles.make().etcd(cluster.restart(late)).range(serializable()).get().count());
   }
 
   @Test
@@ -76,7 +77,7 @@ class EtcdServiceTest {
     LocalCluster cluster = LocalCluster.start(3);
     int late = cluster.leader() % 3 + 1;
     int writer = late % 3 + 1;
-    EtcdService etcd = EtcdService.of(cluster.node(writer));
+    EtcdService etcd = Handles.make().etcd(cluster.node(writer));
     byte[] key = new byte[EtcdRules.KEY_BYTES_MAX];
     byte[] value = new byte[EtcdRules.REQUEST_BYTES_MAX - key.length - 16];
     etcd.put(Put.of(key, value, 0)).get();
@@ -94,7 +95,7 @@ class EtcdServiceTest {
     cluster.restart(writer);
 
     for (Node node : cluster.awaitHealthy().nodes()) {
-      EtcdResponse.Range found = EtcdService.of(node).range(Range.of(key)).get();
+      EtcdResponse.Range found = Handles.make().etcd(node).range(Range.of(key)).get();
       assertArrayEquals(value, found.kvs().getFirst().value());
       var item = node.sharedKeyValues().get(key, ReadLevel.LINEARIZABLE).get();
       assertArrayEquals(value, item.orElseThrow().value());
@@ -103,7 +104,7 @@ class EtcdServiceTest {
 
   @Test
   void readsThatAreTooLargeForTheLoopAreAnswered() throws Exception {
-    EtcdService etcd = EtcdService.of(LocalCluster.start(1).node(1));
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
     long revision = 0;
     for (int txn = 0; txn < 20; txn++) {
       List<EtcdRequest.Op> puts = new ArrayList<>();
@@ -127,7 +128,7 @@ class EtcdServiceTest {
     LocalCluster cluster = LocalCluster.start(3);
     AtomicInteger large = new AtomicInteger();
     Node node = cluster.node(cluster.leader());
-    EtcdService etcd = EtcdService.of(node);
+    EtcdService etcd = Handles.make().etcd(node);
     byte[] value = new byte[100_000];
     etcd.put(Put.of(KEY, value, 0)).get();
     List<CompletableFuture<EtcdResponse.Range>> reads = new ArrayList<>();
@@ -149,7 +150,7 @@ class EtcdServiceTest {
     LocalCluster cluster =
         LocalCluster.start(
             3, node -> node.stateMachine("stopping", new Stopping(started.incrementAndGet() == 3)));
-    EtcdService etcd = EtcdService.of(cluster.node(3));
+    EtcdService etcd = Handles.make().etcd(cluster.node(3));
     etcd.put(Put.of(utf8("a"), new byte[1 << 20], 0)).get();
     etcd.put(Put.of(utf8("b"), new byte[1 << 20], 0)).get();
 
@@ -163,7 +164,7 @@ class EtcdServiceTest {
   void aLeaseOutlivesItsLeaderWhileItIsRenewed() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int leader = cluster.leader();
-    EtcdService etcd = EtcdService.of(cluster.node(leader % 3 + 1));
+    EtcdService etcd = Handles.make().etcd(cluster.node(leader % 3 + 1));
     long lease = etcd.leaseGrant(0, 3).get().id();
     etcd.put(Put.of(KEY, NUL, lease)).get();
     cluster.kill(leader);
@@ -181,7 +182,7 @@ class EtcdServiceTest {
   @Test
   void aNativeCompareAndSetKeepsALeaseWithANegativeId() throws Exception {
     Node node = LocalCluster.start(1).node(1);
-    EtcdService etcd = EtcdService.of(node);
+    EtcdService etcd = Handles.make().etcd(node);
     for (long lease : List.of(-1L, Long.MIN_VALUE, Long.MAX_VALUE)) {
       etcd.leaseGrant(lease, 600).get();
       etcd.put(Put.of(KEY, NUL, lease)).get();
@@ -198,7 +199,7 @@ class EtcdServiceTest {
   void onlyATimeoutLeavesOpenWhetherAWriteHappened() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int leader = cluster.leader();
-    EtcdService etcd = EtcdService.of(cluster.node(leader));
+    EtcdService etcd = Handles.make().etcd(cluster.node(leader));
     etcd.put(Put.of(KEY, NUL, 0)).get();
     cluster.kill(leader % 3 + 1);
     cluster.kill((leader + 1) % 3 + 1);
@@ -216,7 +217,7 @@ class EtcdServiceTest {
   @Test
   void aFullStoreRaisesTheAlarmUntilKeysAreDeleted() throws Exception {
     LocalCluster cluster = withLastNode(store(StoreLimits.DEFAULT.withStateBytes(3 << 20)));
-    EtcdService etcd = EtcdService.of(cluster.node(cluster.leader()));
+    EtcdService etcd = Handles.make().etcd(cluster.node(cluster.leader()));
     assertFalse(etcd.members().alarms().get().noSpace());
     byte[] value = new byte[700 << 10];
     for (String key : List.of("a", "b", "c", "d")) {
@@ -232,8 +233,8 @@ class EtcdServiceTest {
   @Test
   void membersAgreeOnTheClusterItsLeaderAndItsMembers() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
-    EtcdService leader = EtcdService.of(cluster.node(cluster.leader()));
-    EtcdService other = EtcdService.of(cluster.node(cluster.leader() % 3 + 1));
+    EtcdService leader = Handles.make().etcd(cluster.node(cluster.leader()));
+    EtcdService other = Handles.make().etcd(cluster.node(cluster.leader() % 3 + 1));
     cluster.node(cluster.leader()).tags(Map.of(EtcdMembers.URL_TAG, "http://127.0.0.1:2379"));
 
     EtcdMembers.Status status = other.members().status().get();
@@ -255,7 +256,7 @@ class EtcdServiceTest {
   @Test
   void callsAreRefusedUntilTheLastReplicaIsUpgraded() throws Exception {
     LocalCluster cluster = withLastNode(new EarlierRelease());
-    EtcdService etcd = EtcdService.of(cluster.node(2));
+    EtcdService etcd = Handles.make().etcd(cluster.node(2));
     assertFails(EtcdError.NOT_UPGRADED, etcd.put(Put.of(KEY, NUL, 0)));
     assertFails(EtcdError.NOT_UPGRADED, etcd.range(Range.of(KEY)));
     assertFails(EtcdError.NOT_UPGRADED, etcd.leaseKeepAlive(1));
@@ -275,7 +276,7 @@ class EtcdServiceTest {
       assertEquals(
           "etcd's API needs a replica of the Raft store, and the coordinator is gossip: use raft"
               + " (--expect, NodeBuilder.expect)",
-          assertThrows(IllegalStateException.class, () -> EtcdService.of(node)).getMessage());
+          assertThrows(IllegalStateException.class, () -> Handles.make().etcd(node)).getMessage());
     }
   }
 
