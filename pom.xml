@@ -171,7 +171,7 @@
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-javalite</artifactId>
+        <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
       </dependency>
       <dependency>

@@ -56,11 +56,9 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Has the classes of the kernel's protobuf-javalite as well, so both have one version. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

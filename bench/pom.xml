@@ -105,7 +105,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
       <scope>provided</scope>
     </dependency>
     <!-- ZooKeeper does not start without it, and does not say that it needs it. -->
@@ -249,7 +248,6 @@
             <configuration>
               <includeScope>provided</includeScope>
               <excludeGroupIds>dev.dcore,ch.qos.logback</excludeGroupIds>
-              <excludeArtifactIds>protobuf-javalite</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/peers</outputDirectory>
             </configuration>
           </execution>

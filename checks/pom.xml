@@ -20,13 +20,6 @@
   </properties>
 
   <dependencies>
-    <!-- First, so that its classes hide those of the kernel's protobuf-javalite. -->
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-cli</artifactId>

@@ -25,10 +25,11 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Only its coded streams: the Protocol Buffers encoding (docs/design.md). -->
+    <!-- Only its coded streams: the Protocol Buffers encoding (docs/design.md). Not the lite
+         runtime, whose classes would hide those that gRPC and etcd's JSON gateway need. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-javalite</artifactId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
 
     <dependency>

@@ -16,21 +16,13 @@
   <description>Serves the store to etcd's clients: gRPC and the JSON gateway.</description>
 
   <dependencies>
-    <!-- Has the classes of the kernel's protobuf-javalite as well, and replaces it. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-node</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-javalite</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

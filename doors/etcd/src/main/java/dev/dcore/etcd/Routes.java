@@ -1,7 +1,5 @@
 package dev.dcore.etcd;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.Message;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -21,14 +19,6 @@ final class Routes {
       JsonEncoding.bytes(
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
               .formatted(EtcdService.VERSION, EtcdService.CLUSTER_VERSION));
-
-  /// JSON needs the descriptors of protobuf-java. The kernel's protobuf-javalite has classes of the
-  /// same names without them, which win if that jar comes first. gRPC works with either.
-  private static final boolean HAS_REFLECTION = Message.class.isAssignableFrom(Any.class);
-
-  private static final String NO_REFLECTION =
-      "dcore: protobuf-javalite hides protobuf-java, which the JSON gateway needs; declare"
-          + " dcore-etcd before the other dcore libraries, or exclude protobuf-javalite";
 
   private final EtcdService service;
   private final Methods methods;
@@ -53,10 +43,6 @@ final class Routes {
       Method method = admit(methods.ofGrpc(exchange.path()), requiresLeader, refusal);
       Encoding encoding = new GrpcEncoding(stream, method.request());
       return Call.start(port, exchange, encoding, method, requiresLeader);
-    }
-    if (!HAS_REFLECTION) {
-      text(exchange, HttpResponseStatus.INTERNAL_SERVER_ERROR, NO_REFLECTION);
-      return null;
     }
     // A browser lets any page post to a port on loopback.
     if (refusal != null || !exchange.header("origin").isEmpty()) {
