@@ -1,5 +1,9 @@
 package dev.dcore.etcd;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
+
 /// Counts the bytes that all calls hold: requests until they are answered, and responses until the
 /// socket has taken them. Confined to the port's loop.
 final class Budget {
@@ -8,15 +12,21 @@ final class Budget {
   static final int SMALL_BYTES = 1 << 10;
 
   private final long bytesMax;
+  private final Executor loop;
+
+  /// At most one task for each call.
+  private final Deque<Runnable> waiting = new ArrayDeque<>();
+
   private long bytes;
 
-  Budget(long bytesMax) {
+  Budget(long bytesMax, Executor loop) {
+    this.loop = loop;
     this.bytesMax = bytesMax;
   }
 
   /// Returns whether a message of this size may be held. The last one may exceed the budget, so
   /// that no size is refused forever.
-  boolean admits(int size) {
+  boolean admits(long size) {
     return size <= SMALL_BYTES || !isSpent();
   }
 
@@ -30,6 +40,21 @@ final class Budget {
 
   /// @param more negative to give bytes back
   void add(long more) {
+    boolean wasSpent = isSpent();
     bytes += more;
+    if (wasSpent && !isSpent() && !waiting.isEmpty()) {
+      loop.execute(this::wake);
+    }
+  }
+
+  /// Runs a task when the budget, which is spent now, has room again.
+  void whenRoom(Runnable task) {
+    waiting.add(task);
+  }
+
+  private void wake() {
+    while (!isSpent() && !waiting.isEmpty()) {
+      waiting.remove().run();
+    }
   }
 }

@@ -6,6 +6,8 @@ import dev.dcore.node.etcd.EtcdService;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -17,6 +19,9 @@ final class Call {
   /// A client that reads this much between two sweeps is slow, but not stalled.
   private static final int READ_BYTES_MIN = 1 << 20;
 
+  private record Deferred(long size, Runnable send) {}
+
+  private final Deque<Deferred> deferred = new ArrayDeque<>(1);
   private final Port port;
   private final Exchange exchange;
   private final Encoding encoding;
@@ -136,17 +141,17 @@ final class Call {
 
   /// Runs a task on the port's loop, unless the call has ended by then. Thread-safe.
   void later(Runnable task) {
-    port.later(
-        () -> {
-          try {
-            if (!finished) {
-              task.run();
-            }
-          } catch (Throwable e) {
-            // Whatever failed, the client must not wait forever.
-            finish(Status.of(e));
-          }
-        });
+    port.later(() -> unlessEnded(task));
+  }
+
+  private void unlessEnded(Runnable task) {
+    try {
+      if (!finished) {
+        task.run();
+      }
+    } catch (RuntimeException e) {
+      finish(Status.of(e));
+    }
   }
 
   /// Continues on the port's loop with the service's answer. A failure ends the call.
@@ -176,6 +181,25 @@ final class Call {
   /// Returns whether there is memory for this response.
   boolean admits(Message response) {
     return port.budget().admits(response.getSerializedSize());
+  }
+
+  /// Runs what sends a stream's next response as soon as there is memory for it, and after those
+  /// before it. Streams share the values of an event, but each needs its own copy to send them.
+  void whenRoom(long size, Runnable send) {
+    deferred.add(new Deferred(size, send));
+    if (deferred.size() == 1) {
+      sendDeferred();
+    }
+  }
+
+  private void sendDeferred() {
+    while (!deferred.isEmpty()) {
+      if (!port.budget().admits(deferred.element().size())) {
+        port.budget().whenRoom(() -> unlessEnded(this::sendDeferred));
+        return;
+      }
+      deferred.remove().send().run();
+    }
   }
 
   /// Sends a response.
@@ -218,6 +242,7 @@ final class Call {
   private void release() {
     if (!finished) {
       finished = true;
+      deferred.clear();
       input = Unpooled.EMPTY_BUFFER;
       hold(0);
       if (handler != null) {

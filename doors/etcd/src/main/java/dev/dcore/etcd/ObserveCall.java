@@ -27,7 +27,11 @@ final class ObserveCall implements Method.Handler {
 
   private void follow(ElectionObserver election) {
     call.await(
-        election.next(), leader -> call.send(responses.leader(leader), () -> follow(election)));
+        election.next(),
+        leader ->
+            call.whenRoom(
+                leader.kv().value().length,
+                () -> call.send(responses.leader(leader), () -> follow(election))));
   }
 
   @Override

@@ -61,7 +61,7 @@ final class Port {
   /// Takes the port. Clients wait until it [serves][#serve].
   Port(InetSocketAddress address, Limits limits) throws IOException {
     this.limits = limits;
-    this.budget = new Budget(limits.bytesMax());
+    this.budget = new Budget(limits.bytesMax(), this::later);
     this.thread = LoopThread.start("etcd");
     // One arena with chunks of a mebibyte: the default pool holds far more for one thread.
     ByteBufAllocator allocator = new PooledByteBufAllocator(true, 1, 1, 8 << 10, 7, 256, 64, true);

@@ -71,7 +71,8 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   public void send(WatchResponse response) {
     long size = size(response);
     unsentBytes.addAndGet(size);
-    call.later(() -> call.send(responses.watch(response), () -> onSent(size)));
+    Runnable send = () -> call.send(responses.watch(response), () -> onSent(size));
+    call.later(() -> call.whenRoom(size, send));
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.junit.DcoreCluster;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,6 +66,50 @@ class PortTest {
 
       assertEquals(10, stalled.next().getKvsCount());
       assertEquals("OK ", client.outcome(PUT, NOT_SMALL));
+    }
+  }
+
+  @Test
+  void aLargeEventWaitsForMemoryAndKeepsItsPlace() throws Exception {
+    try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 10, NEVER));
+        GrpcClient client = new GrpcClient(door.endpoint())) {
+      Open<Wire.WatchResponse> watch = client.watch("event", false);
+      Open<Wire.RangeResponse> stalled = stall(client);
+      putLargeEvent(door);
+      cluster.node(1).keyValues().put("event", "small");
+
+      assertEquals(10, stalled.next().getKvsCount());
+
+      assertEquals(2 * Budget.SMALL_BYTES, watch.next().getEvents(0).getKv().getValue().size());
+      assertEquals(utf8("small"), watch.next().getEvents(0).getKv().getValue());
+    }
+  }
+
+  /// Otherwise a large value would be copied for thousands of watchers at once.
+  @Test
+  void aLargeEventIsNotSentWhileMemoryIsShort() throws Exception {
+    EtcdDoor door = open(new Port.Limits(2 << 20, 10, 10, NEVER));
+    try (GrpcClient client = new GrpcClient(door.endpoint());
+        GrpcClient watcher = new GrpcClient(door.endpoint())) {
+      Open<Wire.WatchResponse> watch = watcher.watch("event", false);
+      Open<Wire.RangeResponse> _ = stall(client);
+      putLargeEvent(door);
+
+      door.close();
+
+      assertThrows(StatusRuntimeException.class, watch::next);
+    } finally {
+      door.close();
+    }
+  }
+
+  /// Returns when the door has sent the event of a later write.
+  private void putLargeEvent(EtcdDoor door) throws Exception {
+    try (GrpcClient client = new GrpcClient(door.endpoint())) {
+      Open<Wire.WatchResponse> later = client.watch("later", false);
+      cluster.node(1).keyValues().put("event", "x".repeat(2 * Budget.SMALL_BYTES));
+      cluster.node(1).keyValues().put("later", "x");
+      assertEquals(1, later.next().getEventsCount());
     }
   }
 
