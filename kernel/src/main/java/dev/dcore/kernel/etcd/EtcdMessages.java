@@ -1,5 +1,6 @@
 package dev.dcore.kernel.etcd;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdRequest.Compare;
 import dev.dcore.kernel.etcd.EtcdRequest.DeleteRange;
 import dev.dcore.kernel.etcd.EtcdRequest.Filter;
@@ -23,6 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdMessages {
   private static final int TYPE_FIRST = 32;
   private static final int TYPE_LAST = 63;
+
+  /// Precedes a [brief][#brief] command or query. No request has this type.
+  private static final byte BRIEF = TYPE_LAST;
+
+  /// The keys and values in the response to a brief request. The thousands that may be in flight
+  /// then take some tens of megabytes.
+  public static final int BRIEF_BYTES_MAX = 16 << 10;
 
   // -------------------------------------------------------------------------------------- requests
 
@@ -242,6 +250,22 @@ public final class EtcdMessages {
   /// Returns whether the bytes are tagged as a request of this package.
   public static boolean isRequest(byte[] bytes) {
     return bytes.length > 0 && bytes[0] >= TYPE_FIRST && bytes[0] <= TYPE_LAST;
+  }
+
+  /// Marks an encoded command or query, so that it fails with [EtcdError#RESPONSE_TOO_LARGE] and
+  /// has no effect unless its response is small.
+  public static byte[] brief(byte[] request) {
+    return Bytes.prefixed(BRIEF, request);
+  }
+
+  /// @param request a [request][#isRequest]
+  public static boolean isBrief(byte[] request) {
+    return request[0] == BRIEF;
+  }
+
+  /// Returns a [request][#isRequest] without the mark of [#brief], if it has one.
+  public static byte[] unmarked(byte[] request) {
+    return isBrief(request) ? Bytes.unprefixed(request) : request;
   }
 
   private static <T> RecordCodec<T> flat(

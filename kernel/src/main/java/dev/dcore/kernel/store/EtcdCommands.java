@@ -56,19 +56,20 @@ final class EtcdCommands {
   /// etcd checks all puts of a transaction before its reads, so a later put's error comes first.
   private @Nullable EtcdFailed failedRead;
 
-  private EtcdCommands(StateWriter state) {
+  private EtcdCommands(StateWriter state, EtcdReads.Budget budget) {
     this.state = state;
     this.writes = new KvState(state);
-    this.reads = new EtcdReads(state.before(), state, BUDGET);
+    this.reads = new EtcdReads(state.before(), state, budget);
   }
 
   static byte[] apply(byte[] bytes, StateWriter state) throws UnknownCommand {
     EtcdRequest.Command command =
-        EtcdMessages.COMMANDS.decodeOrThrow(bytes, "a command", UnknownCommand::new);
+        EtcdMessages.COMMANDS.decodeOrThrow(
+            EtcdMessages.unmarked(bytes), "a command", UnknownCommand::new);
     EtcdResponse response;
     try {
       EtcdRules.check(command);
-      response = new EtcdCommands(state).apply(command);
+      response = new EtcdCommands(state, BUDGET.of(bytes)).apply(command);
     } catch (EtcdFailed e) {
       state.discard();
       response = new EtcdResponse.Failed(state.before().position(), e.error());

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdMessages;
@@ -21,19 +20,7 @@ public final class EtcdQueries {
   private static final EtcdReads.Budget ON_LOOP =
       new EtcdReads.Budget(1_024, EtcdCommands.RESPONSE_BYTES_MAX);
 
-  /// The same for a [brief][#brief] query. The thousands that one step may answer then take some
-  /// tens of megabytes.
-  private static final EtcdReads.Budget BRIEFLY = new EtcdReads.Budget(ON_LOOP.keys(), 16 << 10);
-
-  /// Precedes a brief query. It is the last type of [EtcdMessages], which no query has.
-  private static final byte BRIEF = 63;
-
   private EtcdQueries() {}
-
-  /// Marks an encoded query, so that it fails as too large unless its response is small.
-  public static byte[] brief(byte[] query) {
-    return Bytes.prefixed(BRIEF, query);
-  }
 
   /// Answers a query of any size from a snapshot of the whole state, on the calling thread.
   ///
@@ -45,14 +32,13 @@ public final class EtcdQueries {
   }
 
   static byte[] answer(byte[] bytes, StateHistory state) throws UnknownQuery {
-    boolean brief = bytes[0] == BRIEF;
     EtcdRequest.Query query =
         EtcdMessages.QUERIES.decodeOrThrow(
-            brief ? Bytes.unprefixed(bytes) : bytes, "a query", UnknownQuery::new);
+            EtcdMessages.unmarked(bytes), "a query", UnknownQuery::new);
     if (query instanceof Txn txn && txn.writes()) {
       throw new UnknownQuery("a transaction that writes is not a query");
     }
-    return EtcdMessages.RESPONSES.encode(answer(query, state, brief ? BRIEFLY : ON_LOOP));
+    return EtcdMessages.RESPONSES.encode(answer(query, state, ON_LOOP.of(bytes)));
   }
 
   private static EtcdResponse answer(

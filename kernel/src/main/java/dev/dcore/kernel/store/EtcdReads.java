@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest.Compare;
 import dev.dcore.kernel.etcd.EtcdRequest.Filter;
 import dev.dcore.kernel.etcd.EtcdRequest.Range;
@@ -44,7 +45,12 @@ final class EtcdReads {
 
   /// @param keys the keys that a request may visit
   /// @param bytes the keys and values that its response may hold
-  record Budget(long keys, long bytes) {}
+  record Budget(long keys, long bytes) {
+    /// Returns the part of it that an encoded request may use.
+    Budget of(byte[] request) {
+      return EtcdMessages.isBrief(request) ? new Budget(keys, EtcdMessages.BRIEF_BYTES_MAX) : this;
+    }
+  }
 
   /// The users' keys at one revision. Each entry has at least the requested bytes of its value.
   private interface Source {
@@ -158,8 +164,7 @@ final class EtcdReads {
             source,
             range.key(),
             range.rangeEnd(),
-            // A value that is cut short here exceeds the budget anyway.
-            range.keysOnly() ? HEAD : HEAD + Math.clamp(bytesLeft, 0, WHOLE - HEAD),
+            range.keysOnly() ? HEAD : affordable(),
             data -> {
               if (range.filter().accepts(data.position(), data.createdPosition())) {
                 kvs.add(take(data, range.keysOnly()));
@@ -183,7 +188,7 @@ final class EtcdReads {
     EtcdRules.require(selection.bytesLeft >= 0, EtcdError.RESPONSE_TOO_LARGE);
     List<KeyValue> kvs = new ArrayList<>();
     for (Entry head : selection.sorted()) {
-      Entry data = byValue || range.keysOnly() ? head : source.get(head.key(), WHOLE);
+      Entry data = byValue || range.keysOnly() ? head : source.get(head.key(), affordable());
       kvs.add(take(Invariant.present(data, "what is listed is there"), range.keysOnly()));
       checkBytes();
     }
@@ -257,7 +262,7 @@ final class EtcdReads {
 
   /// Returns a key's current value for the response, or null.
   @Nullable KeyValue previous(byte[] data) throws EtcdFailed {
-    Entry found = at(0).get(data, WHOLE);
+    Entry found = at(0).get(data, affordable());
     KeyValue kv = found == null ? null : take(found, false);
     checkBytes();
     return kv;
@@ -286,6 +291,12 @@ final class EtcdReads {
     bytesLeft -= KEY_OVERHEAD_BYTES;
     checkKeys();
     checkBytes();
+  }
+
+  /// Returns how much of a value to read for the response. One that is cut short there exceeds the
+  /// budget anyway.
+  private int affordable() {
+    return HEAD + Math.clamp(bytesLeft, 0, WHOLE - HEAD);
   }
 
   private boolean onPastKey() {

@@ -304,7 +304,7 @@ public final class KvMachine implements StateMachine {
   public Refusal codedRefusal(byte[] command, StateReader state) {
     try {
       if (EtcdMessages.isRequest(command)) {
-        return refusal(EtcdMessages.COMMANDS.decode(command), state);
+        return refusal(EtcdMessages.COMMANDS.decode(EtcdMessages.unmarked(command)), state);
       }
       if (KvAddition.isIn(command)) {
         KvOp.Put put = KvMessages.ADDITIONS.decode(command).write(state);

@@ -339,7 +339,7 @@ public final class ReplicatedState {
       return requestBytesMax;
     }
     if (EtcdMessages.isRequest(command)) {
-      return EtcdRules.REQUEST_BYTES_MAX;
+      return EtcdRules.REQUEST_BYTES_MAX + (EtcdMessages.isBrief(command) ? 1 : 0);
     }
     return command.length > requestBytesMax && LargePut.isIn(command)
         ? LargePut.COMMAND_BYTES_MAX

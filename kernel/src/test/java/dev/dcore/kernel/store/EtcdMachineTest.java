@@ -127,8 +127,22 @@ class EtcdMachineTest {
     assertEquals(20_000, get("b").value().length);
   }
 
+  @Test
+  void aBriefCommandChangesNothingUnlessItsResponseIsSmall() throws Exception {
+    replica.write(Put.of(utf8("a"), new byte[20_000], 0));
+    Put swap = new Put(utf8("a"), NUL, 0, true, false, false);
+    byte[] brief = EtcdMessages.brief(EtcdMessages.COMMANDS.encode(swap));
+    assertTrue(replica.refusal(brief).isEmpty());
+
+    assertFails(
+        EtcdError.RESPONSE_TOO_LARGE, EtcdMessages.RESPONSES.decode(replica.execute(brief)));
+    assertEquals(1, get("a").version());
+    replica.write(swap);
+    assertInstanceOf(EtcdResponse.Put.class, EtcdMessages.RESPONSES.decode(replica.execute(brief)));
+  }
+
   private EtcdResponse briefly(Range range) throws Exception {
-    byte[] query = EtcdQueries.brief(EtcdMessages.QUERIES.encode(range));
+    byte[] query = EtcdMessages.brief(EtcdMessages.QUERIES.encode(range));
     return EtcdMessages.RESPONSES.decode(replica.state.query(query));
   }
 

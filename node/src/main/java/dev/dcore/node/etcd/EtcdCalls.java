@@ -10,7 +10,6 @@ import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.store.Client;
-import dev.dcore.kernel.store.EtcdQueries;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.TooManyRequests;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +38,17 @@ final class EtcdCalls {
   private static final Duration PROBE_PAUSE = Duration.ofMillis(50);
 
   /// More of the largest responses in one step would delay the loop by too much.
-  private static final int TURNS_MAX = 32;
+  private static final int READ_TURNS_MAX = 32;
+
+  /// Every replica keeps the response to a write until its sender has it, whichever member that is.
+  private static final int WRITE_TURNS = 4;
 
   /// The heap for each read that may have the loop's largest response, which is copied twice.
   private static final long HEAP_BYTES_PER_TURN = 32 << 20;
 
   private final Replica replica;
-  private final Turns turns;
+  private final Turns reads;
+  private final Turns writes;
   private final LargeReads large;
   private final AtomicLong revision = new AtomicLong();
 
@@ -58,10 +62,11 @@ final class EtcdCalls {
 
   EtcdCalls(Replica replica) {
     this.replica = replica;
-    this.turns =
+    this.reads =
         new Turns(
-            Math.clamp(Platform.current().memoryMax() / HEAP_BYTES_PER_TURN, 2, TURNS_MAX),
+            Math.clamp(Platform.current().memoryMax() / HEAP_BYTES_PER_TURN, 2, READ_TURNS_MAX),
             replica.context().scheduler());
+    this.writes = new Turns(WRITE_TURNS, replica.context().scheduler());
     this.large = new LargeReads(replica);
   }
 
@@ -101,31 +106,61 @@ final class EtcdCalls {
   }
 
   <T extends EtcdResponse> CompletableFuture<T> write(EtcdRequest.Command command, Class<T> type) {
-    return checked(command, () -> submit(EtcdMessages.COMMANDS.encode(command), type));
+    return call(command, type, abandoned -> execute(command, abandoned));
   }
 
-  private <T extends EtcdResponse> CompletableFuture<T> submit(byte[] command, Class<T> type) {
-    if (command.length > EtcdRules.REQUEST_BYTES_MAX) {
+  private CompletableFuture<EtcdResponse> execute(
+      EtcdRequest.Command command, BooleanSupplier abandoned) {
+    byte[] body = EtcdMessages.COMMANDS.encode(command);
+    if (body.length > EtcdRules.REQUEST_BYTES_MAX) {
       return failed(EtcdError.REQUEST_TOO_LARGE);
     }
+    boolean returnsValues =
+        command instanceof EtcdRequest.Txn
+            || (command instanceof EtcdRequest.Put put && put.prevKv())
+            || (command instanceof EtcdRequest.DeleteRange delete && delete.prevKv());
+    return returnsValues ? withinMemory(writes, body, abandoned, this::submit) : submit(body);
+  }
+
+  private CompletableFuture<EtcdResponse> submit(byte[] command) {
     LongConsumer ended = replica.beginWrite();
     return replica.submit(
         command,
         TIMEOUT,
         body -> {
-          T response = expect(decode(body), type);
-          ended.accept(response.revision());
+          EtcdResponse response = decode(body);
+          if (!(response instanceof EtcdResponse.Failed)) {
+            ended.accept(response.revision());
+          }
           return response;
         },
         EtcdCalls::failure);
   }
 
-  /// Cancel the future to give up the read's place among those that wait for memory.
   <T extends EtcdResponse> CompletableFuture<T> read(
       EtcdRequest.Query query, ReadLevel level, Class<T> type) {
+    return call(query, type, abandoned -> answer(query, level, abandoned));
+  }
+
+  private CompletableFuture<EtcdResponse> answer(
+      EtcdRequest.Query query, ReadLevel level, BooleanSupplier abandoned) {
+    byte[] body = EtcdMessages.QUERIES.encode(query);
+    return withinMemory(reads, body, abandoned, each -> askAt(each, level))
+        .thenCompose(
+            response ->
+                isTooLarge(response)
+                    ? large.read(query, abandoned)
+                    : CompletableFuture.completedFuture(response));
+  }
+
+  /// @param send is told whether the returned future has been cancelled
+  private <T extends EtcdResponse> CompletableFuture<T> call(
+      EtcdRequest request,
+      Class<T> type,
+      Function<BooleanSupplier, CompletableFuture<EtcdResponse>> send) {
     CompletableFuture<T> result = new CompletableFuture<>();
     var _ =
-        checked(query, () -> answer(query, level, result::isDone))
+        checked(request, () -> send.apply(result::isDone))
             .thenCompose(response -> completed(response, type))
             .whenComplete(
                 (response, failure) -> {
@@ -138,27 +173,24 @@ final class EtcdCalls {
     return result;
   }
 
-  /// The size of a response is not known in advance, and the loop may answer thousands of reads in
-  /// one step. So only a few at a time may have a large one. The others are asked briefly, and wait
-  /// for their turn only if that fails.
-  private CompletableFuture<EtcdResponse> answer(
-      EtcdRequest.Query query, ReadLevel level, BooleanSupplier abandoned) {
-    byte[] body = EtcdMessages.QUERIES.encode(query);
-    CompletableFuture<EtcdResponse> onLoop = turns.tryRun(() -> askAt(body, level));
-    if (onLoop == null) {
-      onLoop =
-          askAt(EtcdQueries.brief(body), level)
-              .thenCompose(
-                  brief ->
-                      isFailure(brief, EtcdError.RESPONSE_TOO_LARGE)
-                          ? turns.run(abandoned, () -> askAt(body, level))
-                          : CompletableFuture.completedFuture(brief));
+  /// The size of a response is not known in advance, and the loop may answer thousands of requests
+  /// in one step. So only a few at a time may have a large one. The others are sent as brief, and
+  /// wait for their turn only if that fails, which has no effect.
+  private static CompletableFuture<EtcdResponse> withinMemory(
+      Turns turns,
+      byte[] request,
+      BooleanSupplier abandoned,
+      Function<byte[], CompletableFuture<EtcdResponse>> send) {
+    CompletableFuture<EtcdResponse> atOnce = turns.tryRun(() -> send.apply(request));
+    if (atOnce != null) {
+      return atOnce;
     }
-    return onLoop.thenCompose(
-        response ->
-            isTooLarge(response)
-                ? large.read(query, abandoned)
-                : CompletableFuture.completedFuture(response));
+    return send.apply(EtcdMessages.brief(request))
+        .thenCompose(
+            brief ->
+                isFailure(brief, EtcdError.RESPONSE_TOO_LARGE)
+                    ? turns.run(abandoned, () -> send.apply(request))
+                    : CompletableFuture.completedFuture(brief));
   }
 
   private CompletableFuture<EtcdResponse> askAt(byte[] query, ReadLevel level) {

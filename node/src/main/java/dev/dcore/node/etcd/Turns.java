@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Limits how many reads that need much memory run at once. The others wait in order. Thread-safe.
+/// Limits how many requests that need much memory run at once. The others wait in order.
+/// Thread-safe.
 final class Turns {
   /// Enough for every controller of a Kubernetes cluster to list at once.
   private static final int WAITING_MAX = 4_096;
@@ -25,22 +26,22 @@ final class Turns {
     this.executor = executor;
   }
 
-  /// Starts the read if it need not wait, and otherwise returns null.
-  <T> @Nullable CompletableFuture<T> tryRun(Supplier<CompletableFuture<T>> read) {
+  /// Starts the request if it need not wait, and otherwise returns null.
+  <T> @Nullable CompletableFuture<T> tryRun(Supplier<CompletableFuture<T>> request) {
     synchronized (this) {
       if (free == 0) {
         return null;
       }
       free--;
     }
-    return read.get().whenComplete((_, _) -> onEnd());
+    return request.get().whenComplete((_, _) -> onEnd());
   }
 
-  /// Starts the read when it is its turn.
+  /// Starts the request when it is its turn.
   ///
-  /// @param abandoned whether its client has gone by then. The read is skipped, so that clients
+  /// @param abandoned whether its client has gone by then. The request is skipped, so that clients
   ///   that time out and retry do not make the queue ever longer
-  <T> CompletableFuture<T> run(BooleanSupplier abandoned, Supplier<CompletableFuture<T>> read) {
+  <T> CompletableFuture<T> run(BooleanSupplier abandoned, Supplier<CompletableFuture<T>> request) {
     CompletableFuture<Boolean> turn = new CompletableFuture<>();
     synchronized (this) {
       if (free > 0) {
@@ -53,7 +54,7 @@ final class Turns {
       }
     }
     return turn.thenCompose(
-            _ -> abandoned.getAsBoolean() ? EtcdCalls.failed(EtcdError.TIMEOUT) : read.get())
+            _ -> abandoned.getAsBoolean() ? EtcdCalls.failed(EtcdError.TIMEOUT) : request.get())
         .whenComplete((_, _) -> onEnd());
   }
 
@@ -66,7 +67,7 @@ final class Turns {
         return;
       }
     }
-    // Not on this stack, because many reads in a row may end at once.
+    // Not on this stack, because many requests in a row may end at once.
     executor.execute(() -> next.complete(true));
   }
 }

@@ -124,24 +124,33 @@ class EtcdServiceTest {
 
   /// The responses of one step are all in memory at once.
   @Test
-  void onlyAFewOfManyLargeReadsAreAnsweredInOneStep() throws Exception {
+  void onlyAFewOfManyLargeResponsesAreMadeInOneStep() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
-    AtomicInteger large = new AtomicInteger();
-    Node node = cluster.node(cluster.leader());
-    EtcdService etcd = Handles.make().etcd(node);
-    byte[] value = new byte[100_000];
+    EtcdService etcd = Handles.make().etcd(cluster.node(cluster.leader()));
+    byte[] value = new byte[50_000];
     etcd.put(Put.of(KEY, value, 0)).get();
-    List<CompletableFuture<EtcdResponse.Range>> reads = new ArrayList<>();
-    for (int i = 0; i < 200; i++) {
-      reads.add(etcd.range(Range.of(KEY)).whenComplete((_, _) -> large.incrementAndGet()));
-    }
+    EtcdRequest.Op count = Put.of(NUL, NUL, 0);
+    for (var steps :
+        List.of(List.<EtcdRequest.Op>of(Range.of(KEY)), List.of(Range.of(KEY), count))) {
+      AtomicInteger answered = new AtomicInteger();
+      List<CompletableFuture<EtcdResponse.Txn>> calls = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        calls.add(
+            etcd.txn(new EtcdRequest.Txn(List.of(), steps, List.of()))
+                .whenComplete((_, _) -> answered.incrementAndGet()));
+      }
+      CompletableFuture<?> small =
+          steps.size() == 1 ? etcd.range(Range.of(NUL)) : etcd.leaseGrant(0, 60);
 
-    int beforeASmallOne = etcd.range(Range.of(NUL)).thenApply(_ -> large.get()).get();
+      int first = small.thenApply(_ -> answered.get()).get();
 
-    assertTrue(beforeASmallOne < 100, beforeASmallOne + " came first");
-    for (var read : reads) {
-      assertArrayEquals(value, read.get().kvs().getFirst().value());
+      assertTrue(first < 50, first + " came before a small one");
+      for (var call : calls) {
+        var found = (EtcdResponse.Range) call.get().responses().getFirst();
+        assertArrayEquals(value, found.kvs().getFirst().value());
+      }
     }
+    assertEquals(100, etcd.range(Range.of(NUL)).get().kvs().getFirst().version());
   }
 
   @Test
