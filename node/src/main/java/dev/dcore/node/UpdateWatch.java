@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.store.KvUpdate;
-import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
