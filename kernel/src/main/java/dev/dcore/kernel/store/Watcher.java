@@ -69,6 +69,11 @@ public final class Watcher {
     return from;
   }
 
+  long rangeBytes() {
+    byte[] to = range.to();
+    return (long) range.from().length + (to == null ? 0 : to.length);
+  }
+
   boolean isBehind() {
     return behind;
   }

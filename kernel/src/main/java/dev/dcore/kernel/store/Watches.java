@@ -24,6 +24,10 @@ public final class Watches {
   /// What a revision takes in each backlog that contains it.
   private static final int REFERENCE_BYTES = 8;
 
+  /// The keys that bound the ranges of all watchers. etcd's API takes keys of megabytes there, and
+  /// this leaves some hundred bytes for each of the most watchers.
+  private static final long RANGE_BYTES_MAX = 32 << 20;
+
   private final WatchLimits limits;
   private final Map<Long, Watcher> byId = new LinkedHashMap<>();
   private final Set<Watcher> ready = new LinkedHashSet<>();
@@ -40,6 +44,7 @@ public final class Watches {
 
   private long revision;
   private long bytes;
+  private long rangeBytes;
 
   /// Where a watcher waits to be served.
   ///
@@ -152,6 +157,11 @@ public final class Watches {
 
   /// Why [#add] refuses a watcher, in one sentence.
   String refusal() {
+    if (seats.size() < limits.watchersMax()) {
+      return "the keys that this node's watchers name would exceed "
+          + (RANGE_BYTES_MAX >> 20)
+          + " MiB; watch shorter keys, or end some watchers";
+    }
     return "this node has "
         + limits.watchersMax()
         + " watchers, the most that it allows; end one of them";
@@ -160,9 +170,11 @@ public final class Watches {
   /// @return whether there was room for another watcher
   boolean add(Watcher watcher, Seat seat, StateHistory state) {
     Invariant.check(state.position() == revision, "watches have heard of the whole state");
-    if (seats.size() >= limits.watchersMax()) {
+    if (seats.size() >= limits.watchersMax()
+        || rangeBytes + watcher.rangeBytes() > RANGE_BYTES_MAX) {
       return false;
     }
+    rangeBytes += watcher.rangeBytes();
     history = state;
     seats.put(watcher, seat);
     ranges.add(watcher);
@@ -177,6 +189,7 @@ public final class Watches {
     release(watcher.drop());
     seat(watcher).ready.remove(watcher);
     seats.remove(watcher);
+    rangeBytes -= watcher.rangeBytes();
     ranges.remove(watcher);
   }
 

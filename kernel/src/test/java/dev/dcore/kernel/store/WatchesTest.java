@@ -184,6 +184,17 @@ class WatchesTest {
   }
 
   @Test
+  void theKeysThatWatchersNameAreBoundedTogether() {
+    KeyRange wide = KvOp.only(new byte[10 << 20]);
+    assertTrue(watches.watch(1, wide, 0, state.reader()));
+
+    assertFalse(watches.watch(2, wide, 0, state.reader()));
+    assertTrue(watches.refusal().contains("watch shorter keys"));
+    watches.cancel(1);
+    assertTrue(watches.watch(2, wide, 0, state.reader()));
+  }
+
+  @Test
   void bytesOfNoticesArePinned() throws Exception {
     KvItem item = new KvItem(KvModel.bytes("k"), KvModel.bytes("v"), 300, 301, 2, 7);
     KvItem gone = new KvItem(KvModel.bytes("l"), new byte[0], 301, 301, 0, 0);
