@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 module dev.dcore.etcd {
   requires transitive dev.dcore.node;
+  requires com.google.gson;
   requires com.google.protobuf;
   requires com.google.protobuf.util;
   requires io.netty.buffer;

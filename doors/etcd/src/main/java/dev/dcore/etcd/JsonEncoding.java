@@ -23,13 +23,9 @@ final class JsonEncoding implements Encoding {
   /// The parser recurses, so the depth is checked first. It allows 32 nested transactions.
   private static final int DEPTH_MAX = 100;
 
-  /// The parser's messages quote the request.
-  private static final int REASON_CHARS_MAX = 200;
-
   /// Printing a response takes about this many times its size.
   private static final int PRINTING_COPIES = 4;
 
-  private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
@@ -93,16 +89,7 @@ final class JsonEncoding implements Encoding {
 
   private Message parse(String text) throws Status.Refusal {
     anyRead = true;
-    Message.Builder request = method.request().newBuilderForType();
-    try {
-      PARSER.merge(text, request);
-    } catch (InvalidProtocolBufferException e) {
-      String reason = String.valueOf(e.getMessage());
-      throw new Status.Refusal(
-          Status.INVALID_ARGUMENT,
-          reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
-    }
-    return request.build();
+    return JsonRequests.parse(text, method.request());
   }
 
   @Override

@@ -89,6 +89,7 @@ class GatewayTest {
             "[]",
             "{'key':",
             "{'key':'*'}",
+            "{'key' 1}",
             "{'key':{}}",
             "{'a':" + "[".repeat(100_000),
             "{'key':'" + "A".repeat(5 << 20));
@@ -96,6 +97,29 @@ class GatewayTest {
       String answer = post("/v3/kv/put", body);
       assertTrue(answer.startsWith("400 ") && answer.contains("'code':3"), answer);
     }
+  }
+
+  /// Read as the default, `EQUAL`, this comparison would succeed.
+  @Test
+  void aMisspelledComparisonIsRefused() throws Exception {
+    String txn =
+        "{'compare':[{'key':'ZQ==','result':'not_equal','version':0}],"
+            + "'success':[{'request_put':{'key':'ZQ=='}}]}";
+
+    for (String body : List.of(txn, "{'success':[{'requestTxn':" + txn + "}]}")) {
+      String answer = post("/v3/kv/txn", body);
+      assertTrue(answer.startsWith("400 ") && answer.contains("not_equal"), answer);
+    }
+    assertEquals("200 {}", post("/v3/kv/range", "{'key':'ZQ=='}"));
+  }
+
+  @Test
+  void base64MayHaveLineBreaks() throws Exception {
+    assertEquals("200 {}", post("/v3/kv/put", "{'key':'Zg==\\n','value':'YWJj\\r\\nZGVm'}"));
+
+    assertEquals(
+        "200 {'kvs':[{'key':'Zg==','version':'1','value':'YWJjZGVm'}],'count':'1'}",
+        post("/v3/kv/range", "{'key':'Zg=='}"));
   }
 
   @Test
