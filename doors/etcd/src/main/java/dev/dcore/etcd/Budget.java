@@ -18,6 +18,7 @@ final class Budget {
   private final Deque<Runnable> waiting = new ArrayDeque<>();
 
   private long bytes;
+  private boolean ranShort;
 
   Budget(long bytesMax, Executor loop) {
     this.loop = loop;
@@ -34,7 +35,15 @@ final class Budget {
     return bytesMax;
   }
 
-  boolean isSpent() {
+  /// Returns whether the budget was spent at any time since the last call. Stalled clients can hold
+  /// nearly all of it, so that each other request spends it only until that request is refused.
+  boolean takeShortage() {
+    boolean shortage = ranShort;
+    ranShort = isSpent();
+    return shortage;
+  }
+
+  private boolean isSpent() {
     return bytes >= bytesMax;
   }
 
@@ -42,6 +51,7 @@ final class Budget {
   void add(long more) {
     boolean wasSpent = isSpent();
     bytes += more;
+    ranShort |= isSpent();
     if (wasSpent && !isSpent() && !waiting.isEmpty()) {
       loop.execute(this::wake);
     }

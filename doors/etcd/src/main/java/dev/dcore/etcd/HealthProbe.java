@@ -7,9 +7,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/// `GET /health`. As in etcd, a member is healthy if it can read a key.
+/// `GET /health`. As in etcd, a member is healthy if it can read a key and has no alarm.
 final class HealthProbe implements Encoding {
   private static final byte[] KEY = JsonEncoding.bytes("health");
+  private static final Wire.Health HEALTHY = Wire.Health.newBuilder().setHealth("true").build();
 
   private final Exchange exchange;
 
@@ -18,15 +19,18 @@ final class HealthProbe implements Encoding {
   }
 
   /// @param local whether the member's own replica may answer, without a quorum
-  static Method method(EtcdService service, boolean local) {
+  /// @param needsSpace whether the `NOSPACE` alarm makes the member unhealthy
+  static Method method(EtcdService service, boolean local, boolean needsSpace) {
     Wire.RangeRequest read =
         Wire.RangeRequest.newBuilder()
             .setKey(Responses.bytes(KEY))
             .setCountOnly(true)
             .setSerializable(local)
             .build();
-    Wire.Empty none = Wire.Empty.getDefaultInstance();
-    return UnaryCall.method(none, _ -> service.range(Requests.range(read)), _ -> none);
+    return UnaryCall.method(
+        Wire.Empty.getDefaultInstance(),
+        _ -> service.range(Requests.range(read)).thenCompose(_ -> service.members().alarms()),
+        alarms -> needsSpace && alarms.noSpace() ? unhealthy("ALARM NOSPACE") : HEALTHY);
   }
 
   @Override
@@ -35,22 +39,21 @@ final class HealthProbe implements Encoding {
   }
 
   @Override
-  public ChannelFuture write(Message response) {
-    return respond(HttpResponseStatus.OK, Wire.Health.newBuilder().setHealth("true"));
+  public ChannelFuture write(Message health) {
+    return exchange.respond(
+        health.equals(HEALTHY) ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+        JsonEncoding.CONTENT_TYPE,
+        JsonEncoding.bytes(JsonEncoding.print(health)));
   }
 
   @Override
   public void finish(Status status) {
     if (!status.isOk()) {
-      var _ =
-          respond(
-              HttpResponseStatus.SERVICE_UNAVAILABLE,
-              Wire.Health.newBuilder().setHealth("false").setReason(status.text()));
+      var _ = write(unhealthy(status.text()));
     }
   }
 
-  private ChannelFuture respond(HttpResponseStatus status, Wire.Health.Builder health) {
-    byte[] body = JsonEncoding.bytes(JsonEncoding.print(health.build()));
-    return exchange.respond(status, JsonEncoding.CONTENT_TYPE, body);
+  private static Wire.Health unhealthy(String reason) {
+    return Wire.Health.newBuilder().setHealth("false").setReason(reason).build();
   }
 }

@@ -159,7 +159,7 @@ final class Port {
       }
     }
     leaderlessSweeps = Objects.requireNonNull(routes).hasLeader() ? 0 : leaderlessSweeps + 1;
-    boolean spent = budget.isSpent();
+    boolean spent = budget.takeShortage();
     for (Call each : List.copyOf(calls)) {
       if (each.sweep() > STALLED_SWEEPS_MAX && spent) {
         each.abort();

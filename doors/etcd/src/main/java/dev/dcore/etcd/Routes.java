@@ -86,7 +86,8 @@ final class Routes {
       }
       case "/health", "/readyz", "/livez" -> {
         boolean local = path.equals("/livez") || exchange.path().contains("serializable=true");
-        Method method = admit(HealthProbe.method(service, local), !local, null);
+        boolean needsSpace = path.equals("/health") && !exchange.path().contains("exclude=NOSPACE");
+        Method method = admit(HealthProbe.method(service, local, needsSpace), !local, null);
         return Call.start(port, exchange, new HealthProbe(exchange), method, false);
       }
       default -> text(exchange, HttpResponseStatus.NOT_FOUND, "Not Found");

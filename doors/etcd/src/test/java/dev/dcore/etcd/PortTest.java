@@ -8,14 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.etcd.GrpcClient.Open;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.junit.DcoreCluster;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// The door's limits, and what it does without a leader.
@@ -124,6 +132,27 @@ class PortTest {
     }
   }
 
+  /// The unfinished request leaves a few bytes, so the budget is spent only while a put arrives.
+  @Test
+  void aClientThatDoesNotFinishItsRequestLosesItsCallWhenOthersAreRefused() throws Exception {
+    int budgetBytes = 32 << 10;
+    Wire.PutRequest.Builder inParts = putOf("k", utf8("x".repeat(budgetBytes - 100)));
+    try (EtcdDoor door = open(new Port.Limits(budgetBytes, 10, 10, OFTEN));
+        GrpcClient client = new GrpcClient(door.endpoint());
+        PlainSocket stalled = new PlainSocket(door.endpoint())) {
+      stalled.write(
+          "POST /v3/kv/put HTTP/1.1\r\ncontent-length: 99999\r\n\r\n{"
+              + " ".repeat(budgetBytes - 10));
+      FutureTask<String> closed = new FutureTask<>(() -> stalled.readThrough("anything"));
+      Thread.startVirtualThread(closed);
+
+      GrpcClient.await(
+          "the stalled client is disconnected",
+          () -> client.outcome(PUT, inParts).equals("OK ") && closed.isDone());
+      assertEquals("", closed.get());
+    }
+  }
+
   @Test
   void theGatewayRefusesAResponseThatItHasNoMemoryToPrint() throws Exception {
     cluster.node(1).keyValues().put("wide", "x".repeat(300 << 10));
@@ -177,6 +206,50 @@ class PortTest {
       cluster.heal();
       cluster.awaitHealthy().node(2).keyValues().put("lead", "again");
       assertEquals(utf8("again"), patient.next().getEvents(0).getKv().getValue());
+    }
+  }
+
+  @Test
+  void aFullStoreIsUnhealthyButReady() throws Exception {
+    try (LocalCluster small = withSmallFollower();
+        EtcdDoor door = EtcdDoor.insecure(small.node(small.leader()), ANY_PORT);
+        GrpcClient client = new GrpcClient(door.endpoint());
+        PlainSocket probe = new PlainSocket(door.endpoint())) {
+      assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("x".repeat(800 << 10)))));
+
+      GrpcClient.await("the probe fails", () -> get(probe, "/health").contains("ALARM NOSPACE"));
+      assertTrue(get(probe, "/health").contains(" 503 "));
+      for (String path : List.of("/health?exclude=NOSPACE", "/readyz", "/livez")) {
+        assertTrue(get(probe, path).contains(" 200 "), path);
+      }
+    }
+  }
+
+  /// The third node limits the store to 2 MiB. It cannot serve the API, so it must not lead.
+  private static LocalCluster withSmallFollower() throws Exception {
+    KvMachine small = new KvMachine(StoreLimits.DEFAULT.withStateBytes(2 << 20));
+    AtomicInteger started = new AtomicInteger();
+    LocalCluster three =
+        LocalCluster.start(
+            3,
+            node -> {
+              if (started.incrementAndGet() == 3) {
+                node.stateMachine(GroupConfig.everyStore(small, new TreeMap<>()));
+              }
+            });
+    while (three.awaitHealthy().leader() == 3) {
+      three.cutOff(3);
+      int _ = three.leader();
+      three.heal();
+    }
+    return three;
+  }
+
+  private static String get(PlainSocket probe, String path) {
+    try {
+      return probe.write("GET " + path + " HTTP/1.1\r\n\r\n").readThrough("}");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
