@@ -16,6 +16,10 @@ import picocli.CommandLine.Option;
 public final class Output extends HelpOption {
   private static final String GAP = "  ";
 
+  /// A longer cell does not widen its column. It fits no terminal, and one key of 64 KiB would pad
+  /// every row to that length.
+  private static final int COLUMN_CHARS_MAX = 200;
+
   /// Words that a shell takes as they are.
   private static final Pattern PLAIN = Pattern.compile("[\\w./:=+@%,-]+");
 
@@ -116,7 +120,8 @@ public final class Output extends HelpOption {
     int[] widths = new int[columns];
     for (List<String> row : rows) {
       for (int i = 0; i < columns; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
+        int width = ShownText.of(row.get(i)).length();
+        widths[i] = Math.max(widths[i], width > COLUMN_CHARS_MAX ? 0 : width);
       }
     }
     StringBuilder text = new StringBuilder();
@@ -126,7 +131,7 @@ public final class Output extends HelpOption {
         String cell = ShownText.of(row.get(i));
         line.append(cell);
         if (i < columns - 1) {
-          line.repeat(' ', widths[i] - cell.length()).append(GAP);
+          line.repeat(' ', Math.max(0, widths[i] - cell.length())).append(GAP);
         }
       }
       text.append(line.toString().stripTrailing()).append('\n');

@@ -40,6 +40,15 @@ class OutputTest {
   }
 
   @Test
+  void aHugeCellDoesNotPadTheOtherRows() {
+    String huge = "k".repeat(1000);
+
+    assertEquals(
+        "KEY  VERSION\n" + huge + "  1\na    2\n",
+        Output.table(List.of(List.of("KEY", "VERSION"), List.of(huge, "1"), List.of("a", "2"))));
+  }
+
+  @Test
   void nothingIsADash() {
     assertEquals("-", Output.orDash(null));
     assertEquals("-", Output.orDash(""));
