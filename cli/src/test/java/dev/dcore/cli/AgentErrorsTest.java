@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -52,6 +53,14 @@ class AgentErrorsTest {
     agent("127.0.0.1:0", "--etcd", "0.0.0.0:0", "--etcd-insecure").is(2, "loopback only");
     agent("127.0.0.1:0", "--etcd", "0", "--expect", "1").is(1, "no certificate");
     new Dcore(directory).runHere("up", "--insecure", "--etcd", "2379").is(2, "--etcd-insecure");
+  }
+
+  @Test
+  void aMistypedListenAddressIsQuotedAsItWasTyped() throws Exception {
+    for (String option : List.of("--etcd", "--dns")) {
+      agent("127.0.0.1:0", option, "localhost").is(2, "\"localhost\" is not HOST:PORT");
+      agent("127.0.0.1:0", option, "http://127.0.0.1:2379").is(2, "leave out the scheme");
+    }
   }
 
   @Test

@@ -380,10 +380,7 @@ public final class AgentCommand implements Callable<Integer> {
       return null;
     }
     try {
-      return DnsPort.take(
-          NodeBuilder.listenAddress(typed.contains(":") ? typed : "127.0.0.1:" + typed));
-    } catch (IllegalArgumentException e) {
-      throw CommandFailed.usage("--dns: " + e.getMessage());
+      return DnsPort.take(ListenOption.address("--dns", typed));
     } catch (IOException e) {
       throw new CommandFailed(
           "the DNS port "

@@ -47,7 +47,7 @@ final class AgentEtcd implements AutoCloseable {
       throw CommandFailed.usage(
           "--etcd serves the agents' own replicated store, so it excludes --coordinator");
     }
-    InetSocketAddress address = address(given);
+    InetSocketAddress address = ListenOption.address("--etcd", given);
     if (insecure && !address.getAddress().isLoopbackAddress()) {
       throw CommandFailed.usage(
           "--etcd-insecure is for loopback only: use 127.0.0.1 instead of "
@@ -66,19 +66,6 @@ final class AgentEtcd implements AutoCloseable {
     return this;
   }
 
-  private static InetSocketAddress address(String given) throws CommandFailed {
-    InetSocketAddress address;
-    try {
-      address = NodeBuilder.listenAddress(given.contains(":") ? given : "127.0.0.1:" + given);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailed.usage("--etcd: " + e.getMessage());
-    }
-    if (address.isUnresolved()) {
-      throw CommandFailed.usage("the host of --etcd " + given + " is not known");
-    }
-    return address;
-  }
-
   /// Lets the agent's certificate name the host that clients call.
   ///
   /// @param certified whether the agent will have a certificate
@@ -92,7 +79,7 @@ final class AgentEtcd implements AutoCloseable {
           "--etcd needs TLS, and the agent has no certificate: give it one as docs/security.md"
               + " says, or add --etcd-insecure");
     }
-    builder.hosts(address(given).getHostString());
+    builder.hosts(ListenOption.address("--etcd", given).getHostString());
   }
 
   /// Begins to answer. If the agent cannot serve the API, it is closed.

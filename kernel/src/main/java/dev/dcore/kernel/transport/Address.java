@@ -72,6 +72,9 @@ public final class Address implements Comparable<Address> {
     if (colon <= 0) {
       throw new IllegalArgumentException("\"" + text + "\" is not HOST:PORT");
     }
+    if (text.contains("://")) {
+      throw new IllegalArgumentException("\"" + text + "\" is not HOST:PORT; leave out the scheme");
+    }
     String host = text.substring(0, colon);
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);

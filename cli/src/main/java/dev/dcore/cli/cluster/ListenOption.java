@@ -1,0 +1,27 @@
+package dev.dcore.cli.cluster;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.node.NodeBuilder;
+import java.net.InetSocketAddress;
+
+/// The value of an option of the form `[ADDRESS:]PORT`.
+final class ListenOption {
+  private ListenOption() {}
+
+  /// A port alone is on loopback.
+  ///
+  /// @param option the option's name, for errors
+  static InetSocketAddress address(String option, String typed) throws CommandFailed {
+    InetSocketAddress address;
+    try {
+      boolean portOnly = typed.matches("[-+]?\\d+\\s*");
+      address = NodeBuilder.listenAddress(portOnly ? "127.0.0.1:" + typed : typed);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(option + ": " + e.getMessage());
+    }
+    if (address.isUnresolved()) {
+      throw CommandFailed.usage("the host of " + option + " " + typed + " is not known");
+    }
+    return address;
+  }
+}
