@@ -99,7 +99,7 @@ class ReleasedAnswersIT {
     dcore.run("plan --detect-within=5s");
     dcore.run("certs init authority");
     dcore.run("certs issue n9 --authority=authority --data-dir=n9");
-    dcore.run("certs client app --authority=authority --out=app");
+    dcore.run("certs client app --authority=authority --out=client");
   }
 
   private void simulator(Transcript dcore) throws Exception {
