@@ -85,6 +85,7 @@ final class GroupCallers {
 
   private final Companion companion;
   private final ReplicatedState state;
+  private final ResultBudget results;
   private final SessionDisuse disuse = new SessionDisuse();
 
   /// The time that a leader writes into entries: that of the state as it found it, and from there
@@ -125,6 +126,7 @@ final class GroupCallers {
   GroupCallers(Companion companion, ReplicatedState state) {
     this.companion = companion;
     this.state = state;
+    this.results = new ResultBudget(state);
   }
 
   /// The role of this node has changed.
@@ -133,6 +135,7 @@ final class GroupCallers {
     companion.follow();
     if (leader) {
       disuse.lead();
+      results.lead();
       trimsBefore = -1;
       historyProposed = false;
       setClock(nowNanos);
@@ -230,7 +233,7 @@ final class GroupCallers {
     return !gathered.isEmpty();
   }
 
-  /// Takes all that was gathered.
+  /// Takes what was gathered, except the proposals that wait for the [ResultBudget].
   ///
   /// @param leads whether this node does; Raft says so to callers of one that does not
   /// @param bytesInFlight of entries that were proposed before and are not applied
@@ -249,18 +252,33 @@ final class GroupCallers {
     gathered = new ArrayList<>();
     List<RaftInput.Proposal> allowed = new ArrayList<>(taken.size());
     long bytes = bytesInFlight;
+    results.begin(bytes);
     for (Proposal each : taken) {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NOTHING));
       } else if (versionRises && waitsForVersion(each, bytes, all)) {
         gathered.add(each);
+      } else if (!results.admits(each.operation, bytes) && !each.own && obstacle.isEmpty()) {
+        postpone(each);
       } else if (!refused(each, bytes, all, obstacle)) {
         byte[] entry = new ReplicatedEntry(clock(nowNanos), each.operation).encode();
         allowed.add(new RaftInput.Proposal(each.caller, entry));
         bytes += entry.length;
+        results.onProposed(entry.length);
       }
     }
     return new RaftInput.Propose(allowed);
+  }
+
+  private void postpone(Proposal proposal) {
+    if (results.letsWait(proposal.operation)) {
+      gathered.add(proposal);
+    } else {
+      proposal.caller.answer(
+          new ClientReply.Rejected(
+              ErrorCode.OVERLOADED,
+              "too many writes wait behind transactions that read large values; try again later"));
+    }
   }
 
   private boolean waitsForVersion(Proposal proposal, long bytesInFlight, Abilities all) {

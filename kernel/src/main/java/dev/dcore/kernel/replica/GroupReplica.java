@@ -67,6 +67,10 @@ public final class GroupReplica {
   /// Bytes of an entry that count as much as one key.
   private static final int BYTES_OF_A_KEY = 8 << 10;
 
+  /// Bytes of the answers to queries in one turn of the loop, which may have thousands of them:
+  /// twice what one client expects at a time.
+  private static final long ANSWERED_BYTES_MAX = 16L << 20;
+
   /// Receiver of the replica's effects.
   public interface Outputs {
     void send(NodeId to, RaftMessage message);
@@ -140,6 +144,9 @@ public final class GroupReplica {
 
   /// Heartbeats of this leader in a row that found it outpaced, and its disk silent in between.
   private int silentBeats;
+
+  /// Bytes of the answers to queries in this turn.
+  private long answeredBytes;
 
   /// @param bytes the backend of the state
   /// @param self this node, by which it votes if it does
@@ -298,12 +305,12 @@ public final class GroupReplica {
       case ClientCall.Write(Operation operation) -> callers.add(Caller.writer(answer), operation);
       case ClientCall.Query(byte[] question, boolean linearizable) -> {
         if (linearizable) {
-          read(nowNanos, new Caller(answer, () -> state.answer(question)));
+          read(nowNanos, new Caller(answer, () -> answer(question)));
         } else if (stopped.isEmpty() && state.position() < recalled) {
-          Caller reader = new Caller(answer, () -> state.answer(question));
+          Caller reader = new Caller(answer, () -> answer(question));
           callers.on(new RaftEffect.ReadAt(reader, recalled), state.position());
         } else {
-          answer.accept(state.answer(question));
+          answer.accept(answer(question));
         }
       }
       case ClientCall.Unknown _ ->
@@ -319,6 +326,18 @@ public final class GroupReplica {
         }
       }
     }
+  }
+
+  /// A query that this turn has no room for is sent back. Clients of every release then ask again.
+  private GroupAnswer answer(byte[] question) {
+    if (answeredBytes >= ANSWERED_BYTES_MAX) {
+      return notLeader("too many large reads are in progress", raft.leader());
+    }
+    GroupAnswer answer = state.answer(question);
+    if (answer instanceof GroupAnswer.Replied(ClientReply.Answered(long _, byte[] result))) {
+      answeredBytes += result.length;
+    }
+    return answer;
   }
 
   private static GroupAnswer notLeader(String reason, @Nullable NodeId leader) {
@@ -490,6 +509,7 @@ public final class GroupReplica {
 
   /// Requests that came together are proposed together.
   public void onTurnEnded(long nowNanos) {
+    answeredBytes = 0;
     if (callers.hasProposals() && !raft.asksForFeatures()) {
       Abilities all = raft.abilitiesOfAll();
       toRaft(

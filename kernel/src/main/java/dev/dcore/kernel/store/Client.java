@@ -50,7 +50,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// Calls that are not answered: fewer than the stream to the leader takes.
   private static final int CALLS_MAX = 4_096;
 
+  /// Those calls, and the large answers that they are expected to get.
   private static final long CALLS_BYTES_MAX = 8L << 20;
+
+  /// Smaller answers are not counted: a leader sends a window of them well within [#CALL_NANOS].
+  private static final int LARGE_ANSWER_BYTES = 16 << 10;
 
   /// Time after which a node that does not answer is asked again, or another is: longer than a sync
   /// of a slow disk, shorter than people wait at a terminal.
@@ -77,6 +81,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private final LinkedHashMap<Long, ClientOperation> byCall = new LinkedHashMap<>();
 
   private long callsBytes;
+
+  /// Follows the largest recent answer.
+  private int answerBytes;
 
   /// Those of this session, by their numbers, until they are answered.
   private final LinkedHashMap<Long, ClientOperation> commands = new LinkedHashMap<>();
@@ -265,7 +272,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     operation.sends++;
     operation.asked = target(operation);
     byCall.put(operation.call, operation);
-    callsBytes += operation.body.length;
+    operation.callBytes =
+        (long) operation.body.length + (answerBytes > LARGE_ANSWER_BYTES ? answerBytes : 0);
+    callsBytes += operation.callBytes;
     effects.add(new ClientEffect.Call(operation.call, operation.asked, callOf(operation)));
   }
 
@@ -309,7 +318,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private void onReply(
       ClientOperation operation, ClientReply reply, Effects<ClientEffect> effects) {
     byCall.remove(operation.call);
-    callsBytes -= operation.body.length;
+    callsBytes -= operation.callBytes;
     heed(operation.asked, reply);
     switch (reply) {
       case ClientReply.Written(Applied applied) -> {
@@ -318,7 +327,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       }
       case ClientReply.Answered(long _, byte[] result) -> {
         onAnswered(operation);
-        complete(operation, new Outcome.Ok(result), effects);
+        onResult(operation, result, effects);
       }
       case ClientReply.Rejected _ -> {
         onAnswered(operation);
@@ -352,10 +361,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private void onWritten(
       ClientOperation operation, Applied applied, Effects<ClientEffect> effects) {
     switch (applied) {
-      case Applied.Executed(long _, byte[] result, var _) ->
-          complete(operation, new Outcome.Ok(result), effects);
-      case Applied.Repeated(long _, byte[] result) ->
-          complete(operation, new Outcome.Ok(result), effects);
+      case Applied.Executed(long _, byte[] result, var _) -> onResult(operation, result, effects);
+      case Applied.Repeated(long _, byte[] result) -> onResult(operation, result, effects);
       case Applied.Closed _, Applied.Ticked _ ->
           complete(operation, new Outcome.Ok(new byte[0]), effects);
       case Applied.Rejected(long _, Applied.Rejection reason) ->
@@ -368,6 +375,21 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         }
       }
     }
+  }
+
+  private void onResult(ClientOperation operation, byte[] result, Effects<ClientEffect> effects) {
+    answerBytes = Math.max(result.length, answerBytes / 2);
+    if (result.length > LARGE_ANSWER_BYTES && operation.isCommand()) {
+      // The leader executes such commands a few at a time, so later calls are waiting, not lost. By
+      // the time that a repeated one had its turn, its result would no longer be kept.
+      for (ClientOperation later : byCall.sequencedValues().reversed()) {
+        if (later.call < operation.call) {
+          break;
+        }
+        later.askedAgainNanos = nowNanos + CALL_NANOS;
+      }
+    }
+    complete(operation, new Outcome.Ok(result), effects);
   }
 
   /// @param maybe whether it may have been executed, if it is a command
@@ -485,7 +507,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
     for (ClientOperation each : silent) {
       byCall.remove(each.call);
-      callsBytes -= each.body.length;
+      callsBytes -= each.callBytes;
       each.unsettled = true;
       again(each, NodeId.NONE, "", 0);
     }
@@ -511,7 +533,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     byDeadline.remove(operation);
     commands.remove(operation.sequence, operation);
     if (byCall.remove(operation.call, operation)) {
-      callsBytes -= operation.body.length;
+      callsBytes -= operation.callBytes;
     }
     operation.route.remove(operation);
     if (operation.isCommand() && operation.sequence == 0) {

@@ -30,6 +30,9 @@ final class ClientOperation {
   /// Its last call, while that is not answered.
   long call;
 
+  /// The bytes of that call and of the answer that it is expected to get.
+  long callBytes;
+
   /// The route on which it waits, or by which it was sent.
   ClientRoute route;
 

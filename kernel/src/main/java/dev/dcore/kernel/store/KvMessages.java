@@ -14,6 +14,9 @@ public final class KvMessages {
   /// The first type of the commands that came with version 2 of [KvMachine].
   static final int VERSION_2_FROM = 9;
 
+  /// The type of [KvMutation.Txn].
+  static final int TXN_TYPE = 3;
+
   /// The type of [KvAddition], which came with version 3. No [KvMutation] may have it.
   static final int ADD = 11;
 
@@ -109,7 +112,7 @@ public final class KvMessages {
       new MessageTable.Builder<KvMutation>()
           .add(1, KvOp.Put.class, PUT)
           .add(2, KvOp.Delete.class, DELETE)
-          .add(3, KvMutation.Txn.class, TXN)
+          .add(TXN_TYPE, KvMutation.Txn.class, TXN)
           .plain(4, "grant", KvMutation.GrantLease.class)
           .plain(5, "revoke", KvMutation.RevokeLease.class)
           .plain(6, "expire", KvMutation.ExpireLease.class)

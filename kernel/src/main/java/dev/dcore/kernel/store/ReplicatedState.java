@@ -334,8 +334,22 @@ public final class ReplicatedState {
         : refusal;
   }
 
+  /// Estimates how many bytes of keys and values a native transaction returns at most, if it is
+  /// proposed now. Returns 0 for any other command.
+  ///
+  /// @param bytesInFlight the size of the entries that are not yet applied, including this command
+  /// @param entryBytesMax the size of the largest of them
+  public long resultBytesMax(byte[] command, long bytesInFlight, long entryBytesMax) {
+    KvMutation.Txn txn = hasKeyValues() ? KvResultSize.transactionIn(command) : null;
+    return txn == null ? 0 : KvResultSize.bytesMax(txn, reader(), bytesInFlight, entryBytesMax);
+  }
+
+  private boolean hasKeyValues() {
+    return machine instanceof KvMachine || machine instanceof NamedMachines;
+  }
+
   private int lengthMax(byte[] command) {
-    if (!(machine instanceof KvMachine || machine instanceof NamedMachines)) {
+    if (!hasKeyValues()) {
       return requestBytesMax;
     }
     if (EtcdMessages.isRequest(command)) {

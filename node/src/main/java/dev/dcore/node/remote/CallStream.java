@@ -40,7 +40,7 @@ final class CallStream {
   private static final int SHARE_BYTES = 4 << 20;
 
   /// With this much unwritten, a read whose answer is larger than expected waits for room, and runs
-  /// again.
+  /// again. A write cannot run again, so its answer needs the overdraft, or is dropped.
   private static final int BACKLOG_BYTES = 2 << 20;
 
   /// Expected of an answer until the stream has seen some: a large value.
@@ -58,6 +58,7 @@ final class CallStream {
   private final Request request;
   private final BodyParts body;
   private final Semaphore room;
+  private final Semaphore overdraft;
   private final Semaphore share = new Semaphore(SHARE_BYTES, true);
   private final CountDownLatch ended = new CountDownLatch(1);
 
@@ -89,10 +90,18 @@ final class CallStream {
     final ByteArrayOutputStream frames = new ByteArrayOutputStream();
     int calls;
     int roomBytes;
+    int overdraftBytes;
   }
 
   /// @param room bytes that the large calls of all streams share
-  CallStream(NodeContext context, StoreCalls calls, Server server, Request request, Semaphore room)
+  /// @param overdraft bytes that all streams share for unexpectedly large answers to writes
+  CallStream(
+      NodeContext context,
+      StoreCalls calls,
+      Server server,
+      Request request,
+      Semaphore room,
+      Semaphore overdraft)
       throws RequestRefused {
     this.context = context;
     this.calls = calls;
@@ -100,6 +109,7 @@ final class CallStream {
     this.request = request;
     this.body = request.bodyParts();
     this.room = room;
+    this.overdraft = overdraft;
     this.client = server.authenticate(request);
     this.writeAuditedNanos = context.scheduler().nanoTime() - AUDIT_NANOS;
     this.refusalAuditedNanos = writeAuditedNanos;
@@ -256,14 +266,25 @@ final class CallStream {
                 (answer, failure) -> {
                   if (failure != null) {
                     onEnded(replyTo(id, call, failure), roomBytes);
-                  } else if (mayDefer
-                      && answer.length > roomBytes + SMALL_BYTES
-                      && isBacklogged()) {
+                  } else if (answer.length <= roomBytes + SMALL_BYTES || !isBacklogged()) {
+                    onEnded(new Reply(id, null, answer), roomBytes);
+                  } else if (call.kind().writes()) {
+                    onLargeAnswer(id, call, answer, roomBytes);
+                  } else if (mayDefer) {
                     defer(id, call, roomBytes, Math.min(answer.length, SHARE_BYTES));
                   } else {
                     onEnded(new Reply(id, null, answer), roomBytes);
                   }
                 });
+  }
+
+  private void expectMoreLike(byte[] answer) {
+    lock.lock();
+    try {
+      answerBytes = Math.max(answer.length, answerBytes);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private boolean isBacklogged() {
@@ -273,6 +294,19 @@ final class CallStream {
     } finally {
       lock.unlock();
     }
+  }
+
+  private void onLargeAnswer(int id, Call write, byte[] answer, int roomBytes) {
+    String reason = "too many large answers wait for their clients";
+    if (overdraft.tryAcquire(answer.length)) {
+      onEnded(new Reply(id, null, answer), roomBytes, answer.length);
+    } else if (StoreCalls.onlyRead(write, answer)) {
+      onEnded(new Reply(id, ErrorCode.OVERLOADED, reason + "; try again"), roomBytes);
+    } else {
+      String sentence = "the write was executed, but its answer was dropped: " + reason;
+      onEnded(new Reply(id, ErrorCode.INDETERMINATE, sentence), roomBytes);
+    }
+    expectMoreLike(answer);
   }
 
   private void defer(int id, Call read, int heldBytes, int neededBytes) {
@@ -309,6 +343,10 @@ final class CallStream {
   // -------------------------------------------------------------------------------------- writing
 
   private void onEnded(@Nullable Reply reply, int roomBytes) {
+    onEnded(reply, roomBytes, 0);
+  }
+
+  private void onEnded(@Nullable Reply reply, int roomBytes, int overdraftBytes) {
     byte[] frame = reply == null ? new byte[0] : CallFrames.encode(reply);
     lock.lock();
     try {
@@ -318,6 +356,7 @@ final class CallStream {
       replies.frames.writeBytes(frame);
       replies.calls++;
       replies.roomBytes += roomBytes;
+      replies.overdraftBytes += overdraftBytes;
       if (ended.getCount() == 0) {
         release(takeReplies());
       }
@@ -374,6 +413,7 @@ final class CallStream {
 
   private void release(Replies written) {
     free(written.roomBytes);
+    overdraft.release(written.overdraftBytes);
     lock.lock();
     try {
       held -= written.calls;

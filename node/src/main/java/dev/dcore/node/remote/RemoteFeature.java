@@ -9,6 +9,7 @@ import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.node.Subscription;
@@ -23,6 +24,7 @@ import dev.dcore.node.remote.RemoteApi.Coordinator;
 import dev.dcore.node.remote.RemoteApi.Executed;
 import dev.dcore.node.remote.RemoteApi.Notice;
 import dev.dcore.node.store.CoordinatorProbe;
+import dev.dcore.node.store.LargeAnswers;
 import dev.dcore.node.store.PacedUpdates;
 import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
@@ -46,6 +48,8 @@ public final class RemoteFeature implements Feature, Served {
   private final StoreCalls calls;
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
   private final Semaphore room = new Semaphore(ROOM_BYTES, true);
+  private final Semaphore overdraft = new Semaphore(ROOM_BYTES);
+  private final LargeAnswers reading = new LargeAnswers();
 
   public RemoteFeature(NodeContext context, StoreFeature store) {
     this.context = context;
@@ -56,8 +60,9 @@ public final class RemoteFeature implements Feature, Served {
   @Override
   public void serve(Server server) {
     server.serve(RemoteApi.COORDINATOR, this::describe);
-    server.serve(RemoteApi.EXECUTE, this::execute);
-    server.serve(RemoteApi.ASK, this::ask);
+    server.respond(RemoteApi.EXECUTE, (asked, _) -> execute(asked));
+    server.respond(
+        RemoteApi.ASK, (asked, _) -> reading.inTurn(() -> RemoteApi.ASK.answer(ask(asked))));
     server.serve(
         RemoteApi.KEEP_ALIVE,
         asked ->
@@ -93,17 +98,25 @@ public final class RemoteFeature implements Feature, Served {
     return new Check(probe.problem(calls::keys, patience).orElse(null));
   }
 
-  private Executed execute(RemoteApi.Command asked) throws RequestRefused {
+  private Answer execute(RemoteApi.Command asked) throws Exception {
     byte[] command = asked.command();
     if (KvAddition.isIn(command)) {
       KvAddition addition =
           KvMessages.ADDITIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
       OptionalLong sum = await(calls.keys().add(addition.key(), addition.amount()));
-      return new Executed(null, sum.isEmpty() ? null : Long.toString(sum.getAsLong()));
+      return RemoteApi.EXECUTE.answer(
+          new Executed(null, sum.isEmpty() ? null : Long.toString(sum.getAsLong())));
     }
     var mutation =
         KvMessages.MUTATIONS.decodeOrThrow(command, "the request", RemoteFeature::unreadable);
-    return new Executed(KvMessages.ANSWERS.encode(await(calls.keys().execute(mutation))), null);
+    return mutation instanceof KvMutation.Txn
+        ? reading.inTurn(() -> execute(mutation))
+        : execute(mutation);
+  }
+
+  private Answer execute(KvMutation mutation) throws RequestRefused {
+    byte[] answer = KvMessages.ANSWERS.encode(await(calls.keys().execute(mutation)));
+    return RemoteApi.EXECUTE.answer(new Executed(answer, null));
   }
 
   private Answered ask(RemoteApi.Query asked) throws RequestRefused {
@@ -125,7 +138,7 @@ public final class RemoteFeature implements Feature, Served {
 
   /// The node's orderly stop waits until the stream has ended.
   private Answer stream(Server server, Request request) throws RequestRefused {
-    CallStream stream = new CallStream(context, calls, server, request, room);
+    CallStream stream = new CallStream(context, calls, server, request, room, overdraft);
     if (!freeStreams.tryAcquire()) {
       String sentence = STREAMS_MAX + " clients already use this agent's store; close one of them";
       throw new RequestRefused(UNAVAILABLE, ErrorCode.OVERLOADED, sentence);

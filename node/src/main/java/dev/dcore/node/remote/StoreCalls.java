@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.store.KvAddition;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -26,6 +27,18 @@ record StoreCalls(StoreFeature store) {
   static Role roleFor(Call call) {
     boolean mayChange = call.kind() == Kind.ASK_LEADER && !call.machine().equals(QueueMachine.NAME);
     return call.kind().writes() || mayChange ? Role.OPERATE : Role.READ;
+  }
+
+  /// Returns whether the answer shows that a write changed nothing, as when a compare-and-set
+  /// fails.
+  static boolean onlyRead(Call write, byte[] answer) {
+    try {
+      return write.kind() == Kind.EXECUTE
+          && KvMessages.ANSWERS.decode(answer) instanceof KvAnswer.Decided decided
+          && decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance);
+    } catch (MalformedFrame _) {
+      return false;
+    }
   }
 
   CompletableFuture<byte[]> submit(Call call) {

@@ -39,7 +39,10 @@ record KvRoutes(StoreFeature store) {
     server.serve(KvApi.GET, this::get);
     server.serve(KvApi.PUT, this::put);
     server.serve(KvApi.DELETE, this::delete);
-    server.serve(KvApi.COMPARE_AND_SET, this::compareAndSet);
+    LargeAnswers comparisons = new LargeAnswers();
+    server.respond(
+        KvApi.COMPARE_AND_SET,
+        (asked, _) -> comparisons.inTurn(() -> KvApi.COMPARE_AND_SET.answer(compareAndSet(asked))));
     server.serve(KvApi.LIST, this::list);
     server.serve(KvApi.DELETE_ALL, this::deleteAll);
     server.stream(KvApi.WATCH, this::watch, this::begin, Notice::of);

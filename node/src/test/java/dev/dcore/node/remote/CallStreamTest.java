@@ -13,6 +13,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.node.Coordinator;
@@ -56,10 +57,12 @@ class CallStreamTest {
   /// Its reads are answered at once.
   private static final byte[] LARGE = Bytes.utf8("large");
 
-  private static final KvAnswer LARGE_ANSWER =
+  private static final KvAnswer.Found LARGE_ANSWER =
       new KvAnswer.Found(1, List.of(new KvItem(LARGE, new byte[256 << 10], 1, 1, 1, 0)), false);
 
   private static final CompletableFuture<KvAnswer> RELEASED = new CompletableFuture<>();
+  private static final CompletableFuture<KvAnswer> DECIDED = new CompletableFuture<>();
+  private static final Semaphore HELD_WRITES = new Semaphore(0);
   private static final Semaphore HELD_READS = new Semaphore(0);
   private static final Semaphore CLOSING_WRITES = new Semaphore(0);
 
@@ -99,6 +102,12 @@ class CallStreamTest {
                   case KvQuery.Get get when Arrays.equals(get.key(), HELD) -> {
                     HELD_READS.release();
                     yield RELEASED.copy();
+                  }
+                  case KvMutation.Txn txn
+                      when txn.compares().stream()
+                          .anyMatch(is -> Arrays.equals(is.key(), HELD)) -> {
+                    HELD_WRITES.release();
+                    yield DECIDED.copy();
                   }
                   case KvQuery.Get get when Arrays.equals(get.key(), LARGE) ->
                       CompletableFuture.completedFuture(LARGE_ANSWER);
@@ -176,12 +185,41 @@ class CallStreamTest {
     }
   }
 
+  @Test
+  void unexpectedlyLargeAnswersToWritesAreNotAllBufferedEither() throws Exception {
+    int count = CallPipeline.IN_FLIGHT_MAX;
+    try (CallSocket socket = connect()) {
+      read(socket, Bytes.utf8("absent"), 8);
+      awaitAnswers(socket, 8);
+      byte[] create = KvMessages.MUTATIONS.encode(KvMutation.Txn.create(HELD, HELD));
+      send(socket, new Call(Kind.EXECUTE, "", create), count);
+      HELD_WRITES.acquire(count);
+
+      DECIDED.complete(new KvAnswer.Decided(1, false, List.of(LARGE_ANSWER, LARGE_ANSWER)));
+
+      Set<ErrorCode> codes = new HashSet<>();
+      for (int left = count; left > 0; ) {
+        Reply reply = socket.receive();
+        left -= reply.id() > 0 ? 1 : 0;
+        Optional.ofNullable(reply.code()).ifPresent(codes::add);
+      }
+      assertEquals(Set.of(ErrorCode.OVERLOADED), codes);
+      assertEquals(0, HELD_WRITES.availablePermits(), "none was repeated");
+    }
+  }
+
   private static CallSocket connect() throws IOException {
     return new CallSocket(AdminClient.of(agent.facts(), directory));
   }
 
   private static void read(CallSocket socket, byte[] key, int count) throws IOException {
-    Call call = new Call(Kind.QUERY, "", KvMessages.QUERIES.encode(new KvQuery.Get(key, 0)));
+    send(
+        socket,
+        new Call(Kind.QUERY, "", KvMessages.QUERIES.encode(new KvQuery.Get(key, 0))),
+        count);
+  }
+
+  private static void send(CallSocket socket, Call call, int count) throws IOException {
     ByteArrayOutputStream batch = new ByteArrayOutputStream();
     for (int id = 1; id <= count; id++) {
       batch.writeBytes(CallFrames.encode(id, call));

@@ -1,0 +1,57 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Bounds the result of a native command before it is proposed. Only the reads of a transaction
+/// make a result large.
+final class KvResultSize {
+  private KvResultSize() {}
+
+  /// As [ReplicatedState#resultBytesMax].
+  static long bytesMax(
+      KvMutation.Txn txn, StateHistory state, long bytesInFlight, long entryBytesMax) {
+    return Math.max(
+        bytesMax(txn.then(), state, bytesInFlight, entryBytesMax),
+        bytesMax(txn.otherwise(), state, bytesInFlight, entryBytesMax));
+  }
+
+  static KvMutation.@Nullable Txn transactionIn(byte[] command) {
+    try {
+      if (StoreTransaction.isIn(command)) {
+        return KvMessages.TRANSACTIONS.decode(command).keys();
+      }
+      return command.length > 0 && command[0] == KvMessages.TXN_TYPE
+          ? (KvMutation.Txn) KvMessages.MUTATIONS.decode(command)
+          : null;
+    } catch (MalformedFrame _) {
+      return null; // It is refused.
+    }
+  }
+
+  /// Each key that is read has its present value, or one from an entry in flight.
+  private static long bytesMax(
+      List<KvOp> branch, StateHistory state, long bytesInFlight, long entryBytesMax) {
+    long bytes = 0;
+    for (KvOp step : branch) {
+      bytes +=
+          switch (step) {
+            case KvOp.Get(byte[] key) ->
+                KvState.heldBytes(key, state) + Math.min(entryBytesMax, bytesInFlight);
+            case KvOp.Scan scan ->
+                presentBytes(scan, state) + Math.min(entryBytesMax * scan.limit(), bytesInFlight);
+            case KvOp.Put _, KvOp.Delete _ -> 0;
+          };
+      if (bytes > KvState.ANSWER_BYTES_MAX) {
+        break; // The transaction ends here.
+      }
+    }
+    return Math.min(bytes, LargePut.BYTES_MAX);
+  }
+
+  private static long presentBytes(KvOp.Scan scan, StateHistory state) {
+    KvQuery query = new KvQuery.Scan(scan.range(), scan.limit(), scan.descending(), 0);
+    return KvState.bytes((KvAnswer.Found) KvMachine.query(query, state));
+  }
+}
