@@ -47,6 +47,9 @@ final class EtcdCommands {
   /// The ids that the store chooses start here, far from the small numbers that people choose.
   private static final long CHOSEN_IDS = 1L << 61;
 
+  /// The prefix of keys that are never stored. In [#growing], they stand for attachments to leases.
+  private static final byte[] ATTACHMENT = Bytes.utf8("dcore/attached/");
+
   private final StateWriter state;
   private final KvState writes;
   private final EtcdReads reads;
@@ -85,6 +88,9 @@ final class EtcdCommands {
       switch (op) {
         case Put put when !put.ignoreValue() && put.key().length > 0 ->
             steps.add(effect(put, state));
+        case Put put when put.ignoreValue() && attaches(put, state) ->
+            // The value stays, so it takes as much as a new, empty key.
+            steps.add(new KvOp.Put(Bytes.joined(ATTACHMENT, put.key()), new byte[0]));
         case DeleteRange(byte[] key, byte[] end, boolean _)
             when end.length == 0 && !EtcdKeys.isReserved(key) ->
             steps.add(new KvOp.Delete(EtcdKeys.range(key, end)));
@@ -93,6 +99,12 @@ final class EtcdCommands {
       }
     }
     return steps;
+  }
+
+  /// Returns whether the put gives a lease to an existing key that has none.
+  private static boolean attaches(Put put, StateReader state) {
+    Entry before = put.lease() == 0 ? null : state.entry(KvState.data(put.key()));
+    return before != null && KvState.leaseOfData(before) == 0;
   }
 
   /// Either branch may run, so nothing that one of them frees counts. Of several puts of a key the

@@ -459,6 +459,24 @@ class EtcdMachineTest {
   }
 
   @Test
+  void aFullStoreCountsTheLeaseOfAPutThatKeepsItsValue() throws Exception {
+    EtcdReplica small = new EtcdReplica(StoreLimits.DEFAULT.withStateBytes(2_000), 4);
+    byte[] key = utf8("a");
+    small.write(new LeaseGrant(7, 10));
+    small.write(Put.of(key, new byte[2_000], 0));
+    Put attach = new Put(key, NONE, 7, false, true, false);
+    Put touch = new Put(key, NONE, 0, false, true, false);
+
+    for (EtcdRequest.Command growing :
+        List.of(attach, all(all(attach)), all(touch, Put.of(utf8("b"), NONE, 0)))) {
+      assertEquals(ErrorCode.STORE_FULL, small.refusal(growing).code());
+    }
+    assertTrue(small.refusal(touch).isEmpty());
+    small.write(attach);
+    assertTrue(small.refusal(attach).isEmpty());
+  }
+
+  @Test
   void commandsWaitUntilAllReplicasKnowThem() throws Exception {
     EtcdReplica earlier = new EtcdReplica(StoreLimits.DEFAULT, 3);
 
