@@ -125,9 +125,9 @@ final class DrawnRequests {
         .setSerializable(oneIn(5))
         .setKeysOnly(oneIn(5))
         .setCountOnly(oneIn(8))
-        .setMinModRevision(revisionOneIn(8))
+        .setMinModRevision(lowerBound())
         .setMaxModRevision(revisionOneIn(8))
-        .setMinCreateRevision(revisionOneIn(8))
+        .setMinCreateRevision(lowerBound())
         .setMaxCreateRevision(revisionOneIn(8))
         .build();
   }
@@ -243,6 +243,13 @@ final class DrawnRequests {
       case 3 -> key.concat(bytes("\u00ff"));
       default -> of(KEYS);
     };
+  }
+
+  /// Never the next revision. In a transaction, that would select the transaction's own writes, and
+  /// no client can predict their revision in our store.
+  private long lowerBound() {
+    long revision = revisionOneIn(8);
+    return revision == current.getAsLong() + 1 ? revision + 1 : revision;
   }
 
   private long revisionOneIn(int times) {
