@@ -114,16 +114,40 @@ fresh_seed() {
 # pipeline that carries nothing, since Ctrl-C would not reach a job in the background.
 
 check_all() {
-  stage 'format, compile with Error Prone and NullAway'
-  check_format >&3 | build || return
+  local ended
+  stage "format, compile with Error Prone and NullAway, and the kernel's tests"
+  check_format >&3 | test_kernel_when_built >&3 | build_and_tell
+  ended=("${PIPESTATUS[@]}")
+  ((ended[0] == 0 && ended[2] == 0)) || return
   stage 'structure, links and released API'
   make_caches >&3 | test_part check static || return
   stage "tests, with the scenarios of $turn"
-  {
-    find_shell_id
-    renice -n 10 -p "$shell_id" >/dev/null || true
-    test_part check simulated -Ddcore.test.limit=15m
-  } >&3 | test_part check libraries >&3 | test_part check product
+  test_at_low_priority simulated >&3 | test_part check libraries >&3 | test_part check product \
+    && ((ended[1] == 0))
+}
+
+# Most modules depend on the one before, so the build leaves a core idle. The kernel's tests use it.
+test_kernel_when_built() {
+  until grep -qs 'Building io ' "$steps/build.log"; do
+    [[ ! -f $steps/build-status ]] || { (($(<"$steps/build-status") == 0)) && break || return; }
+    sleep 0.1
+  done
+  test_at_low_priority kernel -pl kernel
+}
+
+build_and_tell() {
+  local status=0
+  build || status=1
+  echo "$status" >"$steps/build-status.new"
+  mv "$steps/build-status.new" "$steps/build-status"
+  return "$status"
+}
+
+# test_at_low_priority PART ARGUMENT…: call it in a pipeline, since it lowers its shell's priority.
+test_at_low_priority() {
+  find_shell_id
+  renice -n 10 -p "$shell_id" >/dev/null || true
+  test_part check "$@" -Ddcore.test.limit=15m
 }
 
 check_chosen() {

@@ -151,6 +151,20 @@ class GateTest {
   }
 
   @Test
+  void aFailureOfTheKernelsPartFailsTheGateAndTheOthersStillRun() throws Exception {
+    report("io.BTest", 1, PASSES);
+
+    dcore(Map.of("FAILS", "part=kernel"), "check").is(1, "it broke", "check FAILED");
+    assertTrue(read("calls").contains("part=product"));
+  }
+
+  @Test
+  void noTestRunsWhenTheKernelDoesNotCompile() throws Exception {
+    dcore(Map.of("FAILS", "package"), "check").is(1, "it broke", "check FAILED");
+    assertFalse(read("calls").contains("test.part="));
+  }
+
+  @Test
   void nothingElseRunsAfterAStaticCheckHasFailed() throws Exception {
     dcore(Map.of("FAILS", "part=static"), "check").is(1, "check FAILED");
     assertFalse(read("calls").contains("part=product"));
