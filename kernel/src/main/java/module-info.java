@@ -22,6 +22,7 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.configuration;
   exports dev.dcore.kernel.consensus;
   exports dev.dcore.kernel.coordinators;
+  exports dev.dcore.kernel.crdt;
   exports dev.dcore.kernel.delivery;
   exports dev.dcore.kernel.errors;
   exports dev.dcore.kernel.founding;
@@ -51,6 +52,10 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.etcd to
       dev.dcore.cli,
       dev.dcore.etcd,
+      dev.dcore.node,
+      dev.dcore.sim;
+  exports dev.dcore.kernel.leaderless to
+      dev.dcore.cli,
       dev.dcore.node,
       dev.dcore.sim;
 }

@@ -29,6 +29,11 @@ final class LoopAlarm implements Alarm {
     }
   }
 
+  @Override
+  public long wallMillis(long nowNanos) {
+    return System.currentTimeMillis();
+  }
+
   private void onDue(long deadlineNanos) {
     pending = null;
     if (MonotonicClock.nowNanos() < deadlineNanos) {

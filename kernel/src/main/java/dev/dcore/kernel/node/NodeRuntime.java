@@ -138,6 +138,7 @@ public final class NodeRuntime implements Loop {
     this.services =
         new Services(
             this,
+            () -> ports.alarm().wallMillis(nowNanos),
             swim,
             router,
             requests,

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class Services implements Part {
   private record Timer(HostTimers<?> owner, Object key) {}
 
   private final Loop loop;
+  private final LongSupplier wallClock;
   private final Swim swim;
   private final FrameRouter router;
   private final Requests requests;
@@ -68,6 +70,7 @@ final class Services implements Part {
   /// @param onLoaded runs when the values of all services are known, if there are any
   Services(
       Loop loop,
+      LongSupplier wallClock,
       Swim swim,
       FrameRouter router,
       Requests requests,
@@ -80,6 +83,7 @@ final class Services implements Part {
     this.cluster = cluster;
     this.onLoaded = onLoaded;
     this.loop = loop;
+    this.wallClock = wallClock;
     this.swim = swim;
     this.router = router;
     this.requests = requests;
@@ -264,6 +268,11 @@ final class Services implements Part {
     @Override
     public long nowNanos() {
       return loop.nowNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return wallClock.getAsLong();
     }
 
     @Override

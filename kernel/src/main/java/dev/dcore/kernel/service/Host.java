@@ -20,6 +20,13 @@ public interface Host {
   /// from different nodes are not comparable.
   long nowNanos();
 
+  /// Returns the node's wall clock in milliseconds since 1970. It may jump in either direction and
+  /// differ between nodes, so measure durations with [#nowNanos]. A host without a wall clock
+  /// returns its monotonic time.
+  default long wallMillis() {
+    return nowNanos() / 1_000_000;
+  }
+
   /// Returns all members that this node knows, starting with itself.
   List<Member> members();
 

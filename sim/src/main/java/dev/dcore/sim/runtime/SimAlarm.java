@@ -21,6 +21,11 @@ public final class SimAlarm extends Event implements Alarm {
   }
 
   @Override
+  public long wallMillis(long nowNanos) {
+    return clock.wallMillis();
+  }
+
+  @Override
   public void wakeAt(long deadlineNanos) {
     wakeNanos = deadlineNanos;
     if (deadlineNanos == Long.MAX_VALUE) {

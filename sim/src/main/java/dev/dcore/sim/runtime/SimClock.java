@@ -3,9 +3,13 @@ package dev.dcore.sim.runtime;
 import dev.dcore.sim.time.EventQueue;
 
 /// A machine's monotonic clock in virtual time: it begins anywhere, may run a little fast or slow,
-/// and stands still while the machine is suspended.
+/// and stands still while the machine is suspended. Its wall clock can jump.
 public final class SimClock {
+  /// The start of the year 2030.
+  private static final long WALL_START_MILLIS = 1_893_456_000_000L;
+
   private final EventQueue queue;
+  private long wallAheadMillis;
 
   /// Since this moment, in virtual time and on this clock, nothing changed.
   private long sinceNanos;
@@ -27,6 +31,18 @@ public final class SimClock {
     }
     long passed = queue.nowNanos() - sinceNanos;
     return readNanos + (rate == 1 ? passed : (long) (rate * passed));
+  }
+
+  /// Returns the machine's wall clock in milliseconds since 1970. It follows virtual time, even
+  /// while the machine is suspended.
+  public long wallMillis() {
+    return WALL_START_MILLIS + queue.nowNanos() / 1_000_000 + wallAheadMillis;
+  }
+
+  /// Sets the wall clock ahead of the true time, or behind it if negative. The monotonic clock is
+  /// not affected.
+  public void wallAhead(long millis) {
+    wallAheadMillis = millis;
   }
 
   /// In how much virtual time this clock has reached the deadline, as far as can be told now.

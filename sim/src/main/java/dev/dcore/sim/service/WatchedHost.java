@@ -40,6 +40,11 @@ record WatchedHost(Host host, Simulation simulation) implements Host {
   }
 
   @Override
+  public long wallMillis() {
+    return host.wallMillis();
+  }
+
+  @Override
   public List<Member> members() {
     return host.members();
   }

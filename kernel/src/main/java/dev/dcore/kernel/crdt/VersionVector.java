@@ -1,0 +1,189 @@
+package dev.dcore.kernel.crdt;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/// An immutable set of [Dot]s without gaps: for each writer, all updates up to a counter.
+///
+/// A plain version vector keeps an entry for every writer that ever existed. This one can [#retire]
+/// writers: one [Floor] then stands for all their dots.
+///
+/// @param dots the highest dot of each writer that is not retired, sorted by writer
+/// @param floors at most one for each lineage, sorted by lineage
+public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<VersionVector> {
+  public static final VersionVector EMPTY = new VersionVector(List.of(), List.of());
+
+  /// Covers every dot of the lineage's writers whose epoch is lower than this one.
+  public record Floor(long lineage, long epoch) {
+    public Floor {
+      if (epoch < 0) {
+        throw new IllegalArgumentException("a floor's epoch must not be negative");
+      }
+    }
+  }
+
+  /// @throws IllegalArgumentException if a list is not sorted, or a dot is below a floor
+  public VersionVector {
+    dots = List.copyOf(dots);
+    floors = List.copyOf(floors);
+    for (int i = 1; i < floors.size(); i++) {
+      if (floors.get(i - 1).lineage() >= floors.get(i).lineage()) {
+        throw new IllegalArgumentException("floors must be sorted, one for each lineage");
+      }
+    }
+    for (int i = 0; i < dots.size(); i++) {
+      Writer writer = dots.get(i).writer();
+      if (retired(floors, writer) || (i > 0 && dots.get(i - 1).writer().compareTo(writer) >= 0)) {
+        throw new IllegalArgumentException("dots must be sorted, one for each unretired writer");
+      }
+    }
+  }
+
+  public boolean covers(Dot dot) {
+    return dot.counter() <= counter(dot.writer()) || retired(dot.writer());
+  }
+
+  /// Returns whether this vector covers everything that the other one covers. If neither covers the
+  /// other, they are concurrent.
+  public boolean covers(VersionVector other) {
+    for (Floor floor : other.floors) {
+      if (floor.epoch() > floor(floor.lineage())) {
+        return false;
+      }
+    }
+    for (Dot dot : other.dots) {
+      if (!covers(dot)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns the writer's highest counter, or 0 if the writer is unknown or retired.
+  public long counter(Writer writer) {
+    int at = indexOf(writer);
+    return at < 0 ? 0 : dots.get(at).counter();
+  }
+
+  /// Returns the dot for the writer's next update.
+  ///
+  /// @throws IllegalArgumentException if the writer is retired
+  public Dot next(Writer writer) {
+    if (retired(writer)) {
+      throw new IllegalArgumentException("writer " + writer + " is retired: use a new one");
+    }
+    return new Dot(writer, counter(writer) + 1);
+  }
+
+  /// Returns a vector that also covers the dot and all earlier dots of its writer.
+  public VersionVector with(Dot dot) {
+    if (covers(dot)) {
+      return this;
+    }
+    List<Dot> more = new ArrayList<>(dots);
+    int at = indexOf(dot.writer());
+    if (at < 0) {
+      more.add(-at - 1, dot);
+    } else {
+      more.set(at, dot);
+    }
+    return new VersionVector(more, floors);
+  }
+
+  /// Returns the union.
+  @Override
+  public VersionVector join(VersionVector other) {
+    if (covers(other)) {
+      return this;
+    }
+    if (other.covers(this)) {
+      return other;
+    }
+    TreeMap<Long, Floor> highest = new TreeMap<>();
+    floors.forEach(floor -> highest.put(floor.lineage(), floor));
+    for (Floor floor : other.floors) {
+      highest.merge(floor.lineage(), floor, (a, b) -> a.epoch() >= b.epoch() ? a : b);
+    }
+    List<Dot> all = new ArrayList<>(other.beyond(this).dots);
+    for (Dot dot : dots) {
+      if (dot.counter() >= other.counter(dot.writer()) && !other.retired(dot.writer())) {
+        all.add(dot);
+      }
+    }
+    all.sort(null);
+    return new VersionVector(all, List.copyOf(highest.values()));
+  }
+
+  /// Returns the entries of this vector that the other one does not cover.
+  public VersionVector beyond(VersionVector other) {
+    if (other.covers(this)) {
+      return EMPTY;
+    }
+    return new VersionVector(
+        dots.stream().filter(dot -> !other.covers(dot)).toList(),
+        floors.stream().filter(floor -> floor.epoch() > other.floor(floor.lineage())).toList());
+  }
+
+  /// Returns a vector that covers all dots, past and future, of the lineage's writers from before
+  /// the epoch, and has no entries for them.
+  ///
+  /// Retire writers only when they have stopped and you have received all their updates. In a type
+  /// without tombstones, an update that is covered but absent counts as deleted.
+  public VersionVector retire(long lineage, long epoch) {
+    return join(new VersionVector(List.of(), List.of(new Floor(lineage, epoch))));
+  }
+
+  public boolean retired(Writer writer) {
+    return retired(floors, writer);
+  }
+
+  /// Returns the epoch below which the lineage's writers are retired, or 0 if none is.
+  public long floor(long lineage) {
+    return floor(floors, lineage);
+  }
+
+  /// Returns the number of entries, which determines the size in memory and in messages.
+  public int size() {
+    return dots.size() + floors.size();
+  }
+
+  private static boolean retired(List<Floor> floors, Writer writer) {
+    return writer.epoch() < floor(floors, writer.lineage());
+  }
+
+  private static long floor(List<Floor> floors, long lineage) {
+    int low = 0;
+    int high = floors.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      Floor floor = floors.get(middle);
+      if (floor.lineage() == lineage) {
+        return floor.epoch();
+      } else if (floor.lineage() < lineage) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return 0;
+  }
+
+  /// Like `Collections.binarySearch`, without a key to allocate.
+  private int indexOf(Writer writer) {
+    int low = 0;
+    int high = dots.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = dots.get(middle).writer().compareTo(writer);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -low - 1;
+  }
+}

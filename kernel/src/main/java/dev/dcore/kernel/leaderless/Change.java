@@ -1,0 +1,27 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.Dot;
+import java.util.List;
+
+/// A change to one key of an object. Arrays must not be modified afterwards.
+public sealed interface Change {
+  /// Empty unless the object's kind is [keyed][Kind#keyed].
+  byte[] key();
+
+  /// Replaces all siblings that the replica has.
+  record Put(byte[] key, byte[] value) implements Change {}
+
+  /// Replaces only the siblings that the caller has read.
+  record Replace(byte[] key, List<Dot> seen, byte[] value) implements Change {}
+
+  /// Deletes all siblings that the replica has.
+  record Delete(byte[] key) implements Change {}
+
+  /// Adds to a [Kind#COUNTER]. The amount may be negative.
+  record Add(long amount) implements Change {
+    @Override
+    public byte[] key() {
+      return new byte[0];
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.Dot;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The state of one key of an object.
+///
+/// @param siblings the concurrently written values, sorted by dot; empty if the key is absent
+public record Entry(byte[] key, List<Sibling> siblings) {
+  static final Comparator<Sibling> BY_TIME =
+      Comparator.comparingLong(Sibling::timestamp).thenComparing(Sibling::dot);
+
+  /// Returns the last writer's sibling.
+  public Optional<Sibling> latest() {
+    return siblings.stream().max(BY_TIME);
+  }
+
+  /// Returns the value of a [Kind#COUNTER].
+  public long count() {
+    return Shares.total(siblings);
+  }
+
+  /// Returns the dots for a [Change.Replace].
+  public List<Dot> dots() {
+    return siblings.stream().map(Sibling::dot).toList();
+  }
+}

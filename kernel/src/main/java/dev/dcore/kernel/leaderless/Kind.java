@@ -1,0 +1,44 @@
+package dev.dcore.kernel.leaderless;
+
+/// The type of a replicated object. Replication treats all kinds alike: a kind only says how to
+/// read the siblings of an [Entry].
+public enum Kind {
+  /// Read with [Entry#count].
+  COUNTER('c', false),
+
+  /// Set while the entry has a sibling, so enabling wins over concurrent disabling.
+  FLAG('f', false),
+
+  /// The last writer wins; read with [Entry#latest].
+  REGISTER('r', false),
+
+  /// Every sibling is a value.
+  MULTI_REGISTER('R', false),
+
+  /// Each key is an element, so adding wins over concurrent removal.
+  SET('s', true),
+
+  /// Each key is a [#REGISTER].
+  MAP('m', true),
+
+  /// Each key is a [#MULTI_REGISTER].
+  MULTI_MAP('M', true),
+
+  /// A user's type, whose value is the join of the siblings.
+  CUSTOM('u', false);
+
+  /// Part of a row's key on disk and in messages.
+  final byte code;
+
+  private final boolean keyed;
+
+  Kind(char code, boolean keyed) {
+    this.code = (byte) code;
+    this.keyed = keyed;
+  }
+
+  /// Returns whether the object has an entry for each key. Otherwise its only key is empty.
+  public boolean keyed() {
+    return keyed;
+  }
+}

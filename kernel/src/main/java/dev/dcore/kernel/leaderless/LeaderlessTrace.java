@@ -1,0 +1,28 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.monitoring.TraceRecord;
+
+/// The trace events of [Leaderless].
+public sealed interface LeaderlessTrace extends TraceRecord {
+  record ReplicaEnrolled(String member) implements LeaderlessTrace, Notable {}
+
+  record ReplicaForgotten(String member) implements LeaderlessTrace, Notable {}
+
+  /// A round of anti-entropy changed this many rows.
+  record ReplicaRepaired(String from, long rows) implements LeaderlessTrace {}
+
+  record WritersRetired(int writers) implements LeaderlessTrace, Notable {}
+
+  /// The others retired writers of this member while it was not in their roster. Updates of those
+  /// writers that had reached no other member are lost.
+  record UnsentUpdatesDiscarded(int writers) implements LeaderlessTrace, Warning {}
+
+  /// Concurrent values of one key exceeded [Limits#ROW_BYTES_MAX], and the oldest are lost.
+  record SiblingsDropped(String object, int siblings) implements LeaderlessTrace, Warning {}
+
+  /// A member sent a message that cannot be used.
+  record ReplicaMessageDropped(String from, String reason) implements LeaderlessTrace, Warning {}
+
+  /// The replica refuses all calls until the node restarts.
+  record ReplicaStopped(String reason) implements LeaderlessTrace, Warning {}
+}

@@ -1,0 +1,35 @@
+package dev.dcore.kernel.leaderless;
+
+/// The fixed limits of replicated data. An update that exceeds one is refused.
+public final class Limits {
+  /// An object's name in UTF-8. It is part of the key of each of its rows.
+  public static final int NAME_BYTES_MAX = 128;
+
+  /// A key, or an element of a set; as in the key-value store.
+  public static final int KEY_BYTES_MAX = 1 << 10;
+
+  /// One value. Several concurrent values must fit in a row.
+  public static final int VALUE_BYTES_MAX = 32 << 10;
+
+  /// All siblings of one key, so that a row fits in one atomic write to the disk. A merge cannot be
+  /// refused: beyond this size it drops the oldest siblings, with a warning.
+  public static final int ROW_BYTES_MAX = 384 << 10;
+
+  /// The changes of one update, which the loop applies in one step.
+  public static final int CHANGES_MAX = 1_024;
+
+  /// The entries of one page, which the loop reads in one step.
+  public static final int PAGE_ENTRIES_MAX = 4_096;
+
+  /// The entries of the version vector, which every message carries. At this size a member that has
+  /// not written since its start cannot begin to write until old writers are retired.
+  public static final int WRITERS_MAX = 2_048;
+
+  /// Calls that wait for a quorum or for the replica to load.
+  public static final int PENDING_MAX = 16_384;
+
+  /// The heap that a row takes in addition to its bytes: in the ordered keys and the digest tree.
+  public static final int ROW_OVERHEAD_BYTES = 160;
+
+  private Limits() {}
+}

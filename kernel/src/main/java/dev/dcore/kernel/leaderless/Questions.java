@@ -1,0 +1,94 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.service.Question;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the application can ask [Leaderless].
+public final class Questions {
+  private Questions() {}
+
+  /// A value, or the reason why there is none. After any code but [ErrorCode#INDETERMINATE], a
+  /// refused call has had no effect.
+  public record Answer<T>(@Nullable T value, Refusal refusal) {
+    static <T> Answer<T> of(T value) {
+      return new Answer<>(value, Refusal.NONE);
+    }
+
+    static <T> Answer<T> refused(Refusal why) {
+      return new Answer<>(null, why);
+    }
+
+    public boolean ok() {
+      return refusal.isEmpty();
+    }
+
+    /// @throws IllegalStateException if the call was refused
+    public T get() {
+      if (value == null) {
+        throw new IllegalStateException(refusal.sentence());
+      }
+      return value;
+    }
+  }
+
+  /// Applies the changes in order, and answers with the entry that each one produced once enough
+  /// replicas have saved them. Each change is atomic, but the list is not.
+  ///
+  /// Above [Consistency#ONE] the replica first reads the keys from as many replicas, so that the
+  /// changes replace what an earlier quorum wrote.
+  ///
+  /// @param timeoutNanos how long to wait for other replicas
+  public record Update(
+      ObjectId object, List<Change> changes, Consistency consistency, long timeoutNanos)
+      implements Question<Answer<List<Entry>>> {}
+
+  /// Reads one key. Above [Consistency#ONE], the answer comes once as many replicas have saved it.
+  public record Read(ObjectId object, byte[] key, Consistency consistency, long timeoutNanos)
+      implements Question<Answer<Entry>> {}
+
+  /// Reads this replica's entries in the order of their keys.
+  ///
+  /// @param from the first key, inclusive; [Page#next] of the previous page
+  public record Scan(ObjectId object, byte[] from, int limit)
+      implements Question<Answer<Page<Entry>>> {}
+
+  /// Lists this replica's objects in the order of their names.
+  ///
+  /// @param prefix of the names
+  /// @param from empty, or [Page#next] of the previous page
+  public record ListObjects(String prefix, byte[] from, int limit)
+      implements Question<Answer<Page<Listed>>> {}
+
+  /// @param items may be fewer than the limit, or none, even if more follow
+  /// @param next where the next page begins, or null after the last page
+  public record Page<T>(List<T> items, byte @Nullable [] next) {}
+
+  /// @param size the number of entries
+  public record Listed(ObjectId object, long size) {}
+
+  /// Counts an object's entries in this replica, in constant time.
+  public record Size(ObjectId object) implements Question<Answer<Long>> {}
+
+  /// Passes each entry of the object that changes, locally or remotely, to the listener once the
+  /// change is durable. The listener runs on the node's loop. Changes in quick succession may be
+  /// reported as one.
+  public record Subscribe(ObjectId object, Consumer<Entry> listener) implements Question<Boolean> {}
+
+  /// Answers whether the subscription existed.
+  public record Unsubscribe(Subscribe subscription) implements Question<Boolean> {}
+
+  /// Removes a member that is gone for good from the roster. Answers whether it was enrolled.
+  public record Forget(String member) implements Question<Answer<Boolean>> {}
+
+  /// Asks for a writer that only this run of this node has, for use in a user's type.
+  public record AskWriter() implements Question<Writer> {}
+
+  /// Opens no file if the replica is unused.
+  public record AskStatus() implements Question<Answer<Status>> {}
+}

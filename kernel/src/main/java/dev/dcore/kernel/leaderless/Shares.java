@@ -1,0 +1,88 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.Writer;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// How a counter uses siblings. Each writer keeps the sum of its own additions in one sibling, its
+/// *share*. The shares of retired writers never change again, so any replica can replace them with
+/// their sum, a *fold*.
+///
+/// ```text
+///   share:  sum (8)
+///   fold:   sum (8) | lineage (8) | floor (8)      big endian
+/// ```
+///
+/// Two replicas may fold the same shares concurrently. A later fold includes every earlier one of
+/// its lineage, so only the fold with the highest floor counts.
+final class Shares {
+  private static final int SHARE_BYTES = 8;
+  private static final int FOLD_BYTES = 24;
+  private static final int LINEAGE_AT = 8;
+  private static final int FLOOR_AT = 16;
+
+  private Shares() {}
+
+  static long total(List<Sibling> siblings) {
+    return sum(siblings, _ -> true);
+  }
+
+  static byte[] share(long sum) {
+    return Bytes.ofLong(sum);
+  }
+
+  static boolean isShareOf(Writer writer, Sibling sibling) {
+    return sibling.value().length == SHARE_BYTES && sibling.dot().writer().equals(writer);
+  }
+
+  /// Returns the fold that replaces all siblings that are [#below] the floor.
+  static byte[] fold(List<Sibling> siblings, VersionVector.Floor floor) {
+    long sum = sum(siblings, sibling -> below(floor, sibling));
+    return Bytes.joined(share(sum), Bytes.ofLong(floor.lineage()), Bytes.ofLong(floor.epoch()));
+  }
+
+  /// Returns whether a fold at this floor includes the sibling.
+  static boolean below(VersionVector.Floor floor, Sibling sibling) {
+    Writer writer = sibling.dot().writer();
+    return isFold(sibling)
+        ? lineage(sibling) == floor.lineage() && floor(sibling) <= floor.epoch()
+        : writer.lineage() == floor.lineage() && writer.epoch() < floor.epoch();
+  }
+
+  private static long sum(List<Sibling> siblings, Predicate<Sibling> wanted) {
+    TreeMap<Long, Sibling> folds = new TreeMap<>();
+    for (Sibling each : siblings) {
+      if (isFold(each) && wanted.test(each)) {
+        folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);
+      }
+    }
+    long sum = 0;
+    for (Sibling fold : folds.values()) {
+      sum += Bytes.getLong(fold.value(), 0);
+    }
+    for (Sibling each : siblings) {
+      Writer writer = each.dot().writer();
+      Sibling fold = folds.get(writer.lineage());
+      boolean folded = fold != null && writer.epoch() < floor(fold);
+      if (each.value().length == SHARE_BYTES && !folded && wanted.test(each)) {
+        sum += Bytes.getLong(each.value(), 0);
+      }
+    }
+    return sum;
+  }
+
+  private static boolean isFold(Sibling sibling) {
+    return sibling.value().length == FOLD_BYTES;
+  }
+
+  private static long lineage(Sibling fold) {
+    return Bytes.getLong(fold.value(), LINEAGE_AT);
+  }
+
+  private static long floor(Sibling fold) {
+    return Bytes.getLong(fold.value(), FLOOR_AT);
+  }
+}

@@ -1,0 +1,56 @@
+package dev.dcore.kernel.leaderless;
+
+import java.util.List;
+
+/// The state of one replica.
+///
+/// @param active false until the first update in the cluster reaches this member
+/// @param entries the keys of all objects
+/// @param siblings the values of all entries
+/// @param bytes what counts toward [LeaderlessConfig#bytesMax]
+/// @param digest equal on replicas that hold the same data
+/// @param writers the writers that the version vector lists
+/// @param lineages the floors of the version vector
+/// @param residualRows rows that are ahead of the version vector; 0 soon after updates stop
+/// @param replicas the number that quorums count
+/// @param roster the enrolled members, including this one, sorted by name
+public record Status(
+    boolean active,
+    long objects,
+    long entries,
+    long siblings,
+    long bytes,
+    long digest,
+    int writers,
+    int lineages,
+    long residualRows,
+    int replicas,
+    List<Peer> roster,
+    Counts counts) {
+  /// How far a member differs from this replica, as of its last message.
+  ///
+  /// @param behind updates that the member lacks; keeps growing while it is unreachable
+  /// @param ahead updates that this replica lacks
+  /// @param agreedNanos the time since the member last had the same digest, or since this replica
+  ///   last finished a repair from it; -1 if neither has happened since this node started
+  public record Peer(String name, boolean reachable, long behind, long ahead, long agreedNanos) {}
+
+  /// Totals since this node started.
+  ///
+  /// @param updates changes that this member made
+  /// @param rounds completed rounds of anti-entropy
+  /// @param repairedRows rows that those rounds changed
+  /// @param skewedTimestamps timestamps that were too far ahead of this member's clock
+  /// @param discardedWriters this member's writers that were retired without it, so that their
+  ///   unsent updates are lost
+  /// @param droppedSiblings values lost to [Limits#ROW_BYTES_MAX]
+  public record Counts(
+      long updates,
+      long rounds,
+      long repairedRows,
+      long messagesSent,
+      long bytesSent,
+      long skewedTimestamps,
+      long discardedWriters,
+      long droppedSiblings) {}
+}
