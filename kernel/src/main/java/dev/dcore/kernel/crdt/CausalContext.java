@@ -1,0 +1,55 @@
+package dev.dcore.kernel.crdt;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// An immutable set of [Dot]s that may have gaps: the updates that a state has seen. A delta's
+/// context is a few loose dots. Once a replica has received all deltas, its context is just a
+/// version vector.
+///
+/// @param vector the dots up to each writer's first gap
+/// @param cloud the dots beyond a gap, sorted. The constructor takes any dots, and moves those that
+///   it can to the vector
+public record CausalContext(VersionVector vector, List<Dot> cloud) implements Crdt<CausalContext> {
+  public static final CausalContext EMPTY = new CausalContext(VersionVector.EMPTY, List.of());
+
+  public CausalContext {
+    List<Dot> loose = new ArrayList<>();
+    for (Dot dot : cloud.stream().sorted().distinct().toList()) {
+      if (dot.counter() == vector.counter(dot.writer()) + 1) {
+        vector = vector.with(dot);
+      } else if (!vector.covers(dot)) {
+        loose.add(dot);
+      }
+    }
+    cloud = List.copyOf(loose);
+  }
+
+  /// Returns the context that covers exactly these dots.
+  public static CausalContext of(List<Dot> dots) {
+    return new CausalContext(VersionVector.EMPTY, dots);
+  }
+
+  public boolean covers(Dot dot) {
+    return vector.covers(dot) || Collections.binarySearch(cloud, dot) >= 0;
+  }
+
+  /// Returns the dot after the writer's highest.
+  public Dot next(Writer writer) {
+    for (Dot dot : cloud.reversed()) {
+      if (dot.writer().equals(writer)) {
+        return new Dot(writer, dot.counter() + 1);
+      }
+    }
+    return vector.next(writer);
+  }
+
+  /// Returns the union.
+  @Override
+  public CausalContext join(CausalContext other) {
+    List<Dot> both = new ArrayList<>(cloud);
+    both.addAll(other.cloud);
+    return new CausalContext(vector.join(other.vector), both);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.dcore.kernel.crdt;
+
+/// A boolean for which enabling wins over concurrent disabling. Updates return deltas; see
+/// [DotStore] for the rules.
+public record Flag(DotStore<Boolean> store) implements Crdt<Flag> {
+  public static final Flag DISABLED = new Flag(DotStore.empty());
+
+  public boolean enabled() {
+    return !store.entries().isEmpty();
+  }
+
+  /// Returns the delta that enables the flag.
+  public Flag enabling(Writer writer) {
+    return new Flag(store.replacing(_ -> true, writer, true));
+  }
+
+  /// Returns the delta that disables the flag.
+  public Flag disabling() {
+    return new Flag(store.removing(_ -> true));
+  }
+
+  @Override
+  public Flag join(Flag other) {
+    return new Flag(store.join(other.store));
+  }
+}

@@ -1,0 +1,37 @@
+package dev.dcore.kernel.crdt;
+
+import java.util.Objects;
+
+/// A last-writer-wins register. Of two concurrent writes, the one with the higher timestamp wins
+/// and the other is lost; the writers break a tie. A write always wins over the value that it has
+/// seen, even if its clock is behind.
+///
+/// @param <V> an immutable type that compares by value
+public record LwwRegister<V>(V value, long timestamp, Writer writer)
+    implements Crdt<LwwRegister<V>> {
+  private static final Writer NOBODY = new Writer(0, 0, 0);
+
+  public LwwRegister {
+    Objects.requireNonNull(value, "a value must not be null");
+  }
+
+  /// Returns a register that no one has written. All replicas must start with the same value.
+  public static <V> LwwRegister<V> of(V initial) {
+    return new LwwRegister<>(initial, 0, NOBODY);
+  }
+
+  /// Returns the delta that replaces the value.
+  ///
+  /// @param now the writer's time, for example from [HybridClock#next]
+  public LwwRegister<V> writing(Writer by, long now, V next) {
+    return new LwwRegister<>(next, Math.max(now, Math.incrementExact(timestamp)), by);
+  }
+
+  @Override
+  public LwwRegister<V> join(LwwRegister<V> other) {
+    if (timestamp != other.timestamp) {
+      return timestamp > other.timestamp ? this : other;
+    }
+    return writer.compareTo(other.writer) >= 0 ? this : other;
+  }
+}

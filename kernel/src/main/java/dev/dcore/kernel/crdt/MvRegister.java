@@ -1,0 +1,33 @@
+package dev.dcore.kernel.crdt;
+
+import java.util.List;
+
+/// A multi-value register: it keeps all concurrently written values, until a write that has seen
+/// them replaces them. Updates return deltas; see [DotStore] for the rules.
+///
+/// @param <V> an immutable type that compares by value
+public record MvRegister<V>(DotStore<V> store) implements Crdt<MvRegister<V>> {
+  public static <V> MvRegister<V> empty() {
+    return new MvRegister<>(DotStore.empty());
+  }
+
+  /// Returns the concurrent values.
+  public List<V> values() {
+    return store.values();
+  }
+
+  /// Returns the delta that replaces all values with one.
+  public MvRegister<V> writing(Writer writer, V value) {
+    return new MvRegister<>(store.replacing(_ -> true, writer, value));
+  }
+
+  /// Returns the delta that removes all values.
+  public MvRegister<V> clearing() {
+    return new MvRegister<>(store.removing(_ -> true));
+  }
+
+  @Override
+  public MvRegister<V> join(MvRegister<V> other) {
+    return new MvRegister<>(store.join(other.store));
+  }
+}

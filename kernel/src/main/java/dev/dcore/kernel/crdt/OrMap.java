@@ -1,0 +1,59 @@
+package dev.dcore.kernel.crdt;
+
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// An observed-remove map: each key is a [MvRegister], and a put wins over the concurrent removal
+/// of its key. Updates return deltas; see [DotStore] for the rules.
+///
+/// If the values are CRDTs themselves, read a key with `get(key).stream().reduce(Crdt::join)`.
+///
+/// @param <K> an immutable type that compares by value
+/// @param <V> likewise
+public record OrMap<K, V>(DotStore<Binding<K, V>> store) implements Crdt<OrMap<K, V>> {
+  /// One of a key's values.
+  public record Binding<K, V>(K key, V value) {
+    public Binding {
+      Objects.requireNonNull(key, "a key must not be null");
+      Objects.requireNonNull(value, "a value must not be null");
+    }
+  }
+
+  public static <K, V> OrMap<K, V> empty() {
+    return new OrMap<>(DotStore.empty());
+  }
+
+  /// Returns an unmodifiable copy of the keys.
+  public Set<K> keys() {
+    return Collections.unmodifiableSet(
+        new LinkedHashSet<>(store.values().stream().map(Binding::key).toList()));
+  }
+
+  /// Returns the key's concurrent values, or none if the key is absent.
+  public List<V> get(K key) {
+    return store.values().stream().filter(of(key)).map(Binding::value).toList();
+  }
+
+  /// Returns the delta that replaces the key's values with one.
+  public OrMap<K, V> putting(Writer writer, K key, V value) {
+    return new OrMap<>(store.replacing(of(key), writer, new Binding<>(key, value)));
+  }
+
+  /// Returns the delta that removes the key.
+  public OrMap<K, V> removing(K key) {
+    return new OrMap<>(store.removing(of(key)));
+  }
+
+  @Override
+  public OrMap<K, V> join(OrMap<K, V> other) {
+    return new OrMap<>(store.join(other.store));
+  }
+
+  private Predicate<Binding<K, V>> of(K key) {
+    return binding -> binding.key().equals(key);
+  }
+}
