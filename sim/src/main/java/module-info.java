@@ -27,6 +27,7 @@ module dev.dcore.sim {
   exports dev.dcore.sim.cluster;
   exports dev.dcore.sim.consensus;
   exports dev.dcore.sim.coordinators;
+  exports dev.dcore.sim.crdt;
   exports dev.dcore.sim.measure;
   exports dev.dcore.sim.history;
   exports dev.dcore.sim.picture;

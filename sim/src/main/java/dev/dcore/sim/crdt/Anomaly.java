@@ -1,0 +1,33 @@
+package dev.dcore.sim.crdt;
+
+import java.util.Locale;
+
+/// An observation that the history does not explain.
+///
+/// @param description names the key, the value and the session or replica
+public record Anomaly(Kind kind, String description) {
+  /// The property that is violated.
+  public enum Kind {
+    /// Two replicas differ in the end.
+    DIVERGENCE,
+    /// An acknowledged value is missing in the end, and no update can have superseded it.
+    LOST_UPDATE,
+    /// A value is present in the end, although an acknowledged update superseded it.
+    RESURRECTION,
+    /// A value was read that was never written, or whose write was rejected.
+    PHANTOM,
+    /// See [SessionGuarantee#READ_YOUR_WRITES].
+    READ_YOUR_WRITES,
+    /// See [SessionGuarantee#MONOTONIC_READS].
+    MONOTONIC_READS,
+    /// See [SessionGuarantee#MONOTONIC_WRITES].
+    MONOTONIC_WRITES,
+    /// See [SessionGuarantee#WRITES_FOLLOW_READS].
+    WRITES_FOLLOW_READS
+  }
+
+  @Override
+  public String toString() {
+    return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + description;
+  }
+}

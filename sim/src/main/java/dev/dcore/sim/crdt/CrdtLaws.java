@@ -1,0 +1,211 @@
+package dev.dcore.sim.crdt;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.crdt.Crdt;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.node.Codec;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Tests that a type is a CRDT. It needs no cluster and no test framework.
+///
+/// ```java
+/// CrdtLaws.of(new HighScore(0), (state, writer, draw) -> new HighScore(draw.below(100))).check();
+/// ```
+///
+/// Three replicas update their states and exchange deltas and states in random order, with losses
+/// and duplicates. The laws are checked on the states that occur, so a type may rely on each
+/// replica updating only its own part. Short histories come first, which keeps a counterexample
+/// small. The histories are the same in every run.
+///
+/// @param <T> the type under test
+public final class CrdtLaws<T extends Crdt<T>> {
+  /// Associativity concerns three concurrent states.
+  private static final int REPLICAS = 3;
+
+  /// With [#STEPS_MAX], this makes a check of a simple type take a fraction of a second.
+  private static final int HISTORIES = 200;
+
+  private static final int STEPS_MAX = 40;
+
+  /// Generates the updates of a type.
+  @FunctionalInterface
+  public interface Updates<T> {
+    /// Returns a random update of the state, as a delta or as the whole new state.
+    ///
+    /// @param writer the writer of the replica that has the state
+    /// @param draw the only source of randomness. Draw from few values, so that updates conflict
+    T next(T state, Writer writer, Choice draw);
+  }
+
+  private final T initial;
+  private final Updates<T> updates;
+  private final Consumer<T> eachState;
+
+  private CrdtLaws(T initial, Updates<T> updates, Consumer<T> eachState) {
+    this.initial = initial;
+    this.updates = updates;
+    this.eachState = eachState;
+  }
+
+  /// @param initial the state in which every replica starts
+  public static <T extends Crdt<T>> CrdtLaws<T> of(T initial, Updates<T> updates) {
+    return new CrdtLaws<>(initial, updates, _ -> {});
+  }
+
+  /// Returns laws that also require every state to survive serialization, as it must on a node.
+  public CrdtLaws<T> serializedBy(Codec codec, Class<T> type) {
+    return new CrdtLaws<>(initial, updates, eachState.andThen(a -> roundTrip(a, codec, type)));
+  }
+
+  /// Checks that `join` is idempotent, commutative and associative, that no state is ever modified,
+  /// and that replicas converge.
+  ///
+  /// @throws AssertionError with the violated law and the states that violate it
+  public void check() {
+    boolean changed = false;
+    for (int history = 0; history < HISTORIES; history++) {
+      Choice draw = Choices.seeded(history, "laws").choice("step");
+      changed |= !new History(draw).run(1 + history * STEPS_MAX / HISTORIES).equals(initial);
+    }
+    require(changed, "no update changes the state, so nothing was tested", "a", initial);
+  }
+
+  private final class History {
+    private final Choice draw;
+    private final List<T> replicas = new ArrayList<>(Collections.nCopies(REPLICAS, initial));
+    private final List<T> deltas = new ArrayList<>();
+
+    /// All states and deltas so far, and how each was printed when it was new.
+    private final List<T> states = new ArrayList<>();
+
+    private final List<String> printed = new ArrayList<>();
+
+    History(Choice draw) {
+      this.draw = draw;
+    }
+
+    /// Returns the state on which the replicas converge.
+    T run(int steps) {
+      admit(initial);
+      for (int step = 0; step < steps; step++) {
+        int replica = draw.below(REPLICAS);
+        T state = replicas.get(replica);
+        T arriving = draw.chance(0.5) ? any(states) : update(state, replica);
+        replicas.set(replica, admit(state.join(arriving)));
+      }
+      T expected = deltas.stream().reduce(initial, Crdt::join);
+      for (T state : replicas) {
+        T actual = receiveAll(state);
+        require(
+            actual.equals(expected),
+            "replicas do not converge",
+            "one",
+            actual,
+            "another",
+            expected);
+      }
+      requireUnmodified();
+      return expected;
+    }
+
+    private T update(T state, int replica) {
+      Writer writer = new Writer(0, 0, (replica + 1L) << Integer.SIZE); // printed as 1, 2 or 3
+      deltas.add(admit(updates.next(state, writer, draw)));
+      return deltas.getLast();
+    }
+
+    private T receiveAll(T state) {
+      List<T> inFlight = new ArrayList<>(deltas);
+      T joined = state;
+      while (!inFlight.isEmpty()) {
+        joined = joined.join(inFlight.remove(draw.below(inFlight.size())));
+      }
+      return joined;
+    }
+
+    private T admit(T state) {
+      states.add(state);
+      printed.add(state.toString());
+      eachState.accept(state);
+      try {
+        requireLaws(state, any(states), any(states));
+      } catch (AssertionError violated) {
+        requireUnmodified(); // the likelier cause, and one that garbles the counterexample
+        throw violated;
+      }
+      return state;
+    }
+
+    private void requireUnmodified() {
+      for (int i = 0; i < states.size(); i++) {
+        String now = states.get(i).toString();
+        require(
+            now.equals(printed.get(i)),
+            "a state was modified",
+            "before",
+            printed.get(i),
+            "after",
+            now);
+      }
+    }
+
+    private T any(List<T> all) {
+      return all.get(draw.below(all.size()));
+    }
+  }
+
+  private static <T extends Crdt<T>> void requireLaws(T a, T b, T c) {
+    T aa = a.join(a);
+    require(aa.equals(a), "join is not idempotent", "a", a, "a.join(a)", aa);
+    T ab = a.join(b);
+    T ba = b.join(a);
+    require(
+        ab.equals(ba), "join is not commutative", "a", a, "b", b, "a.join(b)", ab, "b.join(a)", ba);
+    T left = ab.join(c);
+    T right = a.join(b.join(c));
+    require(
+        left.equals(right),
+        "join is not associative",
+        "a",
+        a,
+        "b",
+        b,
+        "c",
+        c,
+        "a.join(b).join(c)",
+        left,
+        "a.join(b.join(c))",
+        right);
+  }
+
+  private static <T> void roundTrip(T state, Codec codec, Class<T> type) {
+    try {
+      T decoded = codec.decode(codec.encode(state), type);
+      require(
+          decoded.equals(state),
+          "serialization changes a state",
+          "before",
+          state,
+          "after",
+          decoded);
+    } catch (IOException e) {
+      throw new AssertionError(state + " cannot be serialized: " + e.getMessage(), e);
+    }
+  }
+
+  /// @param evidence names and values in turn
+  private static void require(boolean holds, String violation, Object... evidence) {
+    if (!holds) {
+      StringBuilder message = new StringBuilder(violation).append(':');
+      for (int i = 0; i < evidence.length; i += 2) {
+        message.append("\n  ").append(evidence[i]).append(" = ").append(evidence[i + 1]);
+      }
+      throw new AssertionError(message.toString());
+    }
+  }
+}

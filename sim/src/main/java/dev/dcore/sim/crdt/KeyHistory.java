@@ -1,0 +1,185 @@
+package dev.dcore.sim.crdt;
+
+import dev.dcore.sim.crdt.Anomaly.Kind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The updates of one key, and the rules that judge what is read from it. A set of writes is a set
+/// of their indexes.
+///
+/// There are two rules. A write that is known to be superseded must be absent. A write that is
+/// known to have happened must be present, unless a chain of updates that may supersede each other
+/// leads from it to a value that is present, or to a deletion.
+final class KeyHistory<V> {
+  /// The writes that are known to have happened, and those that are known to be superseded.
+  record Knowledge(BitSet written, BitSet superseded) {
+    Knowledge() {
+      this(new BitSet(), new BitSet());
+    }
+
+    Knowledge copy() {
+      return new Knowledge((BitSet) written.clone(), (BitSet) superseded.clone());
+    }
+
+    void learn(int update, boolean writes, BitSet past) {
+      written.set(update, writes);
+      superseded.or(past);
+    }
+
+    void addTo(BitSet all) {
+      all.or(written);
+      all.or(superseded);
+    }
+  }
+
+  /// What one session knows of the key, from its own updates and from its reads.
+  record View(String session, Knowledge own, Knowledge seen) {}
+
+  private final String key;
+  private final boolean lastWriterWins;
+  private final Consumer<Anomaly> anomalies;
+  private final List<Update<V>> updates = new ArrayList<>();
+  private final Map<V, Update<V>> writes = new LinkedHashMap<>();
+  private final BitSet everRead = new BitSet();
+
+  KeyHistory(String key, boolean lastWriterWins, Consumer<Anomaly> anomalies) {
+    this.key = key;
+    this.lastWriterWins = lastWriterWins;
+    this.anomalies = anomalies;
+  }
+
+  Update<V> begin(View view, @Nullable V value, BitSet past) {
+    Update<V> update = new Update<>(this, view, updates.size(), value, past);
+    if (value != null && writes.putIfAbsent(value, update) != null) {
+      throw new IllegalArgumentException(
+          value + " is written to " + key + " twice: give each write a value of its own");
+    }
+    updates.add(update);
+    return update;
+  }
+
+  /// An update that ends now cannot supersede writes from this index on. With timestamps it can,
+  /// because its clock may be ahead.
+  int horizon() {
+    return lastWriterWins ? Integer.MAX_VALUE : updates.size();
+  }
+
+  void onRejected(Update<V> update) {
+    if (everRead.get(update.index)) {
+      report(Kind.PHANTOM, update + " is rejected after it was read");
+    }
+  }
+
+  /// Returns the writes of these values.
+  BitSet identify(Collection<? extends V> values, String reader) {
+    BitSet found = new BitSet();
+    for (V value : values) {
+      Update<V> write = writes.get(value);
+      if (write == null || write.isRejected()) {
+        String why = write == null ? "was never written" : "was rejected";
+        report(Kind.PHANTOM, reader + " finds " + value + ", which " + why);
+      } else if (found.get(write.index)) {
+        report(Kind.PHANTOM, reader + " finds " + value + " twice");
+      } else {
+        found.set(write.index);
+      }
+    }
+    everRead.or(found);
+    return found;
+  }
+
+  /// Returns the writes that these certainly supersede.
+  BitSet past(BitSet some) {
+    BitSet past = new BitSet();
+    some.stream().forEach(index -> past.or(updates.get(index).past));
+    return past;
+  }
+
+  /// Checks that no value is found together with one that it supersedes.
+  void checkOrder(BitSet found, String reader) {
+    for (Update<V> later : updates(found)) {
+      for (Update<V> earlier : updates(both(found, later.past))) {
+        boolean own = earlier.view().session().equals(later.view().session());
+        report(
+            own ? Kind.MONOTONIC_WRITES : Kind.WRITES_FOLLOW_READS,
+            reader + " finds " + earlier.value + " beside " + later + ", which supersedes it");
+      }
+    }
+  }
+
+  /// Checks that a read reflects what was known before it began.
+  ///
+  /// @param lost the anomaly if a write is missing
+  /// @param returned the anomaly if a superseded write is present
+  /// @return the writes that the read shows to be superseded
+  BitSet checkReflects(BitSet found, Knowledge known, String reader, Kind lost, Kind returned) {
+    for (Update<V> write : updates(both(found, known.superseded()))) {
+      report(returned, reader + " finds " + write + ", which was deleted or replaced");
+    }
+    BitSet missing = (BitSet) known.written().clone();
+    missing.andNot(known.superseded());
+    missing.andNot(found);
+    for (Update<V> write : updates(missing)) {
+      if (!mayBeSuperseded(write, found)) {
+        List<@Nullable V> values = new ArrayList<>();
+        updates(found).forEach(each -> values.add(each.value));
+        report(lost, reader + " finds " + values + " and misses " + write);
+      }
+    }
+    return missing;
+  }
+
+  /// Checks the final values against all acknowledged updates.
+  void checkSettled(Collection<? extends V> values, String replica) {
+    Knowledge promised = new Knowledge();
+    for (Update<V> update : updates) {
+      if (update.isAcknowledged()) {
+        promised.learn(update.index, update.value != null, update.past);
+      }
+    }
+    BitSet found = identify(values, replica);
+    checkOrder(found, replica);
+    BitSet _ = checkReflects(found, promised, replica, Kind.LOST_UPDATE, Kind.RESURRECTION);
+  }
+
+  private boolean mayBeSuperseded(Update<V> write, BitSet found) {
+    BitSet reached = new BitSet();
+    reached.set(write.index);
+    Deque<Update<V>> chain = new ArrayDeque<>(List.of(write));
+    while (!chain.isEmpty()) {
+      Update<V> earlier = chain.remove();
+      for (Update<V> later : updates) {
+        if (!reached.get(later.index) && !later.isRejected() && later.maySupersede(earlier)) {
+          if (later.value == null || found.get(later.index)) {
+            return true;
+          }
+          reached.set(later.index);
+          chain.add(later);
+        }
+      }
+    }
+    return false;
+  }
+
+  private List<Update<V>> updates(BitSet some) {
+    return some.isEmpty() ? List.of() : some.stream().mapToObj(updates::get).toList();
+  }
+
+  private static BitSet both(BitSet one, BitSet other) {
+    BitSet both = (BitSet) one.clone();
+    both.and(other);
+    return both;
+  }
+
+  void report(Kind kind, String what) {
+    anomalies.accept(new Anomaly(kind, "in " + key + ", " + what));
+  }
+}

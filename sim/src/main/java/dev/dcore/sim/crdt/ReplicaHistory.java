@@ -1,0 +1,124 @@
+package dev.dcore.sim.crdt;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Checks an eventually consistent store: that replicas converge, that no acknowledged update is
+/// lost, that nothing deleted returns, and that sessions get their guarantees.
+///
+/// ```java
+/// var history = ReplicaHistory.<String, Integer>keepingConcurrentWrites();
+/// var ann = history.session("ann");
+/// ann.write("cart", 1).acknowledged();
+/// ann.read("cart").returned(List.of(1));
+/// history.settled("n1", Map.of("cart", List.of(1)));
+/// history.settled("n2", Map.of("cart", List.of(1)));
+/// history.check();
+/// ```
+///
+/// The store maps keys to sets of values, and every write has a unique value. That covers
+/// registers, maps and sets (an element is a key), and counters (an increment is a value). Report
+/// events in the order in which they happen. The checker reports only what no execution explains,
+/// and needs no search over orders. Confined to one thread.
+///
+/// @param <K> the type of the keys, which are compared with `equals`
+/// @param <V> the type of the values, which are compared with `equals`
+public final class ReplicaHistory<K, V> {
+  /// Later anomalies are mostly consequences of the first.
+  private static final int ANOMALIES_MAX = 20;
+
+  private final boolean lastWriterWins;
+  private final Map<K, KeyHistory<V>> keys = new LinkedHashMap<>();
+  private final Set<Anomaly> anomalies = new LinkedHashSet<>();
+  private final Map<K, Set<V>> firstState = new LinkedHashMap<>();
+  private final List<String> settled = new ArrayList<>();
+
+  private ReplicaHistory(boolean lastWriterWins) {
+    this.lastWriterWins = lastWriterWins;
+  }
+
+  /// Returns a history of a store in which an update supersedes only the values that its replica
+  /// has seen, as in an observed-remove set or a multi-value register.
+  public static <K, V> ReplicaHistory<K, V> keepingConcurrentWrites() {
+    return new ReplicaHistory<>(false);
+  }
+
+  /// Returns a history of a store in which an update may also supersede values that it has not
+  /// seen, even later ones, because timestamps decide.
+  public static <K, V> ReplicaHistory<K, V> lastWriterWins() {
+    return new ReplicaHistory<>(true);
+  }
+
+  /// Begins a session with all four guarantees.
+  public Session<K, V> session(String name) {
+    return session(name, EnumSet.allOf(SessionGuarantee.class));
+  }
+
+  /// Begins a session with only these guarantees.
+  public Session<K, V> session(String name, Collection<SessionGuarantee> guarantees) {
+    Set<SessionGuarantee> own = EnumSet.noneOf(SessionGuarantee.class);
+    own.addAll(guarantees);
+    return new Session<>(name, own, this::key);
+  }
+
+  /// Reports the final state of a replica. Call this for every replica, once updates and faults
+  /// have ended and the replicas have had time to converge.
+  ///
+  /// @param state may leave out the keys that have no value
+  public void settled(String replica, Map<K, ? extends Collection<? extends V>> state) {
+    state.keySet().forEach(this::key);
+    settled.add(replica);
+    keys.forEach(
+        (key, history) -> {
+          Collection<? extends V> found = state.get(key);
+          Collection<? extends V> values = found == null ? List.of() : found;
+          Set<V> distinct = new LinkedHashSet<>(values);
+          Set<V> first =
+              firstState.computeIfAbsent(
+                  key, _ -> settled.size() == 1 ? distinct : new LinkedHashSet<>());
+          if (!first.equals(distinct)) {
+            history.report(
+                Anomaly.Kind.DIVERGENCE,
+                settled.getFirst() + " has " + first + " and " + replica + " has " + values);
+          }
+          history.checkSettled(values, replica);
+        });
+  }
+
+  /// Returns the first anomalies so far, in the order in which they were found.
+  public List<Anomaly> anomalies() {
+    return List.copyOf(anomalies);
+  }
+
+  /// Fails if there is an anomaly.
+  ///
+  /// @throws AssertionError with the anomalies
+  /// @throws IllegalStateException if there is none, but no final state has been reported
+  public void check() {
+    if (!anomalies.isEmpty()) {
+      throw new AssertionError(
+          anomalies.stream().map(Anomaly::toString).collect(Collectors.joining("\n")));
+    }
+    if (settled.isEmpty()) {
+      throw new IllegalStateException("no final state is known: call settled for each replica");
+    }
+  }
+
+  private KeyHistory<V> key(K key) {
+    return keys.computeIfAbsent(
+        key, _ -> new KeyHistory<>(String.valueOf(key), lastWriterWins, this::report));
+  }
+
+  private void report(Anomaly anomaly) {
+    if (anomalies.size() < ANOMALIES_MAX) {
+      anomalies.add(anomaly);
+    }
+  }
+}

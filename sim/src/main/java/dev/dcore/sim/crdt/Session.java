@@ -1,0 +1,116 @@
+package dev.dcore.sim.crdt;
+
+import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_READS;
+import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_WRITES;
+import static dev.dcore.sim.crdt.SessionGuarantee.READ_YOUR_WRITES;
+import static dev.dcore.sim.crdt.SessionGuarantee.WRITES_FOLLOW_READS;
+
+import dev.dcore.sim.crdt.Anomaly.Kind;
+import dev.dcore.sim.crdt.KeyHistory.Knowledge;
+import dev.dcore.sim.crdt.KeyHistory.View;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The operations in a [ReplicaHistory] among which session guarantees hold. Record each operation
+/// before you invoke it. Operations may overlap: a guarantee relates an operation to those that
+/// ended before it began. All clients of overlapping quorums can therefore share one session.
+///
+/// @param <K> the type of the keys
+/// @param <V> the type of the values
+public final class Session<K, V> {
+  /// A read in flight. Nothing needs to be reported if it fails.
+  @FunctionalInterface
+  public interface Read<V> {
+    /// Reports the result: no value if the key is absent, and several if they are concurrent.
+    void returned(Collection<? extends V> values);
+  }
+
+  private final String name;
+  private final Set<SessionGuarantee> guarantees;
+  private final Function<K, KeyHistory<V>> keys;
+  private final Map<K, View> views = new LinkedHashMap<>();
+  private final List<Update<V>> presuming = new ArrayList<>();
+
+  Session(String name, Set<SessionGuarantee> guarantees, Function<K, KeyHistory<V>> keys) {
+    this.name = name;
+    this.guarantees = guarantees;
+    this.keys = keys;
+  }
+
+  /// Begins a write that replaces the values of a key.
+  ///
+  /// @param value must differ from all other values that are written to this key
+  public Update<V> write(K key, V value) {
+    return replace(key, value);
+  }
+
+  /// Begins a deletion of the values of a key.
+  public Update<V> delete(K key) {
+    return replace(key, null);
+  }
+
+  /// Begins a write that replaces nothing, such as an increment or an addition to a grow-only set.
+  ///
+  /// @param value must differ from all other values that are written to this key
+  public Update<V> add(K key, V value) {
+    return keys.apply(key).begin(view(key), value, new BitSet()).replaces(List.of());
+  }
+
+  private Update<V> replace(K key, @Nullable V value) {
+    View view = view(key);
+    BitSet past = new BitSet();
+    if (guarantees.contains(MONOTONIC_WRITES)) {
+      view.own().addTo(past);
+    }
+    if (guarantees.contains(WRITES_FOLLOW_READS)) {
+      view.seen().addTo(past);
+    }
+    Update<V> update = keys.apply(key).begin(view, value, past);
+    presuming.removeIf(earlier -> !earlier.isOpen());
+    presuming.add(update);
+    return update;
+  }
+
+  /// Begins a read of a key.
+  public Read<V> read(K key) {
+    KeyHistory<V> history = keys.apply(key);
+    View view = view(key);
+    Knowledge own = view.own().copy();
+    Knowledge seen = view.seen().copy();
+    return values -> {
+      BitSet found = history.identify(values, name);
+      history.checkOrder(found, name);
+      BitSet superseded = history.past(found);
+      if (guarantees.contains(READ_YOUR_WRITES)) {
+        own.written().andNot(seen.superseded()); // an earlier read has explained their absence
+        Kind kind = Kind.READ_YOUR_WRITES;
+        superseded.or(history.checkReflects(found, own, name, kind, kind));
+      }
+      if (guarantees.contains(MONOTONIC_READS)) {
+        Kind kind = Kind.MONOTONIC_READS;
+        superseded.or(history.checkReflects(found, seen, name, kind, kind));
+      }
+      view.seen().written().or(found);
+      view.seen().superseded().or(superseded);
+    };
+  }
+
+  /// Ends the session's guarantees, also for the operations in flight. Call this when a fault
+  /// occurs that the protocol does not claim to hide, such as the loss of the session's replica.
+  /// Acknowledged updates must still survive; see [Update#indeterminate].
+  public void end() {
+    guarantees.clear();
+    presuming.stream().filter(Update::isOpen).forEach(Update::presumeNothing);
+  }
+
+  private View view(K key) {
+    return views.computeIfAbsent(key, _ -> new View(name, new Knowledge(), new Knowledge()));
+  }
+}

@@ -1,0 +1,14 @@
+package dev.dcore.sim.crdt;
+
+/// What a session may expect of one key (Terry et al., "Session guarantees for weakly consistent
+/// replicated data", 1994).
+public enum SessionGuarantee {
+  /// A read reflects every update that was acknowledged to the session before the read began.
+  READ_YOUR_WRITES,
+  /// A read reflects everything that the session's earlier reads reflected.
+  MONOTONIC_READS,
+  /// An update supersedes the session's acknowledged updates, on every replica.
+  MONOTONIC_WRITES,
+  /// An update supersedes the values that the session has read, on every replica.
+  WRITES_FOLLOW_READS
+}

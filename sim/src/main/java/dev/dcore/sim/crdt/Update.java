@@ -1,0 +1,113 @@
+package dev.dcore.sim.crdt;
+
+import java.util.BitSet;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/// An update in a [ReplicaHistory]. Until its outcome is reported, it may take effect at any time,
+/// or never.
+///
+/// @param <V> the type of the values
+public final class Update<V> {
+  private enum Outcome {
+    OPEN,
+    ACKNOWLEDGED,
+    INDETERMINATE,
+    REJECTED
+  }
+
+  private final KeyHistory<V> key;
+  private final KeyHistory.View view;
+  final int index;
+
+  /// Null for a deletion.
+  final @Nullable V value;
+
+  /// The writes that it certainly supersedes if it takes effect, directly or through others.
+  final BitSet past;
+
+  /// It may also supersede the writes with a lower index than this.
+  private int horizon = Integer.MAX_VALUE;
+
+  /// The part of [#past] that was reported, and does not follow from session guarantees.
+  private final BitSet replaced = new BitSet();
+
+  private Outcome outcome = Outcome.OPEN;
+
+  Update(KeyHistory<V> key, KeyHistory.View view, int index, @Nullable V value, BitSet past) {
+    this.key = key;
+    this.view = view;
+    this.index = index;
+    this.value = value;
+    this.past = past;
+  }
+
+  /// Reports exactly which values the update supersedes if it takes effect: those that its replica
+  /// held when it applied the update. This is optional. Without it, the checker must assume that
+  /// the update may supersede any concurrent value, and so it misses some lost updates.
+  public Update<V> replaces(Collection<? extends V> values) {
+    BitSet found = key.identify(values, toString());
+    replaced.or(found);
+    replaced.or(key.past(found));
+    past.or(replaced);
+    horizon = 0;
+    return this;
+  }
+
+  /// Reports that the update took effect and must never be lost.
+  public void acknowledged() {
+    end(Outcome.ACKNOWLEDGED);
+    view.own().learn(index, value != null, past);
+  }
+
+  /// Reports that the update either has taken effect or never will, for example because its node
+  /// crashed. This also withdraws an acknowledgement, as is right when a fault has destroyed every
+  /// copy that the acknowledgement promised.
+  public void indeterminate() {
+    end(Outcome.INDETERMINATE);
+  }
+
+  /// Reports that the update had no effect.
+  public void rejected() {
+    end(Outcome.REJECTED);
+    key.onRejected(this);
+  }
+
+  private void end(Outcome next) {
+    if (outcome != Outcome.OPEN
+        && (outcome != Outcome.ACKNOWLEDGED || next != Outcome.INDETERMINATE)) {
+      throw new IllegalStateException(this + " already has an outcome");
+    }
+    outcome = next;
+    horizon = Math.min(horizon, key.horizon());
+  }
+
+  void presumeNothing() {
+    past.and(replaced);
+  }
+
+  boolean isOpen() {
+    return outcome == Outcome.OPEN;
+  }
+
+  boolean isAcknowledged() {
+    return outcome == Outcome.ACKNOWLEDGED;
+  }
+
+  boolean isRejected() {
+    return outcome == Outcome.REJECTED;
+  }
+
+  KeyHistory.View view() {
+    return view;
+  }
+
+  boolean maySupersede(Update<V> write) {
+    return past.get(write.index) || (write.index < horizon && !write.past.get(index));
+  }
+
+  @Override
+  public String toString() {
+    return (value == null ? "a deletion" : "the write of " + value) + " by " + view.session();
+  }
+}
