@@ -50,6 +50,8 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.topics to
       dev.dcore.cli;
+  exports dev.dcore.node.crdt to
+      dev.dcore.cli;
   exports dev.dcore.node.queue to
       dev.dcore.cli;
   exports dev.dcore.node.members to

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | handles | their calls |
 /// |---|---|
-/// | shared state: [#members], [#keyValues], [#locks], [#configuration], [#services] | block, and throw [DcoreException] |
+/// | shared state: [#members], [#keyValues], [#locks], [#configuration], [#services], [#crdts] | block, and throw [DcoreException] |
 /// | messages: [#queue], [#durableTopic], [#requests], [#stateMachine] | return futures, which fail with it |
 ///
 /// [#await] turns a future into a blocking call. Blocking is cheap on a virtual thread. Handlers
@@ -116,6 +116,10 @@ public interface Dcore extends AutoCloseable {
   /// @param name 1 to 200 characters
   /// @param type the type of the messages, for the [Codec]; `byte[]` bypasses the codec
   <T> KeptTopic<T> durableTopic(String name, Class<T> type);
+
+  /// Returns the replicated data types, which every member can update even when it is cut off. They
+  /// work under every coordinator.
+  Crdts crdts();
 
   /// Returns the handle for sending requests to members and resources.
   Requests requests();

@@ -11,6 +11,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.coordination.CoordinationFeature;
 import dev.dcore.node.coordination.Sessions;
+import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.dashboard.DashboardFeature;
 import dev.dcore.node.diagnostics.DiagnosticsFeature;
 import dev.dcore.node.members.MembersFeature;
@@ -44,6 +45,7 @@ final class Features implements Feature {
   final ReconciliationFeature reconciliation;
   final QueueFeature queues;
   final TopicsFeature topics;
+  final CrdtFeature crdts;
   final CoordinationFeature coordination;
   final ConfigurationFeature configuration;
   final CatalogueFeature catalogue;
@@ -83,6 +85,7 @@ final class Features implements Feature {
     reconciliation = add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
     topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
+    crdts = add(new CrdtFeature(context, messaging.payloads()));
     coordination =
         add(
             new CoordinationFeature(

@@ -9,6 +9,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.crdt.CrdtSession;
 import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
@@ -108,6 +109,11 @@ final class HandleFactory extends Handles {
   @Override
   public <T> KeptTopic<T> topic(Topics topics, String name, Class<T> type, Payloads payloads) {
     return new KeptTopic<>(topics, name, type, payloads);
+  }
+
+  @Override
+  public Crdts crdts(CrdtSession session) {
+    return new Crdts(session);
   }
 
   @Override

@@ -115,6 +115,11 @@ public final class Node implements Dcore {
   }
 
   @Override
+  public Crdts crdts() {
+    return features.crdts.crdts();
+  }
+
+  @Override
   public Requests requests() {
     return new Requests(
         (member, name, body, timeout) ->

@@ -28,6 +28,7 @@ import dev.dcore.node.applications.Deployment;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.security.CredentialsSetup;
 import dev.dcore.node.store.GroupSetup;
@@ -68,6 +69,7 @@ public final class NodeBuilder {
   private @Nullable List<NodeId> voters;
   private boolean replica = true;
   private int expected;
+  private int crdtReplicas;
   private Codec codec = Codec.JSON_RECORDS;
 
   /// In place of keys and values.
@@ -254,6 +256,19 @@ public final class NodeBuilder {
               + nodes);
     }
     expected = nodes;
+    return this;
+  }
+
+  /// Makes the quorums of [Node#crdts] count at least this many replicas, even before that many
+  /// members have met. Use the same number on every node. The default is the number given to
+  /// [#expect], or the number of [#voters], or else 1.
+  ///
+  /// @throws IllegalArgumentException if the number is not positive
+  public NodeBuilder crdtReplicas(int least) {
+    if (least < 1) {
+      throw new IllegalArgumentException("the number of replicas must be 1 or more, not " + least);
+    }
+    crdtReplicas = least;
     return this;
   }
 
@@ -501,6 +516,7 @@ public final class NodeBuilder {
     List<Service.Factory> all = new ArrayList<>(services);
     all.add(grouping.founding(group));
     all.addAll(messaging.services());
+    all.add(CrdtFeature.service(crdtReplicasMin()));
     EntryTimes times = new EntryTimes();
     Subscription _ = context.trace(times); // It lasts as long as the node.
     Faults faults = chaos ? new Faults(checkedName) : null;
@@ -537,6 +553,10 @@ public final class NodeBuilder {
                 deployment,
                 hosts()));
     return begin(node, faults);
+  }
+
+  private int crdtReplicasMin() {
+    return crdtReplicas > 0 ? crdtReplicas : Math.max(expected, voters == null ? 1 : voters.size());
   }
 
   private Node begin(Node node, @Nullable Faults faults) throws NodeFailed, InterruptedException {

@@ -1,6 +1,7 @@
 package dev.dcore.node.client;
 
 import dev.dcore.io.platform.Platform;
+import dev.dcore.node.Codec;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.catalogue.CatalogueFeature;
 import dev.dcore.node.configuration.ConfigurationFeature;
@@ -8,6 +9,9 @@ import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
+import dev.dcore.node.crdt.AgentCrdts;
+import dev.dcore.node.crdt.CrdtSession;
+import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.queue.ClientJobs;
 import dev.dcore.node.queue.Queues;
 import dev.dcore.node.remote.Remote;
@@ -32,7 +36,8 @@ final class ClientSession {
   static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
 
   /// The handles that wait for each agent's answer for the same time.
-  record Ports(StorePort store, TextKeyValues keyValues, Queues queues, Topics topics) {}
+  record Ports(
+      StorePort store, TextKeyValues keyValues, Queues queues, Topics topics, CrdtSession crdts) {}
 
   /// What is held under one name.
   record Holder(Sessions sessions, ConfigurationFeature configuration, CatalogueFeature services) {}
@@ -67,7 +72,8 @@ final class ClientSession {
         store,
         make.textKeyValues(make.keyValues(remote.connect(timeout), scheduler), leases, store),
         new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
-        new Topics(new AgentTopics(agents), store, stop, scheduler));
+        new Topics(new AgentTopics(agents), store, stop, scheduler),
+        CrdtSession.of(new AgentCrdts(agents, stop), new Payloads(Codec.JSON_RECORDS), scheduler));
   }
 
   /// @throws IllegalStateException when the client is closed

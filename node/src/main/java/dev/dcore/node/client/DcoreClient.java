@@ -12,6 +12,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.Crdts;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.KeptTopic;
@@ -283,6 +284,11 @@ public final class DcoreClient implements Dcore {
   @Override
   public <T> KeptTopic<T> durableTopic(String name, Class<T> type) {
     return session.ports(storeTimeout).topics().topic(name, type, payloads);
+  }
+
+  @Override
+  public Crdts crdts() {
+    return Handles.make().crdts(session.ports(storeTimeout).crdts().with(payloads));
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.dcore.io.platform.Platform;
 import dev.dcore.node.Applications;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.Crdts;
 import dev.dcore.node.Group;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.KeptTopic;
@@ -22,6 +23,7 @@ import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.applications.ApplicationRuns;
 import dev.dcore.node.catalogue.ServiceRegistry;
 import dev.dcore.node.configuration.ConfigurationSession;
+import dev.dcore.node.crdt.CrdtSession;
 import dev.dcore.node.etcd.EtcdService;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.messaging.Payloads;
@@ -101,6 +103,8 @@ public abstract class Handles {
 
   public abstract <T> KeptTopic<T> topic(
       Topics topics, String name, Class<T> type, Payloads payloads);
+
+  public abstract Crdts crdts(CrdtSession session);
 
   public abstract Requests requests(
       RequestPort<String> members, RequestPort<Target> resources, Payloads payloads);

@@ -1,0 +1,98 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.crdt.ReplicatedObject.WHOLE;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Crdt;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.crdt.Merges;
+import dev.dcore.node.crdt.ReplicatedObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/// A replicated object of your own [Crdt] type. Each update writes the whole state, so use a set or
+/// a map for large collections. See [Crdts].
+///
+/// @param <T> the type of the state
+public final class CrdtCustom<T extends Crdt<T>> {
+  private final ReplicatedObject object;
+  private final Class<T> type;
+  private final T initial;
+
+  CrdtCustom(ReplicatedObject object, Class<T> type, T initial) {
+    this.object = object;
+    this.type = type;
+    this.initial = initial;
+  }
+
+  /// Joins a delta into the state, and returns the new state.
+  public T join(T delta) throws DcoreException, InterruptedException {
+    return join(delta, Consistency.ONE);
+  }
+
+  /// Like [#join(Crdt)], at the given level.
+  public T join(T delta, Consistency level) throws DcoreException, InterruptedException {
+    Objects.requireNonNull(delta, "the delta is null");
+    return update((_, _) -> delta, level);
+  }
+
+  /// Joins the delta that the function makes of the current state, and returns the new state. This
+  /// program's concurrent updates take turns.
+  ///
+  /// @param change receives the state, and a writer that nobody else uses and whose earlier updates
+  ///   the state includes. It runs once, on another thread, and must not update this object
+  public T update(BiFunction<T, Writer, T> change) throws DcoreException, InterruptedException {
+    return update(change, Consistency.ONE);
+  }
+
+  /// Like [#update(BiFunction)], at the given level.
+  public T update(BiFunction<T, Writer, T> change, Consistency level)
+      throws DcoreException, InterruptedException {
+    Merges.Step step =
+        (values, author) -> {
+          T state = joined(values);
+          Writer writer =
+              author.writer(earlier -> state.join(object.decode(earlier, type)).equals(state));
+          return object.encode(state.join(change.apply(state, writer)));
+        };
+    return object.decode(object.merge(WHOLE, step, level), type);
+  }
+
+  /// Returns the state.
+  public T get() throws DcoreException, InterruptedException {
+    return get(Consistency.ONE);
+  }
+
+  /// Like [#get()], at the given level.
+  public T get(Consistency level) throws DcoreException, InterruptedException {
+    return joined(object.read(WHOLE, level).values());
+  }
+
+  /// Returns the object to its initial state. A concurrent update survives, with all the state that
+  /// it has seen.
+  public void clear() throws DcoreException, InterruptedException {
+    clear(Consistency.ONE);
+  }
+
+  /// Like [#clear()], at the given level.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    object.clear(level);
+  }
+
+  /// Calls the listener with the current state, and then after each change, one call at a time on
+  /// its own virtual thread. A slow listener skips to the latest state. Exceptions are logged.
+  public Subscription onChange(Consumer<T> listener) {
+    return object.onChange(item -> joined(item.values()), listener);
+  }
+
+  private T joined(List<byte[]> values) throws DcoreException {
+    T state = initial;
+    for (byte[] each : values) {
+      state = state.join(object.decode(each, type));
+    }
+    return state;
+  }
+}

@@ -1,0 +1,123 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.crdt.CrdtSession.await;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.node.crdt.ReplicatedObject;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// A replicated map in which the last of several concurrent writes to a key wins, as in a
+/// [CrdtRegister]. An update costs the same whatever the size of the map. See [Crdts].
+///
+/// @param <V> the type of the values
+public final class CrdtMap<V> {
+  private final ReplicatedObject object;
+  private final Class<V> type;
+
+  CrdtMap(ReplicatedObject object, Class<V> type) {
+    this.object = object;
+    this.type = type;
+  }
+
+  /// Writes a key's value.
+  public void put(String key, V value) throws DcoreException, InterruptedException {
+    put(key, value, Consistency.ONE);
+  }
+
+  /// Like [#put(String, Object)], at the given level.
+  public void put(String key, V value, Consistency level)
+      throws DcoreException, InterruptedException {
+    await(putAsync(key, value, level));
+  }
+
+  /// Like [#put(String, Object, Consistency)], but returns at once. A node applies such calls in
+  /// order; a client's can overtake each other.
+  public CompletableFuture<@Nullable Void> putAsync(String key, V value, Consistency level) {
+    return object.put(key, value, level);
+  }
+
+  /// Removes a key, if the map has it. A concurrent write of that key survives.
+  public void remove(String key) throws DcoreException, InterruptedException {
+    remove(key, Consistency.ONE);
+  }
+
+  /// Like [#remove(String)], at the given level.
+  public void remove(String key, Consistency level) throws DcoreException, InterruptedException {
+    await(removeAsync(key, level));
+  }
+
+  /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
+  /// a client's can overtake each other.
+  public CompletableFuture<@Nullable Void> removeAsync(String key, Consistency level) {
+    return object.remove(key, level);
+  }
+
+  /// Writes many keys, in batches that share a sync. This is not atomic.
+  public void putAll(Map<String, V> entries) throws DcoreException, InterruptedException {
+    putAll(entries, Consistency.ONE);
+  }
+
+  /// Like [#putAll(Map)], at the given level.
+  public void putAll(Map<String, V> entries, Consistency level)
+      throws DcoreException, InterruptedException {
+    List<Change> changes = new ArrayList<>(entries.size());
+    for (Map.Entry<String, V> each : entries.entrySet()) {
+      changes.add(object.putting(each.getKey(), each.getValue()));
+    }
+    object.writeAll(changes, level);
+  }
+
+  /// Returns a key's value, or empty if there is none.
+  public Optional<V> get(String key) throws DcoreException, InterruptedException {
+    return get(key, Consistency.ONE);
+  }
+
+  /// Like [#get(String)], at the given level.
+  public Optional<V> get(String key, Consistency level)
+      throws DcoreException, InterruptedException {
+    return object.latest(object.read(key, level), type);
+  }
+
+  /// Returns the number of keys in this replica, in constant time.
+  public long size() throws DcoreException, InterruptedException {
+    return object.size();
+  }
+
+  /// Returns a copy of this replica's entries, as [#forEach] finds them.
+  public SequencedMap<String, V> entries() throws DcoreException, InterruptedException {
+    SequencedMap<String, V> entries = new LinkedHashMap<>();
+    forEach(entries::put);
+    return entries;
+  }
+
+  /// Visits this replica's entries in the order of their keys' UTF-8 bytes. It reads a page at a
+  /// time, so it is not a snapshot.
+  public void forEach(BiConsumer<String, V> action) throws DcoreException, InterruptedException {
+    object.forEach(item -> object.latest(item, type).orElseThrow(), action);
+  }
+
+  /// Removes the keys that this replica has. This is not atomic, and concurrent writes survive.
+  public void clear() throws DcoreException, InterruptedException {
+    clear(Consistency.ONE);
+  }
+
+  /// Like [#clear()], at the given level.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    object.clear(level);
+  }
+
+  /// Reports each entry, and then each change. The value of a removed key is empty.
+  public Subscription onChange(CrdtListener<Optional<V>> listener) {
+    return object.onKeyChange(item -> object.latest(item, type), listener);
+  }
+}

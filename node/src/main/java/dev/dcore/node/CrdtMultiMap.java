@@ -1,0 +1,127 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.crdt.CrdtSession.await;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.crdt.Item;
+import dev.dcore.node.crdt.ReplicatedObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A replicated map that keeps concurrent writes to a key side by side, as a [CrdtMultiRegister]
+/// does. An update costs the same whatever the size of the map. See [Crdts].
+///
+/// @param <V> the type of the values
+public final class CrdtMultiMap<V> {
+  private final ReplicatedObject object;
+  private final Class<V> type;
+
+  CrdtMultiMap(ReplicatedObject object, Class<V> type) {
+    this.object = object;
+    this.type = type;
+  }
+
+  /// Replaces all of a key's values that the replica has. To replace only what you have read, use
+  /// [#update].
+  public void put(String key, V value) throws DcoreException, InterruptedException {
+    put(key, value, Consistency.ONE);
+  }
+
+  /// Like [#put(String, Object)], at the given level.
+  public void put(String key, V value, Consistency level)
+      throws DcoreException, InterruptedException {
+    await(putAsync(key, value, level));
+  }
+
+  /// Like [#put(String, Object, Consistency)], but returns at once. A node applies such calls in
+  /// order; a client's can overtake each other.
+  public CompletableFuture<@Nullable Void> putAsync(String key, V value, Consistency level) {
+    return object.put(key, value, level);
+  }
+
+  /// Removes a key, if the map has it. A concurrent write of that key survives.
+  public void remove(String key) throws DcoreException, InterruptedException {
+    remove(key, Consistency.ONE);
+  }
+
+  /// Like [#remove(String)], at the given level.
+  public void remove(String key, Consistency level) throws DcoreException, InterruptedException {
+    await(removeAsync(key, level));
+  }
+
+  /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
+  /// a client's can overtake each other.
+  public CompletableFuture<@Nullable Void> removeAsync(String key, Consistency level) {
+    return object.remove(key, level);
+  }
+
+  /// Reads a key's values, and replaces exactly those with the function's result, which it returns.
+  /// A value that arrives in between is kept. This program's concurrent updates take turns.
+  ///
+  /// @param merge receives no values if there are none; runs once, on another thread, and must not
+  ///   update this object
+  public V update(String key, Function<List<V>, V> merge)
+      throws DcoreException, InterruptedException {
+    return update(key, merge, Consistency.ONE);
+  }
+
+  /// Like [#update(String, Function)], at the given level.
+  public V update(String key, Function<List<V>, V> merge, Consistency level)
+      throws DcoreException, InterruptedException {
+    return object.merge(key, type, merge, level);
+  }
+
+  /// Returns a key's concurrently written values, the latest first.
+  public List<V> get(String key) throws DcoreException, InterruptedException {
+    return get(key, Consistency.ONE);
+  }
+
+  /// Like [#get(String)], at the given level.
+  public List<V> get(String key, Consistency level) throws DcoreException, InterruptedException {
+    return values(object.read(key, level));
+  }
+
+  /// Returns the number of keys in this replica, in constant time.
+  public long size() throws DcoreException, InterruptedException {
+    return object.size();
+  }
+
+  /// Returns a copy of this replica's entries, as [#forEach] finds them.
+  public SequencedMap<String, List<V>> entries() throws DcoreException, InterruptedException {
+    SequencedMap<String, List<V>> entries = new LinkedHashMap<>();
+    forEach(entries::put);
+    return entries;
+  }
+
+  /// Visits this replica's entries in the order of their keys' UTF-8 bytes. It reads a page at a
+  /// time, so it is not a snapshot.
+  public void forEach(BiConsumer<String, List<V>> action)
+      throws DcoreException, InterruptedException {
+    object.forEach(this::values, action);
+  }
+
+  /// Removes the keys that this replica has. This is not atomic, and concurrent writes survive.
+  public void clear() throws DcoreException, InterruptedException {
+    clear(Consistency.ONE);
+  }
+
+  /// Like [#clear()], at the given level.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    object.clear(level);
+  }
+
+  /// Reports each entry, and then each change. A removed key has no values.
+  public Subscription onChange(CrdtListener<List<V>> listener) {
+    return object.onKeyChange(this::values, listener);
+  }
+
+  private List<V> values(Item item) throws DcoreException {
+    return object.decodeAll(item.values(), type);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.crdt.CrdtSession.await;
+import static dev.dcore.node.crdt.ReplicatedObject.WHOLE;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.crdt.ReplicatedObject;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// A replicated value that keeps concurrent writes side by side until a later write replaces them.
+/// See [Crdts].
+///
+/// @param <V> the type of the values
+public final class CrdtMultiRegister<V> {
+  private final ReplicatedObject object;
+  private final Class<V> type;
+
+  CrdtMultiRegister(ReplicatedObject object, Class<V> type) {
+    this.object = object;
+    this.type = type;
+  }
+
+  /// Replaces all values that the replica has. To replace only what you have read, use [#update].
+  public void set(V value) throws DcoreException, InterruptedException {
+    set(value, Consistency.ONE);
+  }
+
+  /// Like [#set(Object)], at the given level.
+  public void set(V value, Consistency level) throws DcoreException, InterruptedException {
+    await(object.put(WHOLE, value, level));
+  }
+
+  /// Reads the values, and replaces exactly those with the function's result, which it returns. A
+  /// value that arrives in between is kept. This program's concurrent updates take turns.
+  ///
+  /// @param merge receives no values if there are none; runs once, on another thread, and must not
+  ///   update this object
+  public V update(Function<List<V>, V> merge) throws DcoreException, InterruptedException {
+    return update(merge, Consistency.ONE);
+  }
+
+  /// Like [#update(Function)], at the given level.
+  public V update(Function<List<V>, V> merge, Consistency level)
+      throws DcoreException, InterruptedException {
+    return object.merge(WHOLE, type, merge, level);
+  }
+
+  /// Returns the concurrently written values, the latest first.
+  public List<V> get() throws DcoreException, InterruptedException {
+    return get(Consistency.ONE);
+  }
+
+  /// Like [#get()], at the given level.
+  public List<V> get(Consistency level) throws DcoreException, InterruptedException {
+    return object.decodeAll(object.read(WHOLE, level).values(), type);
+  }
+
+  /// Removes the values. A concurrent write survives.
+  public void clear() throws DcoreException, InterruptedException {
+    clear(Consistency.ONE);
+  }
+
+  /// Like [#clear()], at the given level.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    object.clear(level);
+  }
+
+  /// Calls the listener with the current values, and then after each change, one call at a time on
+  /// its own virtual thread. A slow listener skips to the latest state. Exceptions are logged.
+  public Subscription onChange(Consumer<List<V>> listener) {
+    return object.onChange(item -> object.decodeAll(item.values(), type), listener);
+  }
+}

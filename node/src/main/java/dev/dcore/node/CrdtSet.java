@@ -1,0 +1,122 @@
+package dev.dcore.node;
+
+import static dev.dcore.node.crdt.CrdtSession.await;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.node.crdt.Item;
+import dev.dcore.node.crdt.ReplicatedObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A replicated set of strings. If one member adds an element while another removes it, the element
+/// stays. An update costs the same whatever the size of the set. See [Crdts].
+public final class CrdtSet {
+  private static final byte[] PRESENT = {};
+
+  private final ReplicatedObject object;
+
+  CrdtSet(ReplicatedObject object) {
+    this.object = object;
+  }
+
+  /// Adds an element.
+  public void add(String element) throws DcoreException, InterruptedException {
+    add(element, Consistency.ONE);
+  }
+
+  /// Like [#add(String)], at the given level.
+  public void add(String element, Consistency level) throws DcoreException, InterruptedException {
+    await(addAsync(element, level));
+  }
+
+  /// Like [#add(String, Consistency)], but returns at once. A node applies such calls in order; a
+  /// client's can overtake each other.
+  public CompletableFuture<@Nullable Void> addAsync(String element, Consistency level) {
+    return object.put(element, PRESENT, level);
+  }
+
+  /// Adds many elements, in batches that share a sync. This is not atomic.
+  public void addAll(Collection<String> elements) throws DcoreException, InterruptedException {
+    addAll(elements, Consistency.ONE);
+  }
+
+  /// Like [#addAll(Collection)], at the given level.
+  public void addAll(Collection<String> elements, Consistency level)
+      throws DcoreException, InterruptedException {
+    List<Change> changes = new ArrayList<>(elements.size());
+    for (String each : elements) {
+      changes.add(object.putting(each, PRESENT));
+    }
+    object.writeAll(changes, level);
+  }
+
+  /// Removes an element, if the set has it.
+  public void remove(String element) throws DcoreException, InterruptedException {
+    remove(element, Consistency.ONE);
+  }
+
+  /// Like [#remove(String)], at the given level.
+  public void remove(String element, Consistency level)
+      throws DcoreException, InterruptedException {
+    await(removeAsync(element, level));
+  }
+
+  /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
+  /// a client's can overtake each other.
+  public CompletableFuture<@Nullable Void> removeAsync(String element, Consistency level) {
+    return object.remove(element, level);
+  }
+
+  /// Returns whether the set has the element.
+  public boolean contains(String element) throws DcoreException, InterruptedException {
+    return contains(element, Consistency.ONE);
+  }
+
+  /// Like [#contains(String)], at the given level.
+  public boolean contains(String element, Consistency level)
+      throws DcoreException, InterruptedException {
+    return object.read(element, level).exists();
+  }
+
+  /// Returns the number of elements in this replica, in constant time.
+  public long size() throws DcoreException, InterruptedException {
+    return object.size();
+  }
+
+  /// Returns a copy of this replica's elements, as [#forEach] finds them.
+  public SequencedSet<String> elements() throws DcoreException, InterruptedException {
+    SequencedSet<String> elements = new LinkedHashSet<>();
+    forEach(elements::add);
+    return elements;
+  }
+
+  /// Visits this replica's elements in the order of their UTF-8 bytes. It reads a page at a time,
+  /// so it is not a snapshot.
+  public void forEach(Consumer<String> action) throws DcoreException, InterruptedException {
+    object.forEach(Item::exists, (element, _) -> action.accept(element));
+  }
+
+  /// Removes the elements that this replica has. This is not atomic, and concurrent writes survive.
+  public void clear() throws DcoreException, InterruptedException {
+    clear(Consistency.ONE);
+  }
+
+  /// Like [#clear()], at the given level.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    object.clear(level);
+  }
+
+  /// Reports each element, and then each change: true for an added element, false for a removed
+  /// one.
+  public Subscription onChange(CrdtListener<Boolean> listener) {
+    return object.onKeyChange(Item::exists, listener);
+  }
+}

@@ -1,0 +1,142 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.None;
+import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.context.Texts;
+import dev.dcore.node.crdt.CrdtApi.Edit;
+import dev.dcore.node.crdt.CrdtApi.EntryInfo;
+import dev.dcore.node.crdt.CrdtApi.Level;
+import dev.dcore.node.crdt.CrdtApi.Target;
+import dev.dcore.node.remote.StoreAgents;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The replica of the agent that a client is connected to.
+public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPort {
+  @Override
+  public CompletableFuture<Long> add(String counter, long amount, Quorum quorum) {
+    var add = new CrdtApi.Add(counter, amount, level(quorum));
+    return call(CrdtApi.ADD, add, quorum.timeout(), CrdtApi.Counted::count);
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // Null is the only value of Void.
+  public CompletableFuture<@Nullable Void> write(
+      ObjectId object, List<Change> changes, Quorum quorum) {
+    var edits = new CrdtApi.Edits(changes.stream().map(AgentCrdts::edit).toList());
+    var update = new CrdtApi.Update(Target.of(object), level(quorum), edits);
+    return call(CrdtApi.UPDATE, update, quorum.timeout(), _ -> null);
+  }
+
+  private static Edit edit(Change change) {
+    String key = Texts.of(change.key());
+    return switch (change) {
+      case Change.Put put -> new Edit(key, put.value(), null);
+      case Change.Replace replace -> new Edit(key, replace.value(), Opaque.ofDots(replace.seen()));
+      case Change.Delete _ -> new Edit(key, null, null);
+      case Change.Add _ -> throw new IllegalArgumentException("an addition is not a write");
+    };
+  }
+
+  @Override
+  public CompletableFuture<Item> read(ObjectId object, String key, Quorum quorum) {
+    var get = new CrdtApi.Key(Target.of(object), key, level(quorum));
+    return call(CrdtApi.GET, get, quorum.timeout(), found -> found.entry().item());
+  }
+
+  @Override
+  public CompletableFuture<Page<Item>> scan(ObjectId object, byte[] from, int limit) {
+    return call(
+        CrdtApi.ENTRIES,
+        new CrdtApi.Scan(Target.of(object), Opaque.ofCursor(from), limit),
+        Duration.ZERO,
+        page -> page(page.entries().stream().map(EntryInfo::item).toList(), page.next()));
+  }
+
+  @Override
+  public CompletableFuture<Long> size(ObjectId object) {
+    var scan = new CrdtApi.Scan(Target.of(object), null, 1);
+    return call(CrdtApi.ENTRIES, scan, Duration.ZERO, CrdtApi.EntryPage::size);
+  }
+
+  @Override
+  public CompletableFuture<Page<Listed>> list(String prefix, byte[] from) {
+    return call(
+        CrdtApi.LIST,
+        new CrdtApi.ListObjects(prefix, Opaque.ofCursor(from)),
+        Duration.ZERO,
+        page -> page(page.objects().stream().map(AgentCrdts::listed).toList(), page.next()));
+  }
+
+  private static Listed listed(CrdtApi.ObjectInfo object) {
+    return new Listed(new ObjectId(object.name(), object.type()), object.size());
+  }
+
+  private static <T> Page<T> page(List<T> items, @Nullable String next) {
+    return new Page<>(items, next == null ? null : Opaque.cursor(next));
+  }
+
+  @Override
+  public CompletableFuture<CrdtApi.ReplicaStatus> status() {
+    return call(CrdtApi.STATUS, None.NONE, Duration.ZERO, status -> status);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> forget(String member) {
+    var forget = new CrdtApi.Forget(member);
+    return call(CrdtApi.FORGET, forget, Duration.ZERO, CrdtApi.Forgotten::forgotten);
+  }
+
+  @Override
+  public Subscription subscribe(ObjectId object, Consumer<Notice> listener) {
+    AgentSubscription subscription = new AgentSubscription(agents, object, listener);
+    Subscription step = stop.add(OrderlyStop.Stage.WORK, subscription);
+    agents
+        .scheduler()
+        .start(
+            "dcore-listener",
+            () -> {
+              try (step) {
+                subscription.run();
+              }
+            });
+    return subscription;
+  }
+
+  private static Level level(Quorum quorum) {
+    return new Level(quorum.level().toString(), StoreAgents.roundedUp(quorum.timeout()));
+  }
+
+  /// @param wait how long the agent may wait for other replicas
+  private <Q, A, R> CompletableFuture<R> call(
+      Endpoint<Q, A> endpoint, Q request, Duration wait, Function<A, R> reader) {
+    return agents
+        .scheduler()
+        .supply(
+            () -> {
+              try {
+                return reader.apply(agents.waiting(wait).call(endpoint, request));
+              } catch (DcoreException e) {
+                // No operation reports a missing key in this way, so the route is missing.
+                throw e.code() == ErrorCode.NOT_FOUND
+                    ? new DcoreException(
+                        ErrorCode.UNSUPPORTED,
+                        "the agent's release has no replicated data types: upgrade it",
+                        e)
+                    : e;
+              }
+            });
+  }
+}

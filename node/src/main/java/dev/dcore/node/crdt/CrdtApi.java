@@ -1,0 +1,248 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.node.admin.Role;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.api.Events;
+import dev.dcore.node.api.Field;
+import dev.dcore.node.api.None;
+import dev.dcore.node.api.Param;
+import dev.dcore.node.crdt.CrdtPort.Quorum;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on replicated data types. Values are passed on as they come.
+@SuppressWarnings("ArrayRecordComponent") // Values are only passed on.
+public final class CrdtApi {
+  /// A batch whose every byte JSON escapes with six.
+  private static final int BATCH_BYTES_MAX = 8 * ReplicatedObject.BATCH_BYTES_MAX;
+
+  private static final String KEY = "A map's key or a set's element. Omit it for the other types.";
+  private static final String FROM = "The `next` value of the previous page.";
+  private static final String NEXT = "Pass this as `from` for the next page. Absent on the last.";
+  private static final String REPLACES =
+      "The `context` of an earlier read. The write then replaces only the values of that read.";
+
+  public static final Endpoint<Add, Counted> ADD =
+      Endpoint.post("/v1/crdt/add", "Adds to a replicated counter.")
+          .takes(Add.class)
+          .returns(Counted.class);
+
+  public static final Endpoint<Put, Written> PUT =
+      Endpoint.put(
+              "/v1/crdt",
+              "Writes the request body to a register or a map's key, joins it into a custom "
+                  + "object, adds an element to a set, or enables a flag.")
+          .takes(Put.class)
+          .returns(Written.class);
+
+  public static final Endpoint<Key, Written> REMOVE =
+      Endpoint.delete(
+              "/v1/crdt", "Removes a map's key, a set's element, or an object of another type.")
+          .takes(Key.class)
+          .returns(Written.class);
+
+  public static final Endpoint<Update, Written> UPDATE =
+      Endpoint.post("/v1/crdt/update", "Writes and removes up to 1,024 keys of one object.")
+          .takes(Update.class)
+          .returns(Written.class);
+
+  public static final Endpoint<Clear, Written> CLEAR =
+      Endpoint.post("/v1/crdt/clear", "Removes all that the agent has of one object.")
+          .takes(Clear.class)
+          .returns(Written.class);
+
+  public static final Endpoint<Key, Found> GET =
+      Endpoint.get("/v1/crdt", "Reads a map's key, a set's element, or an object of another type.")
+          .takes(Key.class)
+          .returns(Found.class);
+
+  public static final Endpoint<Scan, EntryPage> ENTRIES =
+      Endpoint.get("/v1/crdt/entries", "Returns the agent's entries of a set or map, by key.")
+          .takes(Scan.class)
+          .returns(EntryPage.class);
+
+  public static final Endpoint<Target, Events<Changed>> WATCH =
+      Endpoint.get("/v1/crdt/watch", "Streams an object's entries, and then their changes.")
+          .takes(Target.class)
+          .streams(Changed.class);
+
+  public static final Endpoint<ListObjects, ObjectPage> LIST =
+      Endpoint.get("/v1/crdt/list", "Lists the replicated objects that the agent has, by name.")
+          .takes(ListObjects.class)
+          .returns(ObjectPage.class);
+
+  public static final Endpoint<None, ReplicaStatus> STATUS =
+      Endpoint.get("/v1/crdt/status", "Returns how far the other replicas differ from the agent's.")
+          .returns(ReplicaStatus.class);
+
+  public static final Endpoint<Forget, Forgotten> FORGET =
+      Endpoint.post("/v1/crdt/forget", "Stops counting a member that is gone as a replica.")
+          .takes(Forget.class)
+          .returns(Forgotten.class)
+          .needs(Role.ADMINISTER)
+          .idempotent();
+
+  private CrdtApi() {}
+
+  /// An object. The same name with another type is another object.
+  public record Target(String name, Kind type) {
+    public static Target of(ObjectId object) {
+      return new Target(object.name(), object.kind());
+    }
+
+    ObjectId id() {
+      return CrdtNames.id(name, type);
+    }
+  }
+
+  /// The replicas that a call needs.
+  public record Level(
+      @Param(value = "`one`, `majority`, `all` or a number of replicas.", orElse = "one")
+          String consistency,
+      @Param(
+              value = "How long to wait for the other replicas.",
+              min = 1,
+              max = CrdtSession.TIMEOUT_MILLIS_MAX,
+              orElse = "5000")
+          Duration timeout) {
+    Quorum quorum() {
+      return new Quorum(Consistency.parse(consistency), timeout);
+    }
+  }
+
+  public record Add(
+      String name,
+      @Param(value = "May be negative.", min = Long.MIN_VALUE, orElse = "1") long amount,
+      Level level) {}
+
+  public record Counted(
+      String agent, @Field("The counter's new value on this agent.") long count) {}
+
+  public record Put(
+      Target target,
+      @Param(KEY) @Nullable String key,
+      @Param(REPLACES) @Nullable String replaces,
+      Level level,
+      @Param(body = Limits.VALUE_BYTES_MAX) byte[] value) {}
+
+  public record Key(Target target, @Param(KEY) @Nullable String key, Level level) {}
+
+  public record Update(Target target, Level level, @Param(body = BATCH_BYTES_MAX) Edits edits) {}
+
+  public record Edits(@Field("Each edit is atomic, but the list is not.") List<Edit> edits) {}
+
+  public record Edit(
+      @Field(value = KEY, optional = true) @Nullable String key,
+      @Field(value = "Absent to remove the key.", optional = true) byte @Nullable [] value,
+      @Field(value = REPLACES, optional = true) @Nullable String replaces) {}
+
+  public record Clear(Target target, Level level) {}
+
+  public record Written(String agent) {}
+
+  public record Found(String agent, Kind type, @Field(flat = true) EntryInfo entry) {}
+
+  public record EntryInfo(
+      @Field("Empty unless the object is a set or a map.") String key,
+      @Field("Whether the key has a value, the set has the element, or the flag is enabled.")
+          boolean exists,
+      @Field(value = "A counter's value.", optional = true) @Nullable Long count,
+      @Field("The last writer's value first. Only multi-value and custom types have several.")
+          List<Value> values,
+      @Field("Identifies these values, for `replaces`.") String context) {
+    static EntryInfo of(Kind kind, Item item) {
+      return new EntryInfo(
+          item.key(),
+          item.exists(),
+          kind == Kind.COUNTER ? item.count() : null,
+          item.values().stream().map(Value::new).toList(),
+          Opaque.ofDots(item.dots()));
+    }
+
+    Item item() {
+      List<byte[]> bytes = values.stream().map(Value::value).toList();
+      return new Item(key, count == null ? 0 : count, bytes, Opaque.dots(context));
+    }
+  }
+
+  public record Value(byte[] value) {}
+
+  public record Scan(
+      Target target,
+      @Param(FROM) @Nullable String from,
+      @Param(min = 1, max = ReplicatedObject.PAGE_ITEMS, orElse = "1000") int limit) {}
+
+  public record EntryPage(
+      String agent,
+      Kind type,
+      @Field("The number of entries in the whole object.") long size,
+      List<EntryInfo> entries,
+      @Field(value = NEXT, optional = true) @Nullable String next) {}
+
+  public record Changed(
+      @Field(
+              value =
+                  "Discard what you know of the object, because all its entries follow. Sent "
+                      + "first, and whenever the client has fallen too far behind.",
+              optional = true)
+          boolean resync,
+      @Field(optional = true) @Nullable EntryInfo entry) {}
+
+  public record ListObjects(
+      @Param("Lists only names that begin with this.") @Nullable String prefix,
+      @Param(FROM) @Nullable String from) {}
+
+  public record ObjectPage(
+      String agent,
+      List<ObjectInfo> objects,
+      @Field(value = NEXT, optional = true) @Nullable String next) {}
+
+  public record ObjectInfo(String name, Kind type, @Field("The number of entries.") long size) {}
+
+  public record ReplicaStatus(
+      String agent,
+      @Field("False until the cluster's first update reaches the agent.") boolean active,
+      long objects,
+      long entries,
+      long bytes,
+      @Field("Equal on replicas that hold the same data.") String digest,
+      @Field("The number of replicas that quorums count.") int configured,
+      List<ReplicaInfo> replicas) {
+    static ReplicaStatus of(String agent, Status status) {
+      return new ReplicaStatus(
+          agent,
+          status.active(),
+          status.objects(),
+          status.entries(),
+          status.bytes(),
+          HexFormat.of().toHexDigits(status.digest()),
+          status.replicas(),
+          status.roster().stream().map(ReplicaInfo::of).toList());
+    }
+  }
+
+  public record ReplicaInfo(
+      String member,
+      boolean reachable,
+      @Field("The updates that the member lacked when it last reported.") long behind,
+      @Field("The member's updates that the agent lacks.") long ahead,
+      @Field(value = "The time since the agent last had all of the member's data.", optional = true)
+          @Nullable Duration agreedMillis) {
+    static ReplicaInfo of(Status.Peer peer) {
+      Duration agreed = peer.agreedNanos() < 0 ? null : Duration.ofNanos(peer.agreedNanos());
+      return new ReplicaInfo(peer.name(), peer.reachable(), peer.behind(), peer.ahead(), agreed);
+    }
+  }
+
+  public record Forget(@Param("The member's name.") String member) {}
+
+  public record Forgotten(
+      String agent, @Field("False if the member was not a replica.") boolean forgotten) {}
+}

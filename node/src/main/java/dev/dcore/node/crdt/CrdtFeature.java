@@ -1,0 +1,56 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.io.platform.Platform;
+import dev.dcore.kernel.leaderless.Leaderless;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.service.Service;
+import dev.dcore.node.Crdts;
+import dev.dcore.node.api.Served;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Feature;
+import dev.dcore.node.context.Handles;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.messaging.Payloads;
+
+/// A node's replica of the replicated data types.
+public final class CrdtFeature implements Feature, Served {
+  /// The store may take a third of the heap, and waiting messages an eighth.
+  private static final int HEAP_PART = 4;
+
+  private final String name;
+  private final LocalCrdts replica;
+  private final CrdtSession session;
+  private final Crdts crdts;
+
+  public CrdtFeature(NodeContext context, Payloads payloads) {
+    this.name = context.name();
+    this.replica = new LocalCrdts(context);
+    this.session = CrdtSession.of(replica, payloads, context.scheduler());
+    this.crdts = Handles.make().crdts(session);
+  }
+
+  /// The protocol behind it, for the node's loop.
+  ///
+  /// @param replicasMin quorums count at least this many replicas
+  public static Service.Factory service(int replicasMin) {
+    LeaderlessConfig config =
+        LeaderlessConfig.DEFAULT
+            .withReplicasMin(replicasMin)
+            .withBytesMax(Platform.current().memoryMax() / HEAP_PART);
+    return host -> new Leaderless(host, config);
+  }
+
+  public Crdts crdts() {
+    return crdts;
+  }
+
+  @Override
+  public void serve(Server server) {
+    new CrdtRoutes(name, replica, session).serve(server);
+  }
+
+  @Override
+  public void halt() {
+    replica.closeWatches();
+  }
+}

@@ -1,0 +1,35 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.store.NamedRules;
+import java.util.Locale;
+
+/// The names of replicated objects and of their types, as people write them.
+public final class CrdtNames {
+  private CrdtNames() {}
+
+  /// @throws IllegalArgumentException in one sentence, if the name is not legal
+  public static ObjectId id(String name, Kind kind) {
+    if (!NamedRules.name("", name).isEmpty() || Bytes.utf8(name).length > Limits.NAME_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "an object's name must have 1 to "
+              + Limits.NAME_BYTES_MAX
+              + " bytes in UTF-8, and no character that controls a terminal");
+    }
+    return new ObjectId(name, kind);
+  }
+
+  /// Such as `multi-map`.
+  public static String word(Kind kind) {
+    return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// Such as `the map "carts"`.
+  public static String describe(ObjectId object) {
+    String type = object.kind() == Kind.CUSTOM ? "custom object" : word(object.kind());
+    return "the " + type + " \"" + object.name() + "\"";
+  }
+}

@@ -1,0 +1,175 @@
+package dev.dcore.node.crdt;
+
+import static dev.dcore.node.admin.Routes.await;
+
+import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.node.api.Server;
+import dev.dcore.node.context.Texts;
+import dev.dcore.node.crdt.CrdtApi.Changed;
+import dev.dcore.node.crdt.CrdtApi.Counted;
+import dev.dcore.node.crdt.CrdtApi.Edit;
+import dev.dcore.node.crdt.CrdtApi.EntryInfo;
+import dev.dcore.node.crdt.CrdtApi.EntryPage;
+import dev.dcore.node.crdt.CrdtApi.Forgotten;
+import dev.dcore.node.crdt.CrdtApi.Found;
+import dev.dcore.node.crdt.CrdtApi.Level;
+import dev.dcore.node.crdt.CrdtApi.ObjectInfo;
+import dev.dcore.node.crdt.CrdtApi.ObjectPage;
+import dev.dcore.node.crdt.CrdtApi.Target;
+import dev.dcore.node.crdt.CrdtApi.Written;
+import dev.dcore.node.crdt.CrdtPort.Notice;
+import dev.dcore.node.crdt.CrdtPort.Quorum;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Serves [CrdtApi].
+record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
+  /// A page ends with the entry that takes its keys and values beyond this.
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /// One page, as JSON.
+  private static final int ANSWER_BYTES = 2 << 20;
+
+  void serve(Server server) {
+    server.serve(CrdtApi.ADD, this::add);
+    server.serve(CrdtApi.PUT, this::put);
+    server.serve(CrdtApi.REMOVE, this::remove);
+    server.serve(CrdtApi.UPDATE, this::update);
+    server.serve(CrdtApi.CLEAR, this::clear);
+    server.serve(CrdtApi.GET, this::get);
+    server.serve(CrdtApi.ENTRIES, this::entries);
+    server.stream(CrdtApi.WATCH, this::watch, _ -> List.of(), CrdtRoutes::changed);
+    server.serve(CrdtApi.LIST, this::list);
+    server.serve(CrdtApi.STATUS, _ -> await(replica.status()));
+    server.serve(
+        CrdtApi.FORGET, asked -> new Forgotten(agent, await(replica.forget(asked.member()))));
+  }
+
+  private Counted add(CrdtApi.Add add) throws RequestRefused {
+    String name = CrdtNames.id(add.name(), Kind.COUNTER).name();
+    return new Counted(agent, await(replica.add(name, add.amount(), add.level().quorum())));
+  }
+
+  private Written put(CrdtApi.Put put) throws RequestRefused, DcoreException {
+    Edit edit = new Edit(put.key(), put.value(), put.replaces());
+    return write(put.target(), List.of(edit), put.level());
+  }
+
+  private Written remove(CrdtApi.Key key) throws RequestRefused, DcoreException {
+    return write(key.target(), List.of(new Edit(key.key(), null, null)), key.level());
+  }
+
+  private Written update(CrdtApi.Update update) throws RequestRefused, DcoreException {
+    return write(update.target(), update.edits().edits(), update.level());
+  }
+
+  private Written write(Target target, List<Edit> edits, Level level)
+      throws RequestRefused, DcoreException {
+    List<Change> changes = new ArrayList<>(edits.size());
+    for (Edit each : edits) {
+      changes.add(change(target.type(), each));
+    }
+    await(replica.write(target.id(), changes, level.quorum()));
+    return new Written(agent);
+  }
+
+  private static Change change(Kind kind, Edit edit) throws DcoreException {
+    byte[] key = ReplicatedObject.key(key(kind, edit.key()));
+    byte[] value = edit.value();
+    String replaces = edit.replaces();
+    if (value == null) {
+      require(replaces == null, "a removal takes no `replaces`");
+      return new Change.Delete(key);
+    }
+    require(kind != Kind.COUNTER, "a counter cannot be set: add to it");
+    require(
+        value.length == 0 || (kind != Kind.FLAG && kind != Kind.SET),
+        "a " + CrdtNames.word(kind) + " takes no value");
+    if (replaces != null) {
+      return new Change.Replace(key, Opaque.dots(replaces), value);
+    }
+    // Readers join the states of a custom object, so a blind write replaces none of them.
+    return kind == Kind.CUSTOM
+        ? new Change.Replace(key, List.of(), value)
+        : new Change.Put(key, value);
+  }
+
+  private static String key(Kind kind, @Nullable String key) {
+    if (key == null) {
+      require(!kind.keyed(), "a " + CrdtNames.word(kind) + " needs a key");
+      return ReplicatedObject.WHOLE;
+    }
+    require(kind.keyed() || key.isEmpty(), "only sets and maps have keys");
+    return key;
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  private Written clear(CrdtApi.Clear clear) throws DcoreException, InterruptedException {
+    Quorum quorum = clear.level().quorum();
+    new ReplicatedObject(session.within(quorum.timeout()), clear.target().id())
+        .clear(quorum.level());
+    return new Written(agent);
+  }
+
+  private Found get(CrdtApi.Key get) throws RequestRefused {
+    ObjectId object = get.target().id();
+    Item item = await(replica.read(object, key(object.kind(), get.key()), get.level().quorum()));
+    return new Found(agent, object.kind(), EntryInfo.of(object.kind(), item));
+  }
+
+  private EntryPage entries(CrdtApi.Scan scan, Request request)
+      throws RequestRefused, InterruptedException {
+    ObjectId object = scan.target().id();
+    byte[] from = Opaque.cursor(scan.from());
+    request.expectAnswer(ANSWER_BYTES);
+    Page<Item> page = await(replica.scan(object, from, scan.limit()));
+    List<EntryInfo> entries = new ArrayList<>();
+    byte[] next = page.next();
+    long bytes = 0;
+    for (Item each : page.items()) {
+      if (bytes > PAGE_BYTES) {
+        next = Texts.utf8(each.key());
+        break;
+      }
+      entries.add(EntryInfo.of(object.kind(), each));
+      bytes += each.key().length() + each.values().stream().mapToLong(value -> value.length).sum();
+    }
+    long size = await(replica.size(object));
+    return new EntryPage(agent, object.kind(), size, entries, Opaque.ofCursor(next));
+  }
+
+  private ItemWatch watch(Target target) {
+    return replica.watch(target.id());
+  }
+
+  private static Changed changed(Notice notice) {
+    Item item = notice.item();
+    return item == null
+        ? new Changed(true, null)
+        : new Changed(false, EntryInfo.of(notice.object().kind(), item));
+  }
+
+  private ObjectPage list(CrdtApi.ListObjects list) throws RequestRefused {
+    String prefix = Objects.requireNonNullElse(list.prefix(), "");
+    Page<Listed> page = await(replica.list(prefix, Opaque.cursor(list.from())));
+    List<ObjectInfo> objects =
+        page.items().stream()
+            .map(each -> new ObjectInfo(each.object().name(), each.object().kind(), each.size()))
+            .toList();
+    return new ObjectPage(agent, objects, Opaque.ofCursor(page.next()));
+  }
+}

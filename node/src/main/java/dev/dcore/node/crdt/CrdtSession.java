@@ -1,0 +1,55 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.messaging.Payloads;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// What the handles of one node or client share.
+///
+/// @param timeout how long a call waits for other replicas
+public record CrdtSession(CrdtPort replica, Merges merges, Payloads payloads, Duration timeout) {
+  /// Far above a round trip and a sync, and short enough for a caller to fall back to one replica.
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// A call holds memory while it waits.
+  static final long TIMEOUT_MILLIS_MAX = 60_000;
+
+  public CrdtSession {
+    if (!timeout.isPositive() || timeout.compareTo(Duration.ofMillis(TIMEOUT_MILLIS_MAX)) > 0) {
+      throw new IllegalArgumentException("the timeout must be above 0, and at most a minute");
+    }
+  }
+
+  public static CrdtSession of(CrdtPort replica, Payloads payloads, Scheduler scheduler) {
+    return new CrdtSession(replica, new Merges(replica, scheduler), payloads, TIMEOUT);
+  }
+
+  public CrdtSession within(Duration other) {
+    return new CrdtSession(replica, merges, payloads, other);
+  }
+
+  public CrdtSession with(Payloads other) {
+    return new CrdtSession(replica, merges, other, timeout);
+  }
+
+  /// @throws IllegalArgumentException if the name is not legal
+  public ReplicatedObject object(String name, Kind kind) {
+    return new ReplicatedObject(this, CrdtNames.id(name, kind));
+  }
+
+  /// Waits for a call of the port.
+  public static <T extends @Nullable Object> T await(Future<T> call)
+      throws DcoreException, InterruptedException {
+    try {
+      return call.get();
+    } catch (ExecutionException e) {
+      throw Failures.checked(e);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Sibling;
+import dev.dcore.node.context.Texts;
+import java.util.Comparator;
+import java.util.List;
+
+/// One key of an object, as its type reads it.
+///
+/// @param key empty unless the object is a set or a map
+/// @param count 0 unless the object is a counter
+/// @param values the last writer's first, and only that one if the last writer wins
+/// @param dots what a write replaces if it has merged these values; empty if the key is absent
+public record Item(String key, long count, List<byte[]> values, List<Dot> dots) {
+  private static final Comparator<Sibling> LATEST_FIRST =
+      Comparator.comparingLong(Sibling::timestamp).thenComparing(Sibling::dot).reversed();
+
+  static final Item ABSENT = new Item("", 0, List.of(), List.of());
+
+  static Item of(Kind kind, Entry entry) {
+    List<Sibling> shown =
+        switch (kind) {
+          case COUNTER, FLAG, SET -> List.of();
+          case REGISTER, MAP -> entry.latest().stream().toList();
+          case MULTI_REGISTER, MULTI_MAP, CUSTOM ->
+              entry.siblings().stream().sorted(LATEST_FIRST).toList();
+        };
+    return new Item(
+        Texts.of(entry.key()),
+        kind == Kind.COUNTER ? entry.count() : 0,
+        shown.stream().map(each -> each.value().clone()).toList(),
+        entry.dots());
+  }
+
+  public boolean exists() {
+    return !dots.isEmpty();
+  }
+}

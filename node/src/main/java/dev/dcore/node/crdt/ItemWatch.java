@@ -1,0 +1,171 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.leaderless.Sibling;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.Watch;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.crdt.CrdtPort.Notice;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The items of one object, and then their changes. The loop never waits for the watcher: only the
+/// latest change of each key is kept, and a watcher that falls too far behind starts over with a
+/// resync. One thread polls; any may close.
+///
+/// A kept change is never older than what a scan has shown, so no key goes back in time.
+final class ItemWatch implements Watch<Notice> {
+  /// The changes that wait for one watcher: some 40,000 small ones, or 250 of the largest values.
+  static final long BEHIND_BYTES_MAX = 8 << 20;
+
+  /// A replica that cannot be read is loading, overloaded or stopped.
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final NodeContext context;
+  private final CrdtPort replica;
+  private final ObjectId object;
+  private final Consumer<ItemWatch> onClose;
+  private final Questions.Subscribe subscription;
+
+  // The replay after a resync; only the polling thread uses these.
+  private final Queue<Item> scanned = new ArrayDeque<>();
+  private byte @Nullable [] scanFrom;
+
+  // Guarded by this.
+  private final SequencedMap<ByteBuffer, Entry> changed = new LinkedHashMap<>();
+  private long changedBytes;
+  private boolean needsResync = true;
+  private boolean closed;
+
+  ItemWatch(NodeContext context, CrdtPort replica, ObjectId object, Consumer<ItemWatch> onClose) {
+    this.context = context;
+    this.replica = replica;
+    this.object = object;
+    this.onClose = onClose;
+    this.subscription = new Questions.Subscribe(object, this::onChanged);
+  }
+
+  /// @throws IllegalStateException if the node is stopped or overloaded
+  void open() {
+    if (!context.tell(subscription, _ -> {})) {
+      close();
+      throw context.isStopped()
+          ? new IllegalStateException("the node is stopped")
+          : new TooManyRequests();
+    }
+  }
+
+  /// On the loop.
+  private synchronized void onChanged(Entry entry) {
+    if (needsResync || closed) {
+      return;
+    }
+    Entry replaced = changed.put(ByteBuffer.wrap(entry.key()), entry);
+    changedBytes += bytes(entry) - (replaced == null ? 0 : bytes(replaced));
+    if (changedBytes > BEHIND_BYTES_MAX) {
+      changed.clear();
+      changedBytes = 0;
+      needsResync = true;
+    }
+    notifyAll();
+  }
+
+  private static long bytes(Entry entry) {
+    long bytes = Limits.ROW_OVERHEAD_BYTES + entry.key().length;
+    for (Sibling each : entry.siblings()) {
+      bytes += each.value().length;
+    }
+    return bytes;
+  }
+
+  @Override
+  public @Nullable Notice poll(Duration timeout) throws InterruptedException {
+    while (!isClosed()) {
+      byte[] from = scanFrom;
+      if (takeResync()) {
+        scanned.clear();
+        scanFrom = new byte[0];
+        return new Notice(object, null);
+      } else if (!scanned.isEmpty()) {
+        return new Notice(object, scanned.remove());
+      } else if (from != null) {
+        if (!scan(from)) {
+          boolean _ = context.scheduler().await(this, RETRY.toNanos(), () -> closed);
+          return null;
+        }
+      } else if (!context.scheduler().await(this, timeout.toNanos(), this::hasNews)) {
+        return null;
+      } else if (takeChange() instanceof Entry entry) {
+        return new Notice(object, Item.of(object.kind(), entry));
+      }
+    }
+    return null;
+  }
+
+  /// @return false if the replica cannot be read now
+  private boolean scan(byte[] from) throws InterruptedException {
+    try {
+      Page<Item> page = replica.scan(object, from, ReplicatedObject.PAGE_ITEMS).get();
+      scanned.addAll(page.items());
+      scanFrom = page.next();
+      if (!object.kind().keyed()) {
+        scanFrom = null;
+        if (scanned.isEmpty()) {
+          scanned.add(Item.ABSENT);
+        }
+      }
+      return true;
+    } catch (ExecutionException _) {
+      return false;
+    }
+  }
+
+  private synchronized boolean hasNews() {
+    return closed || needsResync || !changed.isEmpty();
+  }
+
+  private synchronized boolean takeResync() {
+    boolean needed = needsResync;
+    needsResync = false;
+    return needed;
+  }
+
+  private synchronized @Nullable Entry takeChange() {
+    if (changed.isEmpty()) {
+      return null;
+    }
+    Entry entry = changed.pollFirstEntry().getValue();
+    changedBytes -= bytes(entry);
+    return entry;
+  }
+
+  @Override
+  public synchronized boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      changed.clear();
+      notifyAll();
+    }
+    boolean _ = context.tell(new Questions.Unsubscribe(subscription), _ -> {});
+    onClose.accept(this);
+  }
+}

@@ -1,0 +1,137 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Texts;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The node's own replica.
+final class LocalCrdts implements CrdtPort {
+  /// Objects of one page: some 200 KB of JSON at most.
+  private static final int OBJECTS_MAX = 1_000;
+
+  private final NodeContext context;
+  private final Set<ItemWatch> watches = new OrderedSet<>();
+
+  LocalCrdts(NodeContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public CompletableFuture<Long> add(String counter, long amount, Quorum quorum) {
+    return update(
+        new ObjectId(counter, Kind.COUNTER),
+        List.of(new Change.Add(amount)),
+        quorum,
+        entries -> entries.getFirst().count());
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // Null is the only value of Void.
+  public CompletableFuture<@Nullable Void> write(
+      ObjectId object, List<Change> changes, Quorum quorum) {
+    return update(object, changes, quorum, _ -> null);
+  }
+
+  private <A> CompletableFuture<A> update(
+      ObjectId object, List<Change> changes, Quorum quorum, Function<List<Entry>, A> reader) {
+    var update = new Questions.Update(object, changes, quorum.level(), quorum.timeout().toNanos());
+    return ask(update, reader, LocalCrdts::ofWrite);
+  }
+
+  private static Throwable ofWrite(Throwable cause) {
+    return Failures.ofWrite(cause, why -> new DcoreException(ErrorCode.INDETERMINATE, why));
+  }
+
+  @Override
+  public CompletableFuture<Item> read(ObjectId object, String key, Quorum quorum) {
+    return ask(
+        new Questions.Read(object, Texts.utf8(key), quorum.level(), quorum.timeout().toNanos()),
+        entry -> Item.of(object.kind(), entry));
+  }
+
+  @Override
+  public CompletableFuture<Page<Item>> scan(ObjectId object, byte[] from, int limit) {
+    return ask(
+        new Questions.Scan(object, from, limit),
+        page ->
+            new Page<>(
+                page.items().stream().map(each -> Item.of(object.kind(), each)).toList(),
+                page.next()));
+  }
+
+  @Override
+  public CompletableFuture<Long> size(ObjectId object) {
+    return ask(new Questions.Size(object), size -> size);
+  }
+
+  @Override
+  public CompletableFuture<Page<Listed>> list(String prefix, byte[] from) {
+    return ask(new Questions.ListObjects(prefix, from, OBJECTS_MAX), page -> page);
+  }
+
+  @Override
+  public CompletableFuture<CrdtApi.ReplicaStatus> status() {
+    return ask(
+        new Questions.AskStatus(), status -> CrdtApi.ReplicaStatus.of(context.name(), status));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> forget(String member) {
+    return ask(new Questions.Forget(member), enrolled -> enrolled, LocalCrdts::ofWrite);
+  }
+
+  @Override
+  public Subscription subscribe(ObjectId object, Consumer<Notice> listener) {
+    return context.subscribe(watch(object), listener);
+  }
+
+  /// @throws IllegalStateException if the node is stopped
+  ItemWatch watch(ObjectId object) {
+    ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
+    watches.add(watch);
+    watch.open();
+    return watch;
+  }
+
+  void closeWatches() {
+    List.copyOf(watches).forEach(ItemWatch::close);
+  }
+
+  private <T, A> CompletableFuture<A> ask(Question<Answer<T>> question, Function<T, A> reader) {
+    return ask(question, reader, failure -> failure);
+  }
+
+  private <T, A> CompletableFuture<A> ask(
+      Question<Answer<T>> question, Function<T, A> reader, UnaryOperator<Throwable> failure) {
+    return context.ask(question, answer -> reader.apply(valueOf(answer)), failure);
+  }
+
+  private static <T> T valueOf(Answer<T> answer) {
+    if (!answer.ok()) {
+      throw new CompletionException(
+          new DcoreException(answer.refusal().code(), answer.refusal().sentence()));
+    }
+    return answer.get();
+  }
+}

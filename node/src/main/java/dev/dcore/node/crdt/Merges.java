@@ -1,0 +1,155 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.context.Texts;
+import dev.dcore.node.crdt.CrdtPort.Quorum;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The updates that read a key's concurrent values, and replace exactly those with a new one.
+///
+/// Callers that update one key at once take turns, each with the result of the one before, and
+/// share one read and one write. Otherwise each would add a sibling, and wait for its own sync.
+/// Thread-safe.
+public final class Merges {
+  /// Each holds one value. An object that is used again after it was dropped gets a new writer.
+  private static final int AUTHORS_MAX = 1_024;
+
+  /// One caller's turn.
+  @FunctionalInterface
+  public interface Step {
+    /// @return the value that replaces the others
+    byte[] apply(List<byte[]> values, Author author) throws DcoreException;
+  }
+
+  /// Tells whether the values of a turn include an earlier result.
+  @FunctionalInterface
+  public interface Inclusion {
+    boolean includes(byte[] earlier) throws DcoreException;
+  }
+
+  /// The writer of this program's updates to one object. Only a turn may use it.
+  public final class Author {
+    private @Nullable Writer writer;
+    private byte @Nullable [] last;
+
+    private Author() {}
+
+    /// A type takes a writer's next number from the state. If the state lacks the writer's last
+    /// update, as after a failed write, a deletion or a change of agents, that number may have been
+    /// used, so a new writer begins.
+    public Writer writer(Inclusion state) throws DcoreException {
+      if (writer == null || (last != null && !state.includes(last))) {
+        writer = new Writer(0, 0, scheduler.random().nextLong());
+        last = null;
+      }
+      return writer;
+    }
+  }
+
+  /// The quorum is part of it, so that a call that needs one replica never waits behind one that
+  /// needs a majority.
+  private record Target(ObjectId object, String key, Quorum quorum) {}
+
+  private record Turn(Step step, CompletableFuture<byte[]> result) {}
+
+  private final CrdtPort replica;
+  private final Scheduler scheduler;
+
+  // Guarded by this. A target is in `waiting` while a thread serves it.
+  private final Map<Target, List<Turn>> waiting = new HashMap<>();
+  private final SequencedMap<Target, Author> authors = new LinkedHashMap<>();
+
+  Merges(CrdtPort replica, Scheduler scheduler) {
+    this.replica = replica;
+    this.scheduler = scheduler;
+  }
+
+  /// @return the step's result, once it or a later one is written
+  synchronized CompletableFuture<byte[]> submit(
+      ObjectId object, String key, Quorum quorum, Step step) throws DcoreException {
+    Target target = new Target(object, key, quorum);
+    List<Turn> turns = waiting.get(target);
+    if (turns == null) {
+      turns = new ArrayList<>();
+      waiting.put(target, turns);
+      scheduler.start("dcore-merge", () -> serve(target));
+    } else if (turns.size() >= Limits.PENDING_MAX) {
+      throw new DcoreException(
+          ErrorCode.OVERLOADED,
+          turns.size() + " updates of this key are waiting: retry when some have ended");
+    }
+    Turn turn = new Turn(step, new CompletableFuture<>());
+    turns.add(turn);
+    return turn.result;
+  }
+
+  private void serve(Target target) {
+    Author author = author(target);
+    for (List<Turn> turns = take(target); !turns.isEmpty(); turns = take(target)) {
+      try {
+        merge(target, author, turns);
+      } catch (Throwable e) {
+        turns.forEach(each -> each.result.completeExceptionally(Failures.causeOf(e)));
+      }
+    }
+  }
+
+  private void merge(Target target, Author author, List<Turn> turns) {
+    Item read = replica.read(target.object, target.key, target.quorum).join();
+    List<byte[]> values = read.values();
+    List<Runnable> answers = new ArrayList<>();
+    for (Turn turn : turns) {
+      try {
+        byte[] result = turn.step.apply(values, author);
+        author.last = result;
+        values = List.of(result);
+        answers.add(() -> turn.result.complete(result));
+      } catch (Throwable e) {
+        turn.result.completeExceptionally(e);
+      }
+      boolean _ = Thread.interrupted(); // One caller's interrupt is not meant for the next.
+    }
+    if (!answers.isEmpty()) {
+      Change change = new Change.Replace(Texts.utf8(target.key), read.dots(), values.getFirst());
+      replica.write(target.object, List.of(change), target.quorum).join();
+      answers.forEach(Runnable::run);
+    }
+  }
+
+  /// @return none if the serving thread is to end
+  private synchronized List<Turn> take(Target target) {
+    List<Turn> turns = waiting.remove(target);
+    if (turns == null || turns.isEmpty()) {
+      return List.of();
+    }
+    waiting.put(target, new ArrayList<>());
+    return turns;
+  }
+
+  private synchronized Author author(Target target) {
+    Author known = authors.get(target);
+    Author author = known == null ? new Author() : known;
+    if (target.object.kind() == Kind.CUSTOM) {
+      authors.putLast(target, author);
+      if (authors.size() > AUTHORS_MAX) {
+        authors.pollFirstEntry();
+      }
+    }
+    return author;
+  }
+}

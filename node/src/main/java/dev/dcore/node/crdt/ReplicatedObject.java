@@ -1,0 +1,254 @@
+package dev.dcore.node.crdt;
+
+import static dev.dcore.node.crdt.CrdtSession.await;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.node.CrdtListener;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.context.Failures;
+import dev.dcore.node.context.Texts;
+import dev.dcore.node.crdt.CrdtPort.Quorum;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The operations on one replicated object that all types have in common. Thread-safe.
+public record ReplicatedObject(CrdtSession session, ObjectId id) {
+  /// The only key of an object that is neither a set nor a map.
+  public static final String WHOLE = "";
+
+  /// The loop reads this many in about a millisecond.
+  static final int PAGE_ITEMS = 1_000;
+
+  /// The keys and values of one update. It fits a client's request even if JSON escapes every byte.
+  static final int BATCH_BYTES_MAX = 256 << 10;
+
+  /// Reads an item as a user's value.
+  @FunctionalInterface
+  public interface Reader<V> {
+    V read(Item item) throws DcoreException;
+  }
+
+  // --------------------------------------------------------------------------------------- writing
+
+  public CompletableFuture<Long> add(long amount, Consistency level) {
+    return session.replica().add(id.name(), amount, quorum(level));
+  }
+
+  public CompletableFuture<@Nullable Void> put(String key, Object value, Consistency level) {
+    try {
+      return write(List.of(putting(key, value)), level);
+    } catch (DcoreException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  public CompletableFuture<@Nullable Void> remove(String key, Consistency level) {
+    try {
+      return write(List.of(new Change.Delete(key(key))), level);
+    } catch (DcoreException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  public Change putting(String key, Object value) throws DcoreException {
+    return new Change.Put(key(key), encode(value));
+  }
+
+  /// Writes any number of changes, in batches.
+  public void writeAll(List<Change> changes, Consistency level)
+      throws DcoreException, InterruptedException {
+    writeAll(changes, level, 0);
+  }
+
+  /// @param before how many changes the call has made already
+  private void writeAll(List<Change> changes, Consistency level, long before)
+      throws DcoreException, InterruptedException {
+    int written = 0;
+    try {
+      while (written < changes.size()) {
+        int end = batchEnd(changes, written);
+        await(write(List.copyOf(changes.subList(written, end)), level));
+        written = end;
+      }
+    } catch (DcoreException e) {
+      throw after(before + written, e);
+    }
+  }
+
+  private static int batchEnd(List<Change> changes, int first) {
+    int last = Math.min(changes.size(), first + Limits.CHANGES_MAX);
+    long bytes = 0;
+    for (int i = first; i < last; i++) {
+      Change change = changes.get(i);
+      bytes += change.key().length + (change instanceof Change.Put put ? put.value().length : 0);
+      if (bytes > BATCH_BYTES_MAX) {
+        return i;
+      }
+    }
+    return last;
+  }
+
+  /// Only an indeterminate failure may have had an effect.
+  private static DcoreException after(long changes, DcoreException e) {
+    return changes == 0
+        ? e
+        : new DcoreException(
+            ErrorCode.INDETERMINATE,
+            "the call failed after it had changed " + changes + " keys: " + e.sentence(),
+            e);
+  }
+
+  /// Removes the object, or all the keys that this replica has.
+  public void clear(Consistency level) throws DcoreException, InterruptedException {
+    if (!id.kind().keyed()) {
+      await(remove(WHOLE, level));
+      return;
+    }
+    long removed = 0;
+    for (byte[] from = new byte[0]; from != null; ) {
+      Page<Item> page;
+      try {
+        page = await(session.replica().scan(id, from, PAGE_ITEMS));
+      } catch (DcoreException e) {
+        throw after(removed, e);
+      }
+      List<Change> removals = new ArrayList<>();
+      page.items().forEach(each -> removals.add(new Change.Delete(Texts.utf8(each.key()))));
+      writeAll(removals, level, removed);
+      removed += removals.size();
+      from = page.next();
+    }
+  }
+
+  /// Replaces the key's concurrent values with what the function makes of them.
+  public <V> V merge(String key, Class<V> type, Function<List<V>, V> merge, Consistency level)
+      throws DcoreException, InterruptedException {
+    Merges.Step step = (values, _) -> encode(merge.apply(decodeAll(values, type)));
+    return decode(merge(key, step, level), type);
+  }
+
+  public byte[] merge(String key, Merges.Step step, Consistency level)
+      throws DcoreException, InterruptedException {
+    byte[] _ = key(key);
+    return await(session.merges().submit(id, key, quorum(level), step)).clone();
+  }
+
+  CompletableFuture<@Nullable Void> write(List<Change> changes, Consistency level) {
+    return session.replica().write(id, changes, quorum(level));
+  }
+
+  // --------------------------------------------------------------------------------------- reading
+
+  public Item read(String key, Consistency level) throws DcoreException, InterruptedException {
+    byte[] _ = key(key);
+    return await(session.replica().read(id, key, quorum(level)));
+  }
+
+  public long size() throws DcoreException, InterruptedException {
+    return await(session.replica().size(id));
+  }
+
+  public <V> void forEach(Reader<V> reader, BiConsumer<String, ? super V> action)
+      throws DcoreException, InterruptedException {
+    for (byte[] from = new byte[0]; from != null; ) {
+      Page<Item> page = await(session.replica().scan(id, from, PAGE_ITEMS));
+      for (Item each : page.items()) {
+        action.accept(each.key(), reader.read(each));
+      }
+      from = page.next();
+    }
+  }
+
+  /// Subscribes to an object that is neither a set nor a map.
+  public <V> Subscription onChange(Reader<V> reader, Consumer<? super V> listener) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return onKeyChange(reader, (_, value) -> listener.accept(value));
+  }
+
+  public <V> Subscription onKeyChange(Reader<V> reader, CrdtListener<V> listener) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return session.replica().subscribe(id, notice -> tell(notice.item(), reader, listener));
+  }
+
+  private static <V> void tell(@Nullable Item item, Reader<V> reader, CrdtListener<V> listener) {
+    try {
+      if (item == null) {
+        listener.resync();
+      } else {
+        listener.changed(item.key(), reader.read(item));
+      }
+    } catch (DcoreException e) {
+      throw new IllegalArgumentException(e.sentence(), e);
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- encoding
+
+  private Quorum quorum(Consistency level) {
+    return new Quorum(Objects.requireNonNull(level, "the consistency is null"), session.timeout());
+  }
+
+  static byte[] key(String key) throws DcoreException {
+    return within(Limits.KEY_BYTES_MAX, "a key or element", Texts.utf8(key));
+  }
+
+  public byte[] encode(Object value) throws DcoreException {
+    Objects.requireNonNull(value, "the value is null: give an object");
+    try {
+      return within(Limits.VALUE_BYTES_MAX, "a value", session.payloads().encode(value));
+    } catch (IOException e) {
+      throw new DcoreException(
+          ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(e), e);
+    }
+  }
+
+  private static byte[] within(int bytesMax, String what, byte[] bytes) throws DcoreException {
+    if (bytes.length > bytesMax) {
+      throw new DcoreException(
+          ErrorCode.LIMIT_EXCEEDED,
+          what + " may have at most " + bytesMax + " bytes, and this one has " + bytes.length);
+    }
+    return bytes;
+  }
+
+  public <V> V decode(byte[] value, Class<V> type) throws DcoreException {
+    try {
+      return Objects.requireNonNull(session.payloads().decode(value, type), "it is null");
+    } catch (IOException | RuntimeException e) {
+      throw new DcoreException(
+          ErrorCode.FAILED_PRECONDITION,
+          "a value of %s cannot be read as %s: %s"
+              .formatted(CrdtNames.describe(id), type.getSimpleName(), Failures.lineOf(e)),
+          e);
+    }
+  }
+
+  /// Returns the last writer's value.
+  public <V> Optional<V> latest(Item item, Class<V> type) throws DcoreException {
+    List<byte[]> values = item.values();
+    return values.isEmpty() ? Optional.empty() : Optional.of(decode(values.getFirst(), type));
+  }
+
+  public <V> List<V> decodeAll(List<byte[]> values, Class<V> type) throws DcoreException {
+    List<V> decoded = new ArrayList<>(values.size());
+    for (byte[] each : values) {
+      // A merge that changes an array must not change what an earlier turn returns.
+      decoded.add(decode(each.clone(), type));
+    }
+    return List.copyOf(decoded);
+  }
+}
