@@ -1,5 +1,7 @@
 package dev.dcore.kernel.leaderless;
 
+import java.util.Optional;
+
 /// The type of a replicated object. Replication treats all kinds alike: a kind only says how to
 /// read the siblings of an [Entry].
 public enum Kind {
@@ -27,6 +29,8 @@ public enum Kind {
   /// A user's type, whose value is the join of the siblings.
   CUSTOM('u', false);
 
+  private static final Kind[] ALL = values();
+
   /// Part of a row's key on disk and in messages.
   final byte code;
 
@@ -35,6 +39,15 @@ public enum Kind {
   Kind(char code, boolean keyed) {
     this.code = (byte) code;
     this.keyed = keyed;
+  }
+
+  static Optional<Kind> of(byte code) {
+    for (Kind kind : ALL) {
+      if (kind.code == code) {
+        return Optional.of(kind);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns whether the object has an entry for each key. Otherwise its only key is empty.

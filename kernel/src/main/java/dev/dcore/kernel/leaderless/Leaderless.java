@@ -1,9 +1,314 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Replicates data types to all members, without a leader. It answers [Questions].
+///
+/// ```text
+///   Questions -> Operations -> Author --> Replica <-- Deltas    new rows, to all, at once
+///                    |                     |  |  ^--- Repair    what differs, from one, each period
+///                 Catalog <----------------+  |  ^--- Quorums   some rows, with enough members
+///                                          Storage       |
+///   Enrolment -> Roster -> Retirement                  Peers    saves before it sends
+/// ```
+///
+/// Read [Replica] and [Row] first, then [Deltas] and [Repair]: those four are a complete eventually
+/// consistent store. [Quorums] adds consistency levels, and [Retirement] bounds the metadata.
+/// [Parts] connects them.
+///
+/// This class is the life cycle. The service is dormant, with no file, timer or message, until the
+/// first update or quorum read on any member.
 public final class Leaderless implements Service {
-  public Leaderless(Host host, LeaderlessConfig config) {}
+  /// Messages that wait while the replica loads. Repair makes up for the rest.
+  private static final int EARLY_MESSAGES_MAX = 64;
+
+  private enum State {
+    DORMANT,
+    LOADING,
+    RUNNING,
+    STOPPED
+  }
+
+  private final Host host;
+  private final LeaderlessConfig config;
+  private final DurableKeys keys;
+  private final Storage storage;
+  private final Timers<KeyRange> loading;
+  private final Timers<Boolean> period;
+  private final List<Runnable> early = new ArrayList<>();
+
+  /// The questions that have no answer yet.
+  private final Set<Call<?>> calls = new LinkedHashSet<>();
+
+  private State state = State.DORMANT;
+  private String failure = "";
+  private @Nullable NodeIdentity self;
+  private @Nullable Parts parts;
+
+  public Leaderless(Host host, LeaderlessConfig config) {
+    this.host = host;
+    this.config = config;
+    this.keys = host.keys("dcore-crdt");
+    this.storage = new Storage(host, keys, this::stop);
+    this.loading = host.timers(this::load);
+    this.period = host.timers(_ -> onPeriod());
+    host.serve(Peers.SUBJECT, this::onRequest);
+    host.answer(Questions.Update.class, this::onUpdate);
+    host.answer(Questions.Read.class, this::onRead);
+    host.answer(Questions.Scan.class, this::onScan);
+    host.answer(Questions.ListObjects.class, this::onList);
+    host.answer(Questions.Size.class, this::onSize);
+    host.answer(Questions.Forget.class, this::onForget);
+    host.answer(Questions.AskStatus.class, this::onStatus);
+    host.answer(Questions.AskWriter.class, (_, to) -> to.accept(new Writer(0, 0, parts().run())));
+    host.answer(
+        Questions.Unsubscribe.class,
+        (asked, to) -> to.accept(parts().catalog.unsubscribe(asked.subscription())));
+    host.answer(
+        Questions.Subscribe.class,
+        (subscription, to) -> {
+          parts().catalog.subscribe(subscription);
+          to.accept(true);
+        });
+  }
+
+  @Override
+  public void start(NodeIdentity identity) {
+    self = identity;
+    if (keys.kept()) {
+      wake();
+    }
+  }
+
+  @Override
+  public void onMember(MemberEvent event) {
+    if (state == State.RUNNING) {
+      parts().onMember(event);
+    }
+  }
+
+  // ------------------------------------------------------------------------------------ questions
+
+  private void onUpdate(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
+    Refusal refusal = Rules.object(update.object());
+    new Call<>(answer, ErrorCode.INDETERMINATE)
+        .run(
+            refusal.or(Rules.changes(update.object(), update.changes())),
+            null,
+            call -> parts().operations.update(update, call));
+  }
+
+  private void onRead(Questions.Read read, Consumer<Answer<Entry>> answer) {
+    new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .run(
+            Rules.object(read.object()).or(Rules.key(read.object(), read.key())),
+            read.consistency().equals(Consistency.ONE) ? new Entry(read.key(), List.of()) : null,
+            call -> parts().operations.read(read, call));
+  }
+
+  private void onScan(Questions.Scan scan, Consumer<Answer<Page<Entry>>> answer) {
+    Key object = Key.of(scan.object());
+    new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .run(
+            Rules.object(scan.object()).or(Rules.limit(scan.limit())),
+            new Page<>(List.of(), null),
+            call -> call.accept(Answer.of(catalog().scan(object, scan.from(), scan.limit()))));
+  }
+
+  private void onList(Questions.ListObjects list, Consumer<Answer<Page<Listed>>> answer) {
+    new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .run(
+            Rules.limit(list.limit()),
+            new Page<>(List.of(), null),
+            call -> call.onceSaved(catalog().list(list.prefix(), list.from(), list.limit())));
+  }
+
+  private void onSize(Questions.Size size, Consumer<Answer<Long>> answer) {
+    new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .run(
+            Rules.object(size.object()),
+            0L,
+            call -> call.onceSaved(catalog().size(Key.of(size.object()))));
+  }
+
+  private void onForget(Questions.Forget forget, Consumer<Answer<Boolean>> answer) {
+    new Call<>(answer, ErrorCode.INDETERMINATE)
+        .run(
+            Refusal.NONE,
+            false,
+            call -> {
+              Answer<Boolean> forgotten = parts().enrolment.forget(forget.member());
+              storage.whenSaved(() -> call.accept(forgotten));
+            });
+  }
+
+  /// Does not wait for the disk, since an operator asks most when that is stalled.
+  private void onStatus(Questions.AskStatus asked, Consumer<Answer<Status>> answer) {
+    new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .run(
+            Refusal.NONE,
+            Status.dormant(config.replicasMin()),
+            call -> call.accept(Answer.of(parts().status())));
+  }
+
+  /// One question, from its arrival to its answer.
+  private final class Call<T> implements Consumer<Answer<T>> {
+    private final Consumer<Answer<T>> answer;
+    private final ErrorCode ifInterrupted;
+    private boolean begun;
+
+    Call(Consumer<Answer<T>> answer, ErrorCode ifInterrupted) {
+      this.answer = answer;
+      this.ifInterrupted = ifInterrupted;
+    }
+
+    /// @param ifDormant the answer of a replica that was never used, or null to wake it
+    void run(Refusal refusal, @Nullable T ifDormant, Consumer<Call<T>> action) {
+      if (!refusal.isEmpty()) {
+        answer.accept(Answer.refused(refusal));
+      } else if (state == State.DORMANT && ifDormant != null) {
+        answer.accept(Answer.of(ifDormant));
+      } else if (state == State.STOPPED) {
+        answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
+      } else if (calls.size() >= Limits.PENDING_MAX) {
+        String why = Limits.PENDING_MAX + " calls on replicated data are pending; retry later";
+        answer.accept(Answer.refused(new Refusal(ErrorCode.OVERLOADED, why)));
+      } else {
+        calls.add(this);
+        whenRunning(
+            () -> {
+              begun = true;
+              action.accept(this);
+            });
+      }
+    }
+
+    void onceSaved(T value) {
+      storage.whenSaved(() -> accept(Answer.of(value)));
+    }
+
+    void interrupt() {
+      accept(Answer.refused(new Refusal(begun ? ifInterrupted : ErrorCode.UNAVAILABLE, failure)));
+    }
+
+    @Override
+    public void accept(Answer<T> result) {
+      if (calls.remove(this)) {
+        answer.accept(result);
+      }
+    }
+  }
+
+  // ----------------------------------------------------------------------------------- life cycle
+
+  private void onRequest(NodeId from, byte[] body, Consumer<Outcome> answer) {
+    if (state == State.STOPPED) {
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, failure));
+    } else if (storage.overloaded() || early.size() >= EARLY_MESSAGES_MAX) {
+      answer.accept(new Outcome.Rejected(ErrorCode.OVERLOADED, "the replica waits for its disk"));
+    } else {
+      whenRunning(() -> parts().onRequest(from, body, answer));
+    }
+  }
+
+  private void whenRunning(Runnable action) {
+    if (state == State.RUNNING) {
+      action.run();
+    } else {
+      early.add(action);
+      wake();
+    }
+  }
+
+  private void wake() {
+    if (state == State.DORMANT) {
+      state = State.LOADING;
+      keys.open(this::onOpened);
+    }
+  }
+
+  private void onOpened(String trouble) {
+    try {
+      if (trouble.isEmpty()) {
+        load(parts().replica.loadHeader());
+      } else {
+        stop(trouble);
+      }
+    } catch (MalformedFrame e) {
+      stop(e.reason());
+    }
+  }
+
+  /// Loads a page of rows, and lets the loop do other work before the next one.
+  private void load(KeyRange range) {
+    try {
+      KeyRange rest = parts().replica.loadRows(range);
+      if (rest != null) {
+        loading.set(rest, 1);
+        return;
+      }
+    } catch (MalformedFrame e) {
+      stop(e.reason());
+      return;
+    }
+    state = State.RUNNING;
+    parts().onLoaded();
+    // Members that woke together do not all repair at the same moment.
+    long periodNanos = config.repairPeriod().toNanos();
+    period.set(true, host.choices().choice("phase").between(periodNanos / 2, periodNanos));
+    List<Runnable> waited = List.copyOf(early);
+    early.clear();
+    waited.forEach(Runnable::run);
+  }
+
+  private void onPeriod() {
+    period.set(true, config.repairPeriod().toNanos());
+    parts().onPeriod();
+  }
+
+  private void stop(String reason) {
+    if (state != State.STOPPED) {
+      state = State.STOPPED;
+      failure = "replicated data is unavailable until this node restarts: " + reason;
+      host.trace(new LeaderlessTrace.ReplicaStopped(reason));
+      period.cancel(true);
+      early.clear();
+      List.copyOf(calls).forEach(Call::interrupt);
+    }
+  }
+
+  private Catalog catalog() {
+    return parts().catalog;
+  }
+
+  /// A node that never uses replicated data does not even load these classes.
+  private Parts parts() {
+    if (parts == null) {
+      parts = new Parts(host, Invariant.present(self, "the service has started"), config, storage);
+    }
+    return parts;
+  }
 }

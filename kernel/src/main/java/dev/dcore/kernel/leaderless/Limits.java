@@ -25,7 +25,7 @@ public final class Limits {
   /// not written since its start cannot begin to write until old writers are retired.
   public static final int WRITERS_MAX = 2_048;
 
-  /// Calls that wait for a quorum or for the replica to load.
+  /// Calls that wait for the disk or for a quorum, so that a stall cannot fill the heap.
   public static final int PENDING_MAX = 16_384;
 
   /// The heap that a row takes in addition to its bytes: in the ordered keys and the digest tree.

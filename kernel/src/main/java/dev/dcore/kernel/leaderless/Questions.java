@@ -83,7 +83,8 @@ public final class Questions {
   /// Answers whether the subscription existed.
   public record Unsubscribe(Subscribe subscription) implements Question<Boolean> {}
 
-  /// Removes a member that is gone for good from the roster. Answers whether it was enrolled.
+  /// Removes a member that is gone for good from the roster. Answers whether it was enrolled. A
+  /// running member can be forgotten only by itself, just before it leaves.
   public record Forget(String member) implements Question<Answer<Boolean>> {}
 
   /// Asks for a writer that only this run of this node has, for use in a user's type.

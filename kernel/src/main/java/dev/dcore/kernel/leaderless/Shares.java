@@ -38,6 +38,10 @@ final class Shares {
     return sibling.value().length == SHARE_BYTES && sibling.dot().writer().equals(writer);
   }
 
+  static boolean foldable(List<Sibling> siblings, VersionVector.Floor floor) {
+    return siblings.stream().anyMatch(sibling -> !isFold(sibling) && below(floor, sibling));
+  }
+
   /// Returns the fold that replaces all siblings that are [#below] the floor.
   static byte[] fold(List<Sibling> siblings, VersionVector.Floor floor) {
     long sum = sum(siblings, sibling -> below(floor, sibling));

@@ -27,6 +27,11 @@ public record Status(
     int replicas,
     List<Peer> roster,
     Counts counts) {
+  static Status dormant(int replicas) {
+    Counts none = new Counters().snapshot();
+    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, List.of(), none);
+  }
+
   /// How far a member differs from this replica, as of its last message.
   ///
   /// @param behind updates that the member lacks; keeps growing while it is unreachable

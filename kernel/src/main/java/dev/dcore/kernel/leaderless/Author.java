@@ -1,0 +1,170 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.HybridClock;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.VersionVector.Floor;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.service.Host;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes this member's own updates.
+///
+/// Every run of the node writes as a new, random [Writer]. No counter is ever resumed from the
+/// disk, so no dot is used twice, even if the directory was copied or restored from a backup.
+final class Author {
+  /// Writers whose last dots are watched until another member has them. The rest go unwatched.
+  private static final int UNSENT_MAX = 64;
+
+  private final Host host;
+  private final Storage storage;
+  private final Replica replica;
+  private final Deltas deltas;
+  private final HybridClock clock;
+  private final Counters counters;
+  private final NodeIdentity self;
+  private final Choice draws;
+  private final long run;
+  private @Nullable Writer writer;
+
+  Author(
+      Host host,
+      NodeIdentity self,
+      Storage storage,
+      Replica replica,
+      Deltas deltas,
+      HybridClock clock,
+      Counters counters) {
+    this.host = host;
+    this.self = self;
+    this.storage = storage;
+    this.replica = replica;
+    this.deltas = deltas;
+    this.clock = clock;
+    this.counters = counters;
+    this.draws = host.choices().choice("writer");
+    this.run = unique();
+  }
+
+  /// Returns a number that is not 0 and that no other member or run draws.
+  long unique() {
+    // The rest keeps the numbers apart when the simulator shrinks the draw to 0.
+    long salt = Mix.combine(Mix.combine(self.id().low(), self.boot()), host.nowNanos());
+    return Mix.combine(salt, draws.bits()) | 1;
+  }
+
+  long run() {
+    return run;
+  }
+
+  /// Says why no value can be written now. Deletions take no dot, so they are always possible.
+  Refusal refusal() {
+    return isOpen() || replica.seen().size() < Limits.WRITERS_MAX
+        ? Refusal.NONE
+        : new Refusal(
+            ErrorCode.LIMIT_EXCEEDED,
+            "replicated data has reached its limit of "
+                + Limits.WRITERS_MAX
+                + " writers; start or forget the members that are away, so that old writers can be"
+                + " retired");
+  }
+
+  /// Applies a change to the replica, and returns the row's new siblings.
+  List<Sibling> apply(Key key, Change change) {
+    List<Sibling> before = replica.get(key).siblings();
+    List<Sibling> after = new ArrayList<>(before);
+    switch (change) {
+      case Change.Put put -> {
+        after.clear();
+        after.add(sibling(before, put.value()));
+      }
+      case Change.Replace replace -> {
+        after.removeIf(sibling -> replace.seen().contains(sibling.dot()));
+        after.add(sibling(before, replace.value()));
+      }
+      case Change.Delete _ -> after.clear();
+      case Change.Add(long amount) -> add(after, amount);
+    }
+    after.sort(Comparator.comparing(Sibling::dot));
+    List<Sibling> siblings = List.copyOf(after);
+    if (!before.isEmpty() || !siblings.isEmpty()) {
+      replica.write(key, siblings);
+      deltas.onUpdated(key);
+      storage.boundary();
+    }
+    return siblings;
+  }
+
+  /// Folds the shares of retired writers, and then adds to this writer's share.
+  private void add(List<Sibling> siblings, long amount) {
+    for (Floor floor : replica.seen().floors()) {
+      if (Shares.foldable(siblings, floor)) {
+        Sibling fold = sibling(siblings, Shares.fold(siblings, floor));
+        siblings.removeIf(sibling -> Shares.below(floor, sibling));
+        siblings.add(fold);
+      }
+    }
+    Writer own = writer();
+    List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(own, each)).toList();
+    Sibling larger = sibling(siblings, Shares.share(Shares.total(share) + amount));
+    siblings.removeAll(share);
+    siblings.add(larger);
+  }
+
+  /// The timestamp exceeds those that the writer has seen even if the clock did not follow them.
+  private Sibling sibling(List<Sibling> seen, byte[] value) {
+    long timestamp = clock.next();
+    for (Sibling sibling : seen) {
+      timestamp = Math.max(timestamp, sibling.timestamp() + 1);
+    }
+    Dot dot = replica.seen().next(writer());
+    deltas.onIssued(dot);
+    replica.issue(dot);
+    VersionVector unsent = replica.unsent();
+    if (unsent.size() < UNSENT_MAX || unsent.counter(dot.writer()) > 0) {
+      replica.unsent(unsent.with(dot));
+    }
+    return new Sibling(dot, Math.min(timestamp, HybridClock.TIMESTAMP_MAX), value);
+  }
+
+  private Writer writer() {
+    if (writer == null || !isOpen()) {
+      long lineage = replica.lineage();
+      Invariant.check(lineage != 0, "a member has a lineage before it writes");
+      long epochMin = Math.max(replica.epochMin(), replica.seen().floor(lineage));
+      long epoch = Math.max(Math.max(host.wallMillis(), epochMin), Enrolment.FIRST_EPOCH);
+      writer = new Writer(lineage, epoch, unique());
+    }
+    return writer;
+  }
+
+  private boolean isOpen() {
+    return writer != null
+        && writer.lineage() == replica.lineage()
+        && writer.epoch() >= replica.epochMin()
+        && !replica.seen().retired(writer);
+  }
+
+  /// Notes which of this member's dots another member has. [Retirement] shows them to every member
+  /// of the roster before it retires their writers, so a writer that is retired while its dots are
+  /// still unsent was retired without this member.
+  void onHeard(VersionVector theirs) {
+    VersionVector unsent = replica.unsent();
+    long lost = unsent.dots().stream().filter(dot -> theirs.retired(dot.writer())).count();
+    replica.unsent(unsent.beyond(theirs));
+    if (lost > 0) {
+      counters.discardedWriters += lost;
+      host.trace(new LeaderlessTrace.UnsentUpdatesDiscarded((int) lost));
+      storage.touch();
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.leaderless.Questions.Subscribe;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.service.DurableKeys.Edit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The rows as the application sees them: objects with entries. Reads come from the saved state, so
+/// they never wait for the disk and never show a value that a crash could take back.
+final class Catalog {
+  /// A page ends at this size, however many entries were asked for.
+  private static final int PAGE_BYTES = 1 << 20;
+
+  /// Rows that are read at once, which bounds how far a page of large values overshoots.
+  private static final int READ_ROWS = 64;
+
+  private final Storage storage;
+  private final Replica replica;
+
+  /// Only for keyed objects, so that a million counters cost nothing here.
+  private final Map<Key, Long> sizes = new LinkedHashMap<>();
+
+  private final Map<Key, List<Subscribe>> subscriptions = new LinkedHashMap<>();
+  private boolean announces;
+  private long objects;
+  private long entries;
+  private long siblings;
+
+  Catalog(Storage storage, Replica replica) {
+    this.storage = storage;
+    this.replica = replica;
+    replica.observe(this::onChanged);
+  }
+
+  /// Rows that were loaded are not changes.
+  void onLoaded() {
+    announces = true;
+  }
+
+  Entry read(Key row) {
+    return Replica.entry(row, storage.saved(row));
+  }
+
+  Page<Entry> scan(Key object, byte[] from, int limit) {
+    KeyRange range = new KeyRange(object.row(from).bytes(), end(object.bytes()));
+    List<Entry> page = new ArrayList<>();
+    int bytes = 0;
+    for (int read = 0; ; ) {
+      List<Edit> rows = storage.saved(range, READ_ROWS);
+      for (Edit row : rows) {
+        Entry entry = Replica.entry(new Key(row.key()), row.value());
+        if (page.size() == limit || read++ == Limits.PAGE_ENTRIES_MAX || bytes >= PAGE_BYTES) {
+          return new Page<>(page, entry.key());
+        } else if (!entry.siblings().isEmpty()) {
+          page.add(entry);
+          bytes += entry.key().length + Row.bytes(entry.siblings());
+        }
+      }
+      if (rows.size() < READ_ROWS) {
+        return new Page<>(page, null);
+      }
+      range = range.after(rows.getLast().key());
+    }
+  }
+
+  /// Skips from the first row of each object to the next object.
+  Page<Listed> list(String prefix, byte[] from, int limit) {
+    byte[] names = Bytes.prefixed(Key.ROW, Bytes.utf8(prefix));
+    byte[] next = Arrays.compareUnsigned(from, names) > 0 ? from : names;
+    byte[] end = end(names);
+    List<Listed> page = new ArrayList<>();
+    for (int read = 0; Arrays.compareUnsigned(next, end) < 0; read++) {
+      List<Edit> first = storage.saved(new KeyRange(next, end), 1);
+      if (first.isEmpty()) {
+        break;
+      } else if (read == limit) {
+        return new Page<>(page, next);
+      }
+      Key object = new Key(first.getFirst().key()).object();
+      Optional<Kind> kind = object.kind();
+      long size = size(object);
+      if (kind.isPresent() && size > 0) {
+        page.add(new Listed(new ObjectId(object.name(), kind.get()), size));
+      }
+      next = end(object.bytes());
+    }
+    return new Page<>(page, null);
+  }
+
+  /// Includes unsaved changes, so the caller waits for them before it answers.
+  long size(Key object) {
+    if (isKeyed(object)) {
+      return sizes.getOrDefault(object, 0L);
+    }
+    return replica.get(object).siblings().isEmpty() ? 0 : 1;
+  }
+
+  void subscribe(Subscribe subscription) {
+    subscriptions
+        .computeIfAbsent(Key.of(subscription.object()), _ -> new ArrayList<>())
+        .add(subscription);
+  }
+
+  boolean unsubscribe(Subscribe subscription) {
+    Key object = Key.of(subscription.object());
+    List<Subscribe> all = subscriptions.get(object);
+    boolean removed = all != null && all.remove(subscription);
+    subscriptions.remove(object, List.of());
+    return removed;
+  }
+
+  long objects() {
+    return objects;
+  }
+
+  long entries() {
+    return entries;
+  }
+
+  long siblings() {
+    return siblings;
+  }
+
+  private void onChanged(List<Sibling> before, Row row) {
+    if (row.key().inRoster()) {
+      return;
+    }
+    Key object = row.key().object();
+    long added = (row.siblings().isEmpty() ? 0L : 1L) - (before.isEmpty() ? 0 : 1);
+    siblings += row.siblings().size() - before.size();
+    entries += added;
+    if (!isKeyed(object)) {
+      objects += added;
+    } else if (added != 0) {
+      objects -= sizes.size();
+      sizes.merge(object, added, (size, more) -> size + more == 0 ? null : size + more);
+      objects += sizes.size();
+    }
+    if (announces && subscriptions.containsKey(object)) {
+      storage.whenSaved(() -> announce(object, row.entry()));
+    }
+  }
+
+  private void announce(Key object, Entry entry) {
+    subscriptions.getOrDefault(object, List.of()).forEach(each -> each.listener().accept(entry));
+  }
+
+  private static boolean isKeyed(Key object) {
+    return object.kind().filter(Kind::keyed).isPresent();
+  }
+
+  /// A row's key begins with a byte that has a successor.
+  private static byte[] end(byte[] prefix) {
+    return Objects.requireNonNull(KeyRange.ofPrefix(prefix).to());
+  }
+}

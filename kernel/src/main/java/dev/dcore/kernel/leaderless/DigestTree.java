@@ -1,0 +1,222 @@
+package dev.dcore.kernel.leaderless;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A 16-way trie over the hashes of the rows' keys, which gives the digest of any [Range] of
+/// hashes. A range's digest is the XOR of its rows' digests, so a change updates one path in place,
+/// and the digest does not depend on the shape of the tree.
+final class DigestTree {
+  static final int FANOUT = 16;
+  private static final int DIGIT_BITS = 4;
+
+  /// A larger leaf is split. Its children then have eight rows on average, which amortizes their
+  /// headers.
+  private static final int LEAF_ROWS_MAX = 128;
+
+  /// A smaller branch becomes a leaf again.
+  private static final int BRANCH_ROWS_MIN = 32;
+
+  /// The hashes that begin with some hexadecimal digits.
+  ///
+  /// @param path a 1 bit followed by those digits
+  record Range(long path) {
+    static final Range ALL = new Range(1);
+    private static final int DEPTH_MAX = 15;
+
+    Range {
+      if (path <= 0 || bits(path) % DIGIT_BITS != 0) {
+        throw new IllegalArgumentException("not a range of hashes");
+      }
+    }
+
+    private static int bits(long path) {
+      return Long.SIZE - 1 - Long.numberOfLeadingZeros(path);
+    }
+
+    int depth() {
+      return bits(path) / DIGIT_BITS;
+    }
+
+    boolean divisible() {
+      return depth() < DEPTH_MAX;
+    }
+
+    Range child(int digit) {
+      return new Range(path << DIGIT_BITS | digit);
+    }
+
+    /// Returns the lowest hash.
+    long start() {
+      return path == 1 ? 0 : path << (Long.SIZE - bits(path));
+    }
+
+    boolean contains(long position) {
+      return Long.numberOfLeadingZeros(position ^ start()) >= bits(path);
+    }
+  }
+
+  record Summary(long digest, int rows) {}
+
+  @FunctionalInterface
+  private interface Visitor {
+    void visit(byte[] key, long position, long digest);
+  }
+
+  private final Node root = new Node(0);
+
+  /// Adds the row, or changes its digest.
+  void put(Key key, long digest) {
+    remove(key);
+    root.add(key.bytes(), key.position(), digest);
+  }
+
+  void remove(Key key) {
+    root.remove(key);
+  }
+
+  Summary summary(Range range) {
+    Node node = find(range);
+    if (node.depth == range.depth()) {
+      return new Summary(node.digest, node.rows);
+    }
+    long digest = 0;
+    int rows = 0;
+    for (int i = 0; i < node.rows; i++) {
+      if (range.contains(node.positions[i])) {
+        digest ^= node.digests[i];
+        rows++;
+      }
+    }
+    return new Summary(digest, rows);
+  }
+
+  List<Key> keys(Range range) {
+    List<Key> keys = new ArrayList<>();
+    find(range)
+        .visit(
+            (key, position, _) -> {
+              if (range.contains(position)) {
+                keys.add(new Key(key));
+              }
+            });
+    return keys;
+  }
+
+  /// Returns the range's node, or the leaf above it.
+  private Node find(Range range) {
+    Node node = root;
+    while (node.children != null && node.depth < range.depth()) {
+      node = node.children[node.digit(range.start())];
+    }
+    return node;
+  }
+
+  private static final class Node {
+    private static final byte[][] NO_KEYS = {};
+    private static final long[] NONE = {};
+
+    final int depth;
+    long digest;
+    int rows;
+
+    /// Null in a leaf, which has its rows in the other arrays, in no order.
+    Node @Nullable [] children;
+
+    byte[][] keys = NO_KEYS;
+    long[] positions = NONE;
+    long[] digests = NONE;
+
+    Node(int depth) {
+      this.depth = depth;
+    }
+
+    int digit(long position) {
+      return (int) (position >>> (Long.SIZE - DIGIT_BITS * (depth + 1))) & (FANOUT - 1);
+    }
+
+    void add(byte[] key, long position, long rowDigest) {
+      if (children == null && rows >= LEAF_ROWS_MAX && depth < Range.DEPTH_MAX) {
+        split();
+      }
+      if (children != null) {
+        children[digit(position)].add(key, position, rowDigest);
+      } else {
+        if (rows == keys.length) {
+          resize(rows + 2 + rows / 4);
+        }
+        keys[rows] = key;
+        positions[rows] = position;
+        digests[rows] = rowDigest;
+      }
+      digest ^= rowDigest;
+      rows++;
+    }
+
+    void remove(Key key) {
+      if (children == null) {
+        removeFromLeaf(key);
+        return;
+      }
+      Node child = children[digit(key.position())];
+      digest ^= child.digest;
+      rows -= child.rows;
+      child.remove(key);
+      digest ^= child.digest;
+      rows += child.rows;
+      if (rows < BRANCH_ROWS_MIN) {
+        collapse(children);
+      }
+    }
+
+    private void removeFromLeaf(Key key) {
+      for (int i = 0; i < rows; i++) {
+        if (positions[i] == key.position() && Arrays.equals(keys[i], key.bytes())) {
+          digest ^= digests[i];
+          rows--;
+          keys[i] = keys[rows];
+          positions[i] = positions[rows];
+          digests[i] = digests[rows];
+          return;
+        }
+      }
+    }
+
+    void visit(Visitor visitor) {
+      if (children != null) {
+        for (Node child : children) {
+          child.visit(visitor);
+        }
+      } else {
+        for (int i = 0; i < rows; i++) {
+          visitor.visit(keys[i], positions[i], digests[i]);
+        }
+      }
+    }
+
+    private void split() {
+      Node[] below = new Node[FANOUT];
+      Arrays.setAll(below, _ -> new Node(depth + 1));
+      visit((key, position, row) -> below[digit(position)].add(key, position, row));
+      children = below;
+      resize(0);
+    }
+
+    private void collapse(Node[] below) {
+      children = null;
+      digest = 0;
+      rows = 0;
+      for (Node child : below) {
+        child.visit(this::add);
+      }
+    }
+
+    private void resize(int capacity) {
+      keys = Arrays.copyOf(keys, capacity);
+      positions = Arrays.copyOf(positions, capacity);
+      digests = Arrays.copyOf(digests, capacity);
+    }
+  }
+}

@@ -1,0 +1,237 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Message.Enrol;
+import dev.dcore.kernel.leaderless.Message.Welcome;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// How members enter and leave the [Roster].
+///
+/// A member asks any replica to enrol it, and receives that replica's *lineage* for its writers.
+/// Each then has the other in its roster, so the members of a lineage are connected, and
+/// [Retirement] finds them all. A member that must write before it has reached any replica founds a
+/// lineage of its own, which nobody can retire without knowing that member.
+final class Enrolment {
+  /// The floor of a new lineage. A floor in the vector shows that the replica has a complete copy
+  /// of the roster of one of the lineage's members.
+  static final long FIRST_EPOCH = 1;
+
+  /// The longest that a member's very first update waits for a lineage. A needless lineage costs an
+  /// entry in the vector for good.
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// Members in a row that had no lineage, after which the cluster probably has none.
+  private static final int MISSES_MAX = 3;
+
+  private final Host host;
+  private final Member self;
+  private final Replica replica;
+  private final Roster roster;
+  private final Author author;
+  private final Peers peers;
+  private final long absenceNanosMax;
+  private final Timers<Boolean> patience;
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  /// When this node saw members leave in order.
+  private final Map<String, Long> leftAtNanos = new LinkedHashMap<>();
+
+  private boolean asking;
+  private int misses;
+  private boolean resigned;
+
+  Enrolment(
+      Host host,
+      Member self,
+      Replica replica,
+      Roster roster,
+      Author author,
+      Peers peers,
+      Duration absenceMax) {
+    this.host = host;
+    this.self = self;
+    this.replica = replica;
+    this.roster = roster;
+    this.author = author;
+    this.peers = peers;
+    this.absenceNanosMax = absenceMax.toNanos();
+    this.patience = host.timers(_ -> found());
+  }
+
+  // ------------------------------------------------------------------------------------- entering
+
+  /// Runs the action once this member has a lineage and can write.
+  void whenWritable(Runnable action) {
+    if (replica.lineage() != 0) {
+      action.run();
+      return;
+    }
+    waiting.add(action);
+    if (waiting.size() == 1) {
+      patience.set(true, PATIENCE_NANOS);
+      seek();
+    }
+  }
+
+  /// Returns whether this member's lineage has a floor in the vector, so that it can be retired.
+  private boolean established() {
+    return replica.seen().floor(replica.lineage()) > 0;
+  }
+
+  private boolean wanted() {
+    return !resigned && !(established() && roster.has(self.name(), self.id()));
+  }
+
+  void onHeard(NodeId from, VersionVector theirs) {
+    if (replica.lineage() == 0 && !theirs.floors().isEmpty()) {
+      ask(from);
+    }
+  }
+
+  private void seek() {
+    Phase phase = Objects.requireNonNullElse(host.member(self.id()), self).phase();
+    boolean joining = phase == Phase.STARTING || phase == Phase.JOINING;
+    int others = peers.live().size();
+    if (misses >= Math.min(others, MISSES_MAX) && (others > 0 || !joining)) {
+      found();
+    } else {
+      peers.random().ifPresent(this::ask);
+    }
+  }
+
+  private void ask(NodeId peer) {
+    if (!asking && peers.isLive(peer)) {
+      asking = true;
+      peers.call(peer, new Enrol(self.name()), Welcome.class, this::onWelcome, () -> onMiss(0));
+    }
+  }
+
+  private void onWelcome(VersionVector theirs, Welcome welcome) throws MalformedFrame {
+    if (welcome.lineage() == 0) {
+      onMiss(1);
+      return;
+    }
+    var _ = replica.merge(theirs, welcome.rows(), false);
+    asking = false;
+    misses = 0;
+    if (!established()) {
+      adopt(welcome.lineage());
+    }
+  }
+
+  /// A failed call is not retried at once, since it may fail at once again.
+  private void onMiss(int answers) {
+    asking = false;
+    misses = Math.min(misses + answers, MISSES_MAX);
+    if (!waiting.isEmpty() && answers > 0) {
+      seek();
+    }
+  }
+
+  private void found() {
+    if (!established()) {
+      long lineage = author.unique();
+      replica.lineage(lineage);
+      enrol(self.name(), self.id());
+      replica.retire(lineage, FIRST_EPOCH);
+      adopt(lineage);
+    }
+  }
+
+  private void adopt(long lineage) {
+    replica.lineage(lineage);
+    patience.cancel(true);
+    List<Runnable> ready = List.copyOf(waiting);
+    waiting.clear();
+    ready.forEach(Runnable::run);
+  }
+
+  Welcome onEnrol(NodeId from, Enrol request) {
+    if (!established() || resigned || !author.refusal().isEmpty()) {
+      return new Welcome(0, List.of());
+    }
+    enrol(self.name(), self.id());
+    enrol(request.name(), from);
+    List<Key> both = List.of(Roster.key(self.name()), Roster.key(request.name()));
+    return new Welcome(replica.lineage(), both.stream().map(replica::get).toList());
+  }
+
+  private void enrol(String name, NodeId id) {
+    if (!roster.has(name, id)) {
+      Key key = Roster.key(name);
+      var _ = author.apply(key, new Change.Put(key.userKey(), Roster.value(id)));
+      host.trace(new LeaderlessTrace.ReplicaEnrolled(name));
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- leaving
+
+  Answer<Boolean> forget(String name) {
+    NodeId id = roster.members().get(name);
+    if (name.equals(self.name())) {
+      resigned = true;
+    } else if (id != null && peers.isLive(id)) {
+      String why = name + " is still running and would enrol again; stop it first";
+      return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, why));
+    }
+    if (id != null) {
+      Key key = Roster.key(name);
+      var _ = author.apply(key, new Change.Delete(key.userKey()));
+      host.trace(new LeaderlessTrace.ReplicaForgotten(name));
+    }
+    return Answer.of(id != null);
+  }
+
+  /// A restart also begins with a leave, so only a long absence counts as leaving for good.
+  void onMember(MemberEvent event) {
+    Member member = event.member();
+    if (member.state().participates()) {
+      leftAtNanos.remove(member.name());
+    } else {
+      noteIfLeft(member);
+    }
+  }
+
+  void noteIfLeft(Member member) {
+    if (member.state() == MemberState.LEFT && roster.has(member.name(), member.id())) {
+      leftAtNanos.putIfAbsent(member.name(), host.nowNanos());
+    }
+  }
+
+  void onPeersChanged() {
+    if (!waiting.isEmpty() && !asking) {
+      seek();
+    }
+  }
+
+  void onPeriod() {
+    if (replica.lineage() != 0 && !established() && misses == MISSES_MAX) {
+      // Whoever enrolled this member was lost before it could pass the lineage on.
+      found();
+    } else if (wanted()) {
+      peers.random().ifPresent(this::ask);
+    }
+    for (String name : List.copyOf(leftAtNanos.keySet())) {
+      if (host.nowNanos() - leftAtNanos.getOrDefault(name, 0L) >= absenceNanosMax) {
+        leftAtNanos.remove(name);
+        var _ = forget(name);
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.HybridClock;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.VersionVector.Floor;
+import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.kernel.transport.RecordCodec.Schema;
+import dev.dcore.kernel.transport.RecordCodec.Values;
+import java.util.List;
+import java.util.function.Function;
+
+/// What a replica stores, in the Protocol Buffers wire format.
+///
+/// ```text
+///   key               value
+///   'h'               Header
+///   'c' | id (8)      VersionVector     a residual context, which many rows may share
+///   'r' | …           Stored            a row; see Key
+/// ```
+///
+/// Every atomic write includes the header, so rows and vector always match. A row may name a
+/// residual that no longer exists, which means that the vector has come to cover it.
+final class Formats {
+  static final int VERSION = 1;
+
+  static final Key HEADER_KEY = new Key(new byte[] {'h'});
+  static final byte RESIDUAL = 'c';
+
+  /// Counters and epochs stay far from overflow.
+  private static final long NUMBER_MAX = 1L << 62;
+
+  /// @param seen the dots that every row has seen
+  /// @param lineage of this member's writers, or 0 before it has one
+  /// @param epochMin writers with a lower epoch are about to be retired and must not write
+  /// @param unsent this member's last dots that no other member is known to have
+  /// @param residuals the number of residual ids that have been used
+  record Header(
+      int version,
+      VersionVector seen,
+      long lineage,
+      long epochMin,
+      VersionVector unsent,
+      long residuals) {
+    static final Header BLANK =
+        new Header(VERSION, VersionVector.EMPTY, 0, 0, VersionVector.EMPTY, 0);
+  }
+
+  /// @param residual an id, or 0 for none
+  record Stored(long residual, List<Sibling> siblings) {}
+
+  static final RecordCodec<Dot> DOT = withDot("dot", (Dot dot) -> dot).build(Formats::dot);
+
+  private static final RecordCodec<Floor> FLOOR =
+      RecordCodec.<Floor>of("floor")
+          .fixed(1, Floor::lineage)
+          .number(2, Floor::epoch)
+          .build(in -> new Floor(in.number(1), bounded(in.number(2))));
+
+  static final RecordCodec<VersionVector> VECTOR =
+      RecordCodec.<VersionVector>of("vector")
+          .list(1, DOT, VersionVector::dots)
+          .list(2, FLOOR, VersionVector::floors)
+          .build(in -> new VersionVector(in.list(1, DOT), in.list(2, FLOOR)));
+
+  static final RecordCodec<Sibling> SIBLING =
+      withDot("sibling", Sibling::dot)
+          .fixed(5, Sibling::timestamp)
+          .bytes(6, Sibling::value)
+          .build(in -> new Sibling(dot(in), timestamp(in.number(5)), in.bytes(6)));
+
+  static final RecordCodec<Stored> STORED =
+      RecordCodec.<Stored>of("row")
+          .number(1, Stored::residual)
+          .list(2, SIBLING, Stored::siblings)
+          .build(in -> new Stored(in.number(1), List.copyOf(in.list(2, SIBLING))));
+
+  static final RecordCodec<Header> HEADER =
+      RecordCodec.plain("header", Header.class, VECTOR, VECTOR);
+
+  private Formats() {}
+
+  static Key residualKey(long id) {
+    return new Key(Bytes.prefixed(RESIDUAL, Bytes.ofLong(id)));
+  }
+
+  static long bounded(long number) {
+    if (number < 0 || number > NUMBER_MAX) {
+      throw new IllegalArgumentException("a counter or an epoch is out of range");
+    }
+    return number;
+  }
+
+  private static long timestamp(long number) {
+    if (number < 0 || number > HybridClock.TIMESTAMP_MAX) {
+      throw new IllegalArgumentException("a timestamp is out of range");
+    }
+    return number;
+  }
+
+  private static <T> Schema<T> withDot(String name, Function<T, Dot> dot) {
+    return RecordCodec.<T>of(name)
+        .fixed(1, each -> dot.apply(each).writer().lineage())
+        .number(2, each -> dot.apply(each).writer().epoch())
+        .fixed(3, each -> dot.apply(each).writer().id())
+        .number(4, each -> dot.apply(each).counter());
+  }
+
+  private static Dot dot(Values in) {
+    Writer writer = new Writer(in.number(1), bounded(in.number(2)), in.number(3));
+    return new Dot(writer, bounded(in.number(4)));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.leaderless.DigestTree.Range;
+import dev.dcore.kernel.leaderless.DigestTree.Summary;
+import java.util.List;
+
+/// The messages between replicas. Each is a request or its reply, and travels in an [Envelope].
+sealed interface Message {
+  /// Keys or ranges in one request, which bounds the work of one step.
+  int ITEMS_MAX = 1_024;
+
+  /// A sender stops adding rows at this size. The last row may be as large as a row can be, and the
+  /// message still fits in the body of a call.
+  int ROWS_BYTES = 256 << 10;
+
+  /// @param seen the sender's vector, which is the context of all rows in the message
+  /// @param epochMin see [Retirement]
+  /// @param enrolled the size of the sender's roster
+  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message) {}
+
+  /// Rows that the sender has just updated; answered by [Rows] without any.
+  ///
+  /// @param span the last dot of the batch, or empty if the batch only deletes
+  /// @param after the rows include every dot of that writer above this counter
+  record Delta(List<Row> rows, VersionVector span, long after) implements Message {
+    public Delta {
+      require(span.floors().isEmpty() && span.size() <= 1, "a delta has one writer");
+    }
+  }
+
+  /// Asks the receiver to merge some rows and to return others; answered by [Rows].
+  record Exchange(List<Row> rows, List<Key> wanted) implements Message {
+    public Exchange {
+      require(wanted.size() <= ITEMS_MAX, "too many keys");
+    }
+  }
+
+  /// @param rows the first of the wanted rows, as many as fit
+  record Rows(List<Row> rows) implements Message {}
+
+  /// Asks how the receiver differs in some ranges; answered by [Differences].
+  record Compare(List<Probe> probes) implements Message {
+    public Compare {
+      require(!probes.isEmpty() && probes.size() <= ITEMS_MAX, "too few or too many ranges");
+    }
+  }
+
+  record Probe(Range range, Summary summary) {}
+
+  /// @param compared how many of the probes the receiver got to
+  /// @param differences for those of them that differ
+  record Differences(int compared, List<Difference> differences) implements Message {}
+
+  /// Either the digests of the range's children, or else all rows of the range.
+  ///
+  /// @param probe an index into [Compare#probes]
+  /// @param children empty, or [DigestTree#FANOUT] digests
+  record Difference(int probe, long[] children, List<Row> rows) {}
+
+  /// Asks to be added to the roster; answered by [Welcome].
+  record Enrol(String name) implements Message {
+    public Enrol {
+      MemberName.require("a member's name", name);
+    }
+  }
+
+  /// @param lineage 0 if the receiver has none to offer, and has enrolled nobody
+  /// @param rows the roster's rows for both members
+  record Welcome(long lineage, List<Row> rows) implements Message {}
+
+  /// Only exchanges envelopes; answered by [Surveyed].
+  record Survey() implements Message {}
+
+  /// @param run differs after every restart
+  record Surveyed(long wallMillis, long run) implements Message {}
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+}

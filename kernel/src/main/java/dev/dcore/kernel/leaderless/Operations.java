@@ -1,0 +1,140 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Questions.Read;
+import dev.dcore.kernel.leaderless.Questions.Update;
+import dev.dcore.kernel.service.Host;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The path of a read and of an update. An update that is refused before it is applied has had no
+/// effect; after that, only success or [ErrorCode#INDETERMINATE] is truthful.
+record Operations(
+    Host host,
+    Storage storage,
+    Replica replica,
+    Catalog catalog,
+    Author author,
+    Enrolment enrolment,
+    Quorums quorums,
+    Counters counters,
+    long bytesMax) {
+  /// Keeps a deadline from overflowing.
+  private static final long TIMEOUT_NANOS_MAX = Duration.ofDays(1).toNanos();
+
+  void read(Read read, Consumer<Answer<Entry>> answer) {
+    Key key = Key.of(read.object()).row(read.key());
+    if (read.consistency().equals(Consistency.ONE)) {
+      answer.accept(Answer.of(catalog.read(key)));
+      return;
+    }
+    Consumer<String> failed = refusing(answer, ErrorCode.UNAVAILABLE, "");
+    quorums.fetch(
+        List.of(key),
+        read.consistency(),
+        deadline(read.timeoutNanos()),
+        fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),
+        failed);
+  }
+
+  void update(Update update, Consumer<Answer<List<Entry>>> answer) {
+    Key object = Key.of(update.object());
+    List<Key> keys = update.changes().stream().map(change -> object.row(change.key())).toList();
+    if (keys.isEmpty()) {
+      answer.accept(Answer.of(List.of()));
+    } else if (update.consistency().equals(Consistency.ONE)) {
+      enrolment.whenWritable(() -> apply(update, keys, answer, Runnable::run));
+    } else {
+      long deadlineNanos = deadline(update.timeoutNanos());
+      enrolment.whenWritable(() -> updateAtQuorum(update, keys, deadlineNanos, answer));
+    }
+  }
+
+  private void updateAtQuorum(
+      Update update, List<Key> keys, long deadlineNanos, Consumer<Answer<List<Entry>>> answer) {
+    Consumer<String> unconfirmed =
+        refusing(answer, ErrorCode.INDETERMINATE, "; the update may still reach all of them");
+    quorums.fetch(
+        keys,
+        update.consistency(),
+        deadlineNanos,
+        fetched -> apply(update, keys, answer, done -> fetched.spread(done, unconfirmed)),
+        refusing(answer, ErrorCode.UNAVAILABLE, "; nothing was written"));
+  }
+
+  /// @param replicate runs its argument once enough other replicas have the update
+  private void apply(
+      Update update,
+      List<Key> keys,
+      Consumer<Answer<List<Entry>>> answer,
+      Consumer<Runnable> replicate) {
+    Refusal refusal = refusal(update.changes(), keys);
+    if (!refusal.isEmpty()) {
+      answer.accept(Answer.refused(refusal));
+      return;
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      Change change = update.changes().get(i);
+      entries.add(new Entry(change.key(), author.apply(keys.get(i), change)));
+    }
+    counters.updates += entries.size();
+    replicate.accept(answering(answer, entries));
+  }
+
+  private Refusal refusal(List<Change> changes, List<Key> keys) {
+    if (storage.overloaded()) {
+      return new Refusal(ErrorCode.OVERLOADED, "the disk is behind with replicated data; retry");
+    } else if (changes.stream().allMatch(Change.Delete.class::isInstance)) {
+      return Refusal.NONE;
+    } else if (replica.bytes() >= bytesMax) {
+      return new Refusal(
+          ErrorCode.STORE_FULL,
+          "replicated data has reached its limit of " + bytesMax + " bytes; delete some of it");
+    }
+    return author.refusal().or(overflow(changes, keys));
+  }
+
+  private Refusal overflow(List<Change> changes, List<Key> keys) {
+    long added = 0;
+    for (int i = 0; i < changes.size(); i++) {
+      if (changes.get(i) instanceof Change.Add(long amount)) {
+        try {
+          added = Math.addExact(added, amount);
+          var _ = Math.addExact(replica.get(keys.get(i)).entry().count(), added);
+        } catch (ArithmeticException _) {
+          return new Refusal(ErrorCode.LIMIT_EXCEEDED, "the counter would exceed 64 bits");
+        }
+      } else if (changes.get(i) instanceof Change.Replace replace) {
+        List<Sibling> kept = new ArrayList<>(replica.get(keys.get(i)).siblings());
+        kept.removeIf(sibling -> replace.seen().contains(sibling.dot()));
+        if (Row.bytes(kept) + Row.SIBLING_BYTES + replace.value().length > Limits.ROW_BYTES_MAX) {
+          return new Refusal(
+              ErrorCode.LIMIT_EXCEEDED,
+              "the concurrent values of a key can have at most "
+                  + Limits.ROW_BYTES_MAX
+                  + " bytes; read them and replace them with one");
+        }
+      }
+    }
+    return Refusal.NONE;
+  }
+
+  private long deadline(long timeoutNanos) {
+    return host.nowNanos() + Math.clamp(timeoutNanos, 0, TIMEOUT_NANOS_MAX);
+  }
+
+  private <T> Runnable answering(Consumer<Answer<T>> answer, T value) {
+    return () -> storage.whenSaved(() -> answer.accept(Answer.of(value)));
+  }
+
+  private static <T> Consumer<String> refusing(
+      Consumer<Answer<T>> answer, ErrorCode code, String consequence) {
+    return why -> answer.accept(Answer.refused(new Refusal(code, why + consequence)));
+  }
+}

@@ -1,0 +1,286 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Message.Envelope;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.messaging.RequestMessage;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The other replicas, and the only way to them. A message is encoded at once, so that its rows
+/// match its vector, and is sent only when that state is durable.
+final class Peers {
+  /// One subject for all messages, which leaves the message codes to users' services.
+  static final String SUBJECT = "dcore.crdt";
+
+  /// Long enough for the largest message and an fsync on a busy member.
+  private static final long CALL_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /// Bytes of broadcasts after which the next one asks for an acknowledgement.
+  private static final int ACKNOWLEDGE_BYTES = 256 << 10;
+
+  /// Unacknowledged bytes above which broadcasts skip a member, which then catches up by repair. It
+  /// leaves most of the connection's outbox to other traffic.
+  private static final int WINDOW_BYTES = 4 << 20;
+
+  @FunctionalInterface
+  interface Replied<R> {
+    /// @param theirs the context of the reply's rows
+    void accept(VersionVector theirs, R reply) throws MalformedFrame;
+  }
+
+  /// What this replica knows about one member.
+  private static final class Peer {
+    /// It has answered, so it runs this service.
+    boolean known;
+
+    /// It does not run this service.
+    boolean stranger;
+
+    int unacknowledgedBytes;
+    int toldBytes;
+    int enrolled;
+    long behind;
+    long ahead;
+    long dotsSeenAtContact;
+    @Nullable Long agreedAtNanos;
+  }
+
+  private final Host host;
+  private final Storage storage;
+  private final Replica replica;
+  private final Counters counters;
+  private final IntSupplier enrolled;
+  private final BiConsumer<NodeId, Envelope> heard;
+  private final Runnable onStranger;
+  private final Choice draws;
+  private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
+  private @Nullable List<Member> live;
+
+  /// @param heard sees every envelope before its message is handled
+  /// @param onStranger runs when a member turns out not to be a replica
+  Peers(
+      Host host,
+      Storage storage,
+      Replica replica,
+      Counters counters,
+      IntSupplier enrolled,
+      BiConsumer<NodeId, Envelope> heard,
+      Runnable onStranger) {
+    this.host = host;
+    this.storage = storage;
+    this.replica = replica;
+    this.counters = counters;
+    this.enrolled = enrolled;
+    this.heard = heard;
+    this.onStranger = onStranger;
+    this.draws = host.choices().choice("peer");
+  }
+
+  // -------------------------------------------------------------------------------------- members
+
+  /// Returns the other members that are alive or suspected, except those known not to be replicas.
+  /// The same instance is returned until the list changes.
+  List<Member> live() {
+    if (live == null) {
+      live = host.members().stream().skip(1).filter(this::isLive).toList();
+    }
+    return live;
+  }
+
+  boolean isLive(NodeId id) {
+    Member member = host.member(id);
+    return member != null && isLive(member);
+  }
+
+  private boolean isLive(Member member) {
+    Peer peer = peers.get(member.id());
+    return member.state().participates() && (peer == null || !peer.stranger);
+  }
+
+  Optional<NodeId> random() {
+    List<Member> all = live();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(draws.below(all.size())).id());
+  }
+
+  /// Returns true on about so many members, so that not all of a large cluster react to one event.
+  boolean amongRandom(int members) {
+    return draws.below(Math.max(1, live().size())) < members;
+  }
+
+  void onMember(MemberEvent event) {
+    live = null;
+    switch (event.kind()) {
+      // After a restart it may run another release.
+      case JOINED, RESTARTED, REVIVED, REAPED, REPLACED -> peers.remove(event.member().id());
+      case SUSPECTED, REFUTED, DIED, LEFT, UPDATED -> {}
+    }
+  }
+
+  String name(NodeId id) {
+    Member member = host.member(id);
+    return member == null ? id.toString() : member.name();
+  }
+
+  /// Returns the size of the member's roster, as of its last message.
+  int enrolledAt(NodeId id) {
+    return peer(id).enrolled;
+  }
+
+  void agreed(NodeId id) {
+    peer(id).agreedAtNanos = host.nowNanos();
+  }
+
+  Status.Peer status(String name, NodeId id) {
+    Peer peer = peer(id);
+    Member member = host.member(id);
+    boolean reachable = member != null && member.alive() && !peer.stranger;
+    long missed = reachable ? 0 : counters.dotsSeen - peer.dotsSeenAtContact;
+    long agreed = peer.agreedAtNanos == null ? -1 : host.nowNanos() - peer.agreedAtNanos;
+    return new Status.Peer(name, reachable, peer.behind + missed, peer.ahead, agreed);
+  }
+
+  /// Keeps nothing for a node that is not a member, since no event would remove it.
+  private Peer peer(NodeId id) {
+    Peer peer = peers.get(id);
+    if (peer == null) {
+      peer = new Peer();
+      if (host.member(id) != null) {
+        peers.put(id, peer);
+      }
+    }
+    return peer;
+  }
+
+  // ------------------------------------------------------------------------------------- messages
+
+  /// Sends a request. Later, exactly one of the callbacks completes.
+  <R extends Message> void call(
+      NodeId to, Message request, Class<R> type, Replied<R> replied, Runnable failed) {
+    byte[] body = encode(request);
+    storage.whenSaved(() -> send(to, body, type, replied, failed));
+  }
+
+  /// Sends a request to all live members. Most are one-way; a few are acknowledged, which keeps a
+  /// fast writer from overrunning a slow member.
+  void broadcast(Message request) {
+    if (!live().isEmpty()) {
+      byte[] body = encode(request);
+      storage.whenSaved(() -> live().forEach(member -> stream(member.id(), body)));
+    }
+  }
+
+  private void stream(NodeId to, byte[] body) {
+    Peer peer = peer(to);
+    if (peer.unacknowledgedBytes > WINDOW_BYTES) {
+      return;
+    }
+    peer.unacknowledgedBytes += body.length;
+    peer.toldBytes += body.length;
+    if (peer.known && peer.toldBytes < ACKNOWLEDGE_BYTES) {
+      count(body);
+      var _ = host.tell(to, SUBJECT, body);
+    } else {
+      int bytes = peer.toldBytes;
+      peer.toldBytes = 0;
+      Runnable release = () -> peer.unacknowledgedBytes -= bytes;
+      send(to, body, Message.Rows.class, (_, _) -> release.run(), release);
+    }
+  }
+
+  private <R extends Message> void send(
+      NodeId to, byte[] body, Class<R> type, Replied<R> replied, Runnable failed) {
+    count(body);
+    host.call(
+        to,
+        SUBJECT,
+        body,
+        CALL_NANOS,
+        outcome -> {
+          if (!onOutcome(to, outcome, type, replied)) {
+            failed.run();
+          }
+        });
+  }
+
+  private <R extends Message> boolean onOutcome(
+      NodeId from, Outcome outcome, Class<R> type, Replied<R> replied) {
+    if (outcome instanceof Outcome.Ok(byte[] body) && !storage.isStopped()) {
+      try {
+        Envelope envelope = open(from, body);
+        if (!type.isInstance(envelope.message())) {
+          throw new MalformedFrame("the reply does not match the request");
+        }
+        replied.accept(envelope.seen(), type.cast(envelope.message()));
+        return true;
+      } catch (MalformedFrame e) {
+        dropped(from, e);
+      }
+    } else if (outcome instanceof Outcome.Rejected no && no.code() == ErrorCode.UNSUPPORTED) {
+      peer(from).stranger = true;
+      live = null;
+      onStranger.run();
+    }
+    return false;
+  }
+
+  /// Decodes a request or a reply, and notes what its envelope says about the sender.
+  Envelope open(NodeId from, byte[] body) throws MalformedFrame {
+    Envelope envelope = Messages.ENVELOPE.decode(body);
+    Peer peer = peer(from);
+    if (peer.stranger) {
+      peer.stranger = false;
+      live = null;
+    }
+    peer.known = true;
+    peer.enrolled = envelope.enrolled();
+    heard.accept(from, envelope);
+    compare(from, envelope.seen());
+    return envelope;
+  }
+
+  /// Notes how far the member's vector differs from this replica's.
+  void compare(NodeId id, VersionVector theirs) {
+    Peer peer = peer(id);
+    peer.behind = Replica.lead(replica.seen(), theirs);
+    peer.ahead = Replica.lead(theirs, replica.seen());
+    peer.dotsSeenAtContact = counters.dotsSeen;
+  }
+
+  void reply(Message reply, Consumer<Outcome> answer) {
+    byte[] body = encode(reply);
+    if (body.length > RequestMessage.BODY_BYTES_MAX) {
+      answer.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "the reply is too large"));
+    } else {
+      storage.whenSaved(() -> answer.accept(new Outcome.Ok(body)));
+    }
+  }
+
+  void dropped(NodeId from, MalformedFrame why) {
+    host.trace(new LeaderlessTrace.ReplicaMessageDropped(name(from), why.reason()));
+  }
+
+  private byte[] encode(Message message) {
+    var envelope = new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message);
+    return Messages.ENVELOPE.encode(envelope);
+  }
+
+  private void count(byte[] body) {
+    counters.messagesSent++;
+    counters.bytesSent += body.length;
+  }
+}

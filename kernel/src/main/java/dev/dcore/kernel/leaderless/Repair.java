@@ -1,0 +1,259 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.DigestTree.Range;
+import dev.dcore.kernel.leaderless.DigestTree.Summary;
+import dev.dcore.kernel.leaderless.Message.Compare;
+import dev.dcore.kernel.leaderless.Message.Difference;
+import dev.dcore.kernel.leaderless.Message.Differences;
+import dev.dcore.kernel.leaderless.Message.Probe;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Anti-entropy. In a round, this replica pulls from one peer: it descends their digest trees where
+/// they differ, and merges the peer's rows. A round costs one round trip if nothing differs, and
+/// otherwise the differences times the logarithm of the size. The peer keeps no state for it.
+///
+/// When a round is complete, every row has seen what the peer had seen at the start, so the vector
+/// advances to the peer's. A round that is interrupted keeps its rows and leaves the vector alone.
+final class Repair {
+  /// A range with more rows than this on either side is divided, which bounds one step.
+  private static final int RANGE_ROWS_MAX = 512;
+
+  /// The asking replica's rows in the ranges of one reply, all of which it has to examine.
+  private static final int EXAMINED_ROWS_MAX = 4_096;
+
+  private static final long[] NO_CHILDREN = {};
+
+  private final Host host;
+  private final Replica replica;
+  private final Peers peers;
+  private final Deltas deltas;
+  private final Counters counters;
+  private boolean running;
+  private @Nullable NodeId next;
+
+  Repair(Host host, Replica replica, Peers peers, Deltas deltas, Counters counters) {
+    this.host = host;
+    this.replica = replica;
+    this.peers = peers;
+    this.deltas = deltas;
+    this.counters = counters;
+  }
+
+  // -------------------------------------------------------------------------------------- pulling
+
+  void onPeriod() {
+    if (!running) {
+      peers.random().ifPresent(this::soon);
+    }
+  }
+
+  /// Pulls from the peer now, or after the current round.
+  void soon(NodeId peer) {
+    next = peer;
+    resume();
+  }
+
+  /// Starts the round that is due, once its peer is known as a member.
+  void resume() {
+    NodeId peer = next;
+    if (!running && peer != null && peers.isLive(peer)) {
+      next = null;
+      running = true;
+      pull(
+          peer,
+          _ -> {
+            running = false;
+            resume();
+          });
+    }
+  }
+
+  /// @param done receives whether the round was completed
+  void pull(NodeId peer, Consumer<Boolean> done) {
+    new Round(peer, done).ask(List.of(probe(Range.ALL)));
+  }
+
+  private Probe probe(Range range) {
+    return new Probe(range, replica.tree().summary(range));
+  }
+
+  private final class Round {
+    private final NodeId peer;
+    private final Consumer<Boolean> done;
+
+    /// Taken depth first, which keeps this short however much differs.
+    private final Deque<Range> differing = new ArrayDeque<>();
+
+    private @Nullable VersionVector atStart;
+    private long changed;
+    private boolean ended;
+
+    Round(NodeId peer, Consumer<Boolean> done) {
+      this.peer = peer;
+      this.done = done;
+    }
+
+    void ask(List<Probe> probes) {
+      peers.call(
+          peer,
+          new Compare(probes),
+          Differences.class,
+          (theirs, reply) -> onDifferences(probes, theirs, reply),
+          () -> end(false));
+    }
+
+    private void onDifferences(List<Probe> probes, VersionVector theirs, Differences reply)
+        throws MalformedFrame {
+      VersionVector start = atStart == null ? theirs : atStart;
+      atStart = start;
+      // A peer that went back in time no longer has all that its first vector promised.
+      if (ended || !theirs.covers(start)) {
+        end(false);
+        return;
+      }
+      require(reply.compared() >= 1 && reply.compared() <= probes.size());
+      probes.subList(reply.compared(), probes.size()).reversed().forEach(this::postpone);
+      List<Row> rows = new ArrayList<>();
+      for (Difference difference : reply.differences()) {
+        require(difference.probe() >= 0 && difference.probe() < reply.compared());
+        onDifference(probes.get(difference.probe()).range(), difference, rows);
+      }
+      // The peer prepares its next reply while this one is merged and saved.
+      boolean more = askNext();
+      int merged = replica.merge(theirs, rows, false);
+      changed += merged;
+      counters.repairedRows += merged;
+      if (!more) {
+        replica.advance(start);
+        deltas.onRepaired();
+        peers.compare(peer, theirs);
+        end(true);
+      }
+    }
+
+    private void postpone(Probe probe) {
+      differing.push(probe.range());
+    }
+
+    private void onDifference(Range range, Difference difference, List<Row> rows)
+        throws MalformedFrame {
+      long[] children = difference.children();
+      if (children.length > 0) {
+        require(range.divisible());
+        for (int digit = children.length - 1; digit >= 0; digit--) {
+          if (children[digit] != replica.tree().summary(range.child(digit)).digest()) {
+            differing.push(range.child(digit));
+          }
+        }
+        return;
+      }
+      // What the peer does not list, it has deleted or has never seen: its vector tells which.
+      Set<Key> unlisted = new LinkedHashSet<>(replica.tree().keys(range));
+      for (Row row : difference.rows()) {
+        unlisted.remove(row.key());
+        rows.add(row);
+      }
+      unlisted.forEach(key -> rows.add(Row.absent(key)));
+    }
+
+    private boolean askNext() {
+      List<Probe> probes = new ArrayList<>();
+      while (!differing.isEmpty() && probes.size() < Message.ITEMS_MAX) {
+        probes.add(probe(differing.pop()));
+      }
+      if (!probes.isEmpty()) {
+        ask(probes);
+      }
+      return !probes.isEmpty();
+    }
+
+    private void end(boolean completed) {
+      if (ended) {
+        return;
+      }
+      ended = true;
+      if (completed) {
+        counters.rounds++;
+        peers.agreed(peer);
+      }
+      if (changed > 0) {
+        host.trace(new LeaderlessTrace.ReplicaRepaired(peers.name(peer), changed));
+      }
+      done.accept(completed);
+    }
+
+    private static void require(boolean holds) throws MalformedFrame {
+      if (!holds) {
+        throw new MalformedFrame("the differences do not match the ranges that were asked for");
+      }
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- serving
+
+  Differences onCompare(NodeId from, Compare request) {
+    List<Difference> differences = new ArrayList<>();
+    int compared = 0;
+    int bytes = 0;
+    int examined = 0;
+    for (Probe probe : request.probes()) {
+      if (bytes >= Message.ROWS_BYTES || examined >= EXAMINED_ROWS_MAX) {
+        break;
+      }
+      Summary ours = replica.tree().summary(probe.range());
+      if (ours.digest() != probe.summary().digest()) {
+        List<Row> rows = new ArrayList<>();
+        boolean listed = worthListing(probe, ours) && list(probe.range(), rows);
+        bytes += rows.stream().mapToInt(Row::bytes).sum();
+        examined += listed ? probe.summary().rows() : 0;
+        differences.add(
+            listed
+                ? new Difference(compared, NO_CHILDREN, rows)
+                : new Difference(compared, children(probe.range()), List.of()));
+      } else if (probe.range().equals(Range.ALL)) {
+        peers.agreed(from);
+      }
+      compared++;
+    }
+    return new Differences(compared, differences);
+  }
+
+  /// Rows are sent once dividing the range could not spare any of them.
+  private static boolean worthListing(Probe probe, Summary ours) {
+    int theirs = probe.summary().rows();
+    boolean small = Math.max(ours.rows(), theirs) <= RANGE_ROWS_MAX;
+    return (small && (ours.rows() <= 1 || theirs == 0)) || !probe.range().divisible();
+  }
+
+  /// @return false if the rows are too large for one message
+  private boolean list(Range range, List<Row> rows) {
+    int bytes = 0;
+    for (Key key : replica.tree().keys(range)) {
+      if (bytes >= Message.ROWS_BYTES && range.divisible()) {
+        return false;
+      }
+      rows.add(replica.get(key));
+      bytes += rows.getLast().bytes();
+    }
+    return true;
+  }
+
+  private long[] children(Range range) {
+    long[] digests = new long[DigestTree.FANOUT];
+    for (int digit = 0; digit < digests.length; digit++) {
+      digests[digit] = replica.tree().summary(range.child(digit)).digest();
+    }
+    return digests;
+  }
+}

@@ -1,0 +1,339 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.Dotted;
+import dev.dcore.kernel.crdt.HybridClock;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.leaderless.Formats.Header;
+import dev.dcore.kernel.leaderless.Formats.Stored;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.service.DurableKeys.Edit;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The replicated state: a map of [Row]s and one version vector for all of them (Gonçalves et al.,
+/// "DottedDB: Anti-Entropy without Merkle Trees, Deletes without Tombstones", SRDS 2017).
+///
+/// Invariant: if a row's context covers a dot that was written to that row, then the row holds the
+/// dot, or some update has replaced or deleted it. Rows may be merged in any order, any number of
+/// times. Only [#advance] needs care, because it speaks for all rows at once.
+final class Replica {
+  /// No vector or residual grows beyond this, so that both fit in one write with the largest row.
+  /// It leaves room for writers that began concurrently just below [Limits#WRITERS_MAX].
+  private static final int VECTOR_ENTRIES_MAX = Limits.WRITERS_MAX + 512;
+
+  /// Rows that one step loads or sweeps, which takes a few milliseconds.
+  private static final int STEP_ROWS = 4_096;
+
+  private static final Stored NOTHING = new Stored(0, List.of());
+
+  /// Sees every change of a row's siblings, and every row that is loaded.
+  @FunctionalInterface
+  interface Observer {
+    void changed(List<Sibling> before, Row after);
+  }
+
+  private final Host host;
+  private final Storage storage;
+  private final HybridClock clock;
+  private final Counters counters;
+  private final Residuals residuals;
+  private final DigestTree tree = new DigestTree();
+  private final List<Observer> observers = new ArrayList<>();
+
+  private VersionVector seen = VersionVector.EMPTY;
+  private long lineage;
+  private long epochMin;
+  private VersionVector unsent = VersionVector.EMPTY;
+
+  private long bytes;
+  private boolean sweeping;
+
+  Replica(Host host, Storage storage, HybridClock clock, Counters counters) {
+    this.host = host;
+    this.storage = storage;
+    this.clock = clock;
+    this.counters = counters;
+    this.residuals = new Residuals(storage);
+    storage.beforeCommit(this::saveHeader);
+  }
+
+  void observe(Observer observer) {
+    observers.add(observer);
+  }
+
+  // ----------------------------------------------------------------------------------------- rows
+
+  Row get(Key key) {
+    Stored stored = decode(storage.get(key));
+    return new Row(key, stored.siblings(), residual(stored));
+  }
+
+  /// Decodes a stored row for the application.
+  static Entry entry(Key key, byte @Nullable [] value) {
+    return new Entry(key.userKey(), decode(value).siblings());
+  }
+
+  /// Gives a row new siblings. The caller has made the vector cover any new dot.
+  void write(Key key, List<Sibling> siblings) {
+    byte[] old = storage.get(key);
+    Stored before = decode(old);
+    store(old, before, new Row(key, trimmed(key, siblings), residual(before)));
+  }
+
+  /// Joins another replica's rows into this one's.
+  ///
+  /// @param theirs the other replica's vector at the time when it read the rows
+  /// @param withContext whether to record their context even where the siblings do not change,
+  ///   which keeps a deleted value out if it arrives later
+  /// @return the number of rows whose siblings changed
+  int merge(VersionVector theirs, List<Row> rows, boolean withContext) throws MalformedFrame {
+    VersionVector ahead = theirs.beyond(seen);
+    int changed = 0;
+    for (Row remote : rows) {
+      byte[] old = storage.get(remote.key());
+      Stored before = decode(old);
+      Row local = new Row(remote.key(), before.siblings(), residual(before));
+      List<Sibling> siblings = join(local, theirs, remote);
+      VersionVector residual = ahead.join(remote.residual().beyond(seen));
+      boolean same = local.hasDotsOf(siblings);
+      if (!same || (withContext && !local.residual().covers(residual))) {
+        residual = bounded(local.residual().join(residual));
+        store(old, before, new Row(local.key(), trimmed(local.key(), siblings), residual));
+        storage.boundary();
+      }
+      changed += same ? 0 : 1;
+    }
+    return changed;
+  }
+
+  private List<Sibling> join(Row local, VersionVector theirs, Row remote) throws MalformedFrame {
+    for (Sibling sibling : remote.siblings()) {
+      if (!covers(theirs, remote, sibling.dot())) {
+        throw new MalformedFrame("a row has a dot that its context lacks");
+      }
+      if (!clock.observe(sibling.timestamp())) {
+        counters.skewedTimestamps++;
+      }
+    }
+    return Dotted.join(
+        local.siblings(),
+        dot -> covers(seen, local, dot),
+        remote.siblings(),
+        dot -> covers(theirs, remote, dot));
+  }
+
+  private static boolean covers(VersionVector vector, Row row, Dot dot) {
+    return vector.covers(dot) || row.residual().covers(dot);
+  }
+
+  /// Dropping a sibling is an ordinary deletion, so replicas converge. None drops the latest.
+  private List<Sibling> trimmed(Key key, List<Sibling> siblings) {
+    if (Row.bytes(siblings) <= Limits.ROW_BYTES_MAX) {
+      return siblings;
+    }
+    List<Sibling> kept = new ArrayList<>(siblings);
+    while (Row.bytes(kept) > Limits.ROW_BYTES_MAX) {
+      kept.remove(kept.stream().min(Entry.BY_TIME).orElseThrow());
+    }
+    counters.droppedSiblings += siblings.size() - kept.size();
+    host.trace(new LeaderlessTrace.SiblingsDropped(key.name(), siblings.size() - kept.size()));
+    return List.copyOf(kept);
+  }
+
+  private void store(byte @Nullable [] old, Stored before, Row row) {
+    Key key = row.key();
+    residuals.detach(before.residual(), key);
+    bytes -= old == null ? 0 : footprint(key, old);
+    if (row.isAbsent()) {
+      storage.put(key, null);
+      tree.remove(key);
+    } else {
+      long residual = residuals.idOf(row.residual());
+      byte[] value = Formats.STORED.encode(new Stored(residual, row.siblings()));
+      storage.put(key, value);
+      index(row, residual, value);
+    }
+    if (!row.hasDotsOf(before.siblings())) {
+      observers.forEach(observer -> observer.changed(before.siblings(), row));
+    }
+  }
+
+  private void index(Row row, long residual, byte[] value) {
+    residuals.attach(residual, row.key(), row.siblings().isEmpty());
+    tree.put(row.key(), row.digest());
+    bytes += footprint(row.key(), value);
+  }
+
+  private VersionVector residual(Stored stored) {
+    return residuals.get(stored.residual()).beyond(seen);
+  }
+
+  private static Stored decode(byte @Nullable [] value) {
+    return value == null ? NOTHING : Formats.STORED.decodeOwn(value, "a replicated row");
+  }
+
+  private static long footprint(Key key, byte[] value) {
+    return 2L * key.bytes().length + value.length + Limits.ROW_OVERHEAD_BYTES;
+  }
+
+  // --------------------------------------------------------------------------------------- vector
+
+  VersionVector seen() {
+    return seen;
+  }
+
+  /// Covers a dot that this member is about to write.
+  void issue(Dot dot) {
+    seen = seen.with(dot);
+    counters.dotsSeen++;
+  }
+
+  /// Covers more dots. The caller must have merged every row that holds one of them: a dot that is
+  /// covered and absent counts as deleted, and anti-entropy would delete it everywhere.
+  void advance(VersionVector more) throws MalformedFrame {
+    if (!seen.covers(more)) {
+      VersionVector joined = bounded(seen.join(more));
+      counters.dotsSeen += lead(joined, seen);
+      cover(joined);
+    }
+  }
+
+  /// Raises a floor; see [Retirement] for when that is safe.
+  void retire(long ofLineage, long epoch) {
+    cover(seen.retire(ofLineage, epoch));
+    unsent = unsent.beyond(new VersionVector(List.of(), seen.floors()));
+  }
+
+  /// Returns how many dots of unretired writers `one` covers and `other` does not.
+  static long lead(VersionVector one, VersionVector other) {
+    long lead = 0;
+    for (Dot dot : one.dots()) {
+      lead += other.covers(dot) ? 0 : dot.counter() - other.counter(dot.writer());
+    }
+    return lead;
+  }
+
+  private void cover(VersionVector larger) {
+    seen = larger;
+    storage.touch();
+    if (!sweeping) {
+      sweep();
+    }
+  }
+
+  private void sweep() {
+    sweeping = !residuals.sweep(seen, STEP_ROWS, this::erase);
+    if (sweeping) {
+      storage.whenSaved(this::sweep);
+    }
+  }
+
+  private void erase(Key key) {
+    write(key, List.of());
+    storage.boundary();
+  }
+
+  private static VersionVector bounded(VersionVector vector) throws MalformedFrame {
+    if (vector.size() > VECTOR_ENTRIES_MAX) {
+      throw new MalformedFrame("together we have more than " + VECTOR_ENTRIES_MAX + " writers");
+    }
+    return vector;
+  }
+
+  // --------------------------------------------------------------------------- rest of the header
+
+  long lineage() {
+    return lineage;
+  }
+
+  void lineage(long adopted) {
+    lineage = adopted;
+    storage.touch();
+  }
+
+  long epochMin() {
+    return epochMin;
+  }
+
+  void closeWritersBefore(long epoch) {
+    if (epoch > epochMin) {
+      epochMin = epoch;
+      storage.touch();
+    }
+  }
+
+  VersionVector unsent() {
+    return unsent;
+  }
+
+  /// Is saved with the next batch; a stale value can only cause a needless warning.
+  void unsent(VersionVector dots) {
+    unsent = dots;
+  }
+
+  private void saveHeader() {
+    var header = new Header(Formats.VERSION, seen, lineage, epochMin, unsent, residuals.idsUsed());
+    storage.put(Formats.HEADER_KEY, Formats.HEADER.encode(header));
+  }
+
+  // -------------------------------------------------------------------------------------- loading
+
+  /// Reads all but the rows, and returns the range for [#loadRows].
+  KeyRange loadHeader() throws MalformedFrame {
+    byte[] saved = storage.saved(Formats.HEADER_KEY);
+    Header header = saved == null ? Header.BLANK : Formats.HEADER.decode(saved);
+    if (header.version() != Formats.VERSION) {
+      throw new MalformedFrame("its format " + header.version() + " needs a later release");
+    }
+    seen = header.seen();
+    lineage = header.lineage();
+    epochMin = header.epochMin();
+    unsent = header.unsent();
+    residuals.resume(header.residuals());
+    KeyRange all = KeyRange.ofPrefix(new byte[] {Formats.RESIDUAL});
+    for (Edit each : storage.saved(all, Integer.MAX_VALUE)) {
+      VersionVector context = Formats.VECTOR.decode(Objects.requireNonNull(each.value()));
+      residuals.restore(Bytes.getLong(each.key(), 1), context);
+    }
+    return KeyRange.ofPrefix(new byte[] {Key.ROW});
+  }
+
+  /// Indexes the first rows of the range, and returns the rest of it, or null at the end.
+  @Nullable KeyRange loadRows(KeyRange range) throws MalformedFrame {
+    List<Edit> page = storage.saved(range, STEP_ROWS);
+    for (Edit each : page) {
+      byte[] value = Objects.requireNonNull(each.value());
+      Stored stored = Formats.STORED.decode(value);
+      Row row = new Row(new Key(each.key()), stored.siblings(), VersionVector.EMPTY);
+      index(row, stored.residual(), value);
+      if (!row.siblings().isEmpty()) {
+        observers.forEach(observer -> observer.changed(List.of(), row));
+      }
+    }
+    if (page.size() == STEP_ROWS) {
+      return range.after(page.getLast().key());
+    }
+    sweep();
+    return null;
+  }
+
+  // ---------------------------------------------------------------------------------------- sizes
+
+  DigestTree tree() {
+    return tree;
+  }
+
+  Residuals residuals() {
+    return residuals;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+}

@@ -1,0 +1,126 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/// The causal contexts of rows that are ahead of the replica's version vector.
+///
+/// All rows of one message, or of one bulk transfer, have the same residual. It is stored once and
+/// referenced by id, so when the vector catches up, deleting one record cleans all those rows.
+final class Residuals {
+  private static final class Residual {
+    final long id;
+    final VersionVector context;
+    int rows;
+
+    /// Rows without siblings. They stand in for tombstones until the vector covers the deletion.
+    final SequencedSet<Key> emptyRows = new LinkedHashSet<>();
+
+    Residual(long id, VersionVector context) {
+      this.id = id;
+      this.context = context;
+    }
+  }
+
+  private final Storage storage;
+  private final Map<Long, Residual> byId = new LinkedHashMap<>();
+
+  /// The one that was created last, which the next row most likely shares.
+  private Residual recent = new Residual(0, VersionVector.EMPTY);
+
+  Residuals(Storage storage) {
+    this.storage = storage;
+  }
+
+  /// Continues after the ids that an earlier run has used.
+  void resume(long idsUsed) {
+    recent = new Residual(idsUsed, VersionVector.EMPTY);
+  }
+
+  long idsUsed() {
+    return recent.id;
+  }
+
+  void restore(long id, VersionVector context) {
+    byId.put(id, new Residual(id, context));
+  }
+
+  VersionVector get(long id) {
+    Residual residual = id == 0 ? null : byId.get(id);
+    return residual == null ? VersionVector.EMPTY : residual.context;
+  }
+
+  /// Returns an id for the context, saving the context if necessary.
+  long idOf(VersionVector context) {
+    if (context.size() == 0) {
+      return 0;
+    }
+    if (!byId.containsKey(recent.id) || !recent.context.equals(context)) {
+      recent = new Residual(recent.id + 1, context);
+      byId.put(recent.id, recent);
+      storage.put(Formats.residualKey(recent.id), Formats.VECTOR.encode(context));
+    }
+    return recent.id;
+  }
+
+  void attach(long id, Key row, boolean empty) {
+    Residual residual = id == 0 ? null : byId.get(id);
+    if (residual != null) {
+      residual.rows++;
+      if (empty) {
+        residual.emptyRows.add(row);
+      }
+    }
+  }
+
+  void detach(long id, Key row) {
+    Residual residual = id == 0 ? null : byId.get(id);
+    if (residual != null) {
+      residual.emptyRows.remove(row);
+      if (--residual.rows == 0) {
+        delete(residual);
+      }
+    }
+  }
+
+  /// Deletes the residuals that the vector covers.
+  ///
+  /// @param erase removes an empty row and detaches it
+  /// @return false if it stopped after `rowsMax` rows
+  boolean sweep(VersionVector seen, int rowsMax, Consumer<Key> erase) {
+    int erased = 0;
+    for (Residual residual : new ArrayList<>(byId.values())) {
+      if (seen.covers(residual.context)) {
+        while (!residual.emptyRows.isEmpty()) {
+          if (erased++ == rowsMax) {
+            return false;
+          }
+          erase.accept(residual.emptyRows.getFirst());
+        }
+        delete(residual);
+        storage.boundary();
+      }
+    }
+    return true;
+  }
+
+  List<VersionVector> contexts() {
+    return byId.values().stream().map(residual -> residual.context).toList();
+  }
+
+  long rows() {
+    return byId.values().stream().mapToLong(residual -> residual.rows).sum();
+  }
+
+  private void delete(Residual residual) {
+    if (byId.remove(residual.id) != null) {
+      storage.put(Formats.residualKey(residual.id), null);
+    }
+  }
+}

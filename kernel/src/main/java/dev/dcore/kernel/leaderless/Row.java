@@ -1,0 +1,67 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.VersionVector;
+import java.util.List;
+
+/// The unit of replication: the siblings of one key. Together with its causal context, a row is a
+/// state-based CRDT. That context is the replica's version vector joined with the row's residual.
+///
+/// @param siblings sorted by dot
+/// @param residual what the row has seen beyond the replica's vector; usually empty
+record Row(Key key, List<Sibling> siblings, VersionVector residual) {
+  /// Upper bounds of the encoded size of a sibling without its value, and of a vector's entry.
+  static final int SIBLING_BYTES = 64;
+
+  private static final int VECTOR_ENTRY_BYTES = 40;
+
+  static Row absent(Key key) {
+    return new Row(key, List.of(), VersionVector.EMPTY);
+  }
+
+  static int bytes(List<Sibling> siblings) {
+    int bytes = 0;
+    for (Sibling sibling : siblings) {
+      bytes += SIBLING_BYTES + sibling.value().length;
+    }
+    return bytes;
+  }
+
+  /// Returns an upper bound of the size in a message.
+  int bytes() {
+    return key.bytes().length + bytes(siblings) + VECTOR_ENTRY_BYTES * (1 + residual.size());
+  }
+
+  /// Returns whether the row needs no storage: the replica's vector says all there is to say.
+  boolean isAbsent() {
+    return siblings.isEmpty() && residual.size() == 0;
+  }
+
+  /// Returns a hash of the dots, which determine the values. Contexts differ harmlessly between
+  /// replicas, so they do not count, and a row without siblings has the digest 0.
+  long digest() {
+    long digest = key.position();
+    for (Sibling sibling : siblings) {
+      Dot dot = sibling.dot();
+      digest = Mix.combine(Mix.combine(digest, dot.writer().id()), dot.counter());
+    }
+    return siblings.isEmpty() ? 0 : digest;
+  }
+
+  boolean hasDotsOf(List<Sibling> others) {
+    if (siblings.size() != others.size()) {
+      return false;
+    }
+    for (int i = 0; i < others.size(); i++) {
+      if (!siblings.get(i).dot().equals(others.get(i).dot())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  Entry entry() {
+    return new Entry(key.userKey(), siblings);
+  }
+}

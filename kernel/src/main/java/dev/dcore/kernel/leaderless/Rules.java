@@ -1,0 +1,72 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// Refuses questions that are wrong whatever the replica's state.
+final class Rules {
+  private Rules() {}
+
+  static Refusal object(ObjectId object) {
+    String name = object.name();
+    byte[] bytes = Bytes.utf8(name);
+    if (name.isEmpty()
+        || name.chars().anyMatch(Character::isISOControl)
+        || !name.equals(new String(bytes, StandardCharsets.UTF_8))) {
+      return invalid("an object's name must be valid text without control characters, not empty");
+    }
+    return atMost("an object's name", bytes.length, Limits.NAME_BYTES_MAX, "bytes");
+  }
+
+  static Refusal key(ObjectId object, byte[] key) {
+    if (!object.kind().keyed() && key.length > 0) {
+      return invalid("only a set or a map has keys");
+    }
+    return atMost("a key", key.length, Limits.KEY_BYTES_MAX, "bytes");
+  }
+
+  static Refusal limit(int entries) {
+    return entries < 1
+        ? invalid("a page's limit must be positive")
+        : atMost("a page", entries, Limits.PAGE_ENTRIES_MAX, "entries");
+  }
+
+  static Refusal changes(ObjectId object, List<Change> changes) {
+    Refusal refusal = atMost("an update", changes.size(), Limits.CHANGES_MAX, "changes");
+    for (int i = 0; i < changes.size() && refusal.isEmpty(); i++) {
+      refusal = key(object, changes.get(i).key()).or(change(object, changes.get(i)));
+    }
+    return refusal;
+  }
+
+  private static Refusal change(ObjectId object, Change change) {
+    boolean counter = object.kind() == Kind.COUNTER;
+    return switch (change) {
+      case Change.Put put -> value(counter, put.value());
+      case Change.Replace replace -> value(counter, replace.value());
+      case Change.Add _ -> counter ? Refusal.NONE : invalid("only a counter can be added to");
+      case Change.Delete _ -> Refusal.NONE;
+    };
+  }
+
+  private static Refusal value(boolean counter, byte[] value) {
+    return counter
+        ? invalid("a counter cannot be set; add to it or delete it")
+        : atMost("a value", value.length, Limits.VALUE_BYTES_MAX, "bytes");
+  }
+
+  private static Refusal atMost(String what, int size, int limit, String unit) {
+    return size <= limit
+        ? Refusal.NONE
+        : new Refusal(
+            ErrorCode.LIMIT_EXCEEDED,
+            what + " can have at most " + limit + " " + unit + ", not " + size);
+  }
+
+  private static Refusal invalid(String why) {
+    return new Refusal(ErrorCode.INVALID_ARGUMENT, why);
+  }
+}

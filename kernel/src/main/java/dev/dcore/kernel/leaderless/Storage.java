@@ -1,0 +1,154 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView;
+import dev.dcore.kernel.service.DurableKeys;
+import dev.dcore.kernel.service.DurableKeys.Edit;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Group commit over [DurableKeys]. Edits are visible to [#get] at once. They collect in a batch,
+/// which is written atomically when the loop's turn has ended and the previous batch is durable.
+final class Storage {
+  /// A batch of this size is written at the next [#boundary]. One more row with its residual, and
+  /// the version vector, still fit in [DurableKeys#WRITE_BYTES_MAX].
+  static final int BATCH_BYTES = 64 << 10;
+
+  /// Above this many unsaved bytes the replica takes no more updates, so that a stalled disk cannot
+  /// fill the heap.
+  private static final long BACKLOG_BYTES_MAX = 16 << 20;
+
+  private static final class Batch {
+    final Map<Key, Edit> edits = new LinkedHashMap<>();
+    final List<Runnable> saved = new ArrayList<>();
+    boolean dirty;
+    int bytes;
+  }
+
+  private final DurableKeys keys;
+  private final Timers<Boolean> turnEnded;
+  private final Consumer<String> failed;
+  private final List<Runnable> beforeCommit = new ArrayList<>();
+
+  /// The latest edit of each key in any batch.
+  private final Map<Key, Edit> unsaved = new LinkedHashMap<>();
+
+  private final Deque<Batch> inFlight = new ArrayDeque<>();
+  private Batch open = new Batch();
+  private long backlogBytes;
+  private boolean stopped;
+
+  /// @param failed receives the reason if a write fails; no later callback runs
+  Storage(Host host, DurableKeys keys, Consumer<String> failed) {
+    this.keys = keys;
+    this.failed = failed;
+    this.turnEnded = host.timers(_ -> commit());
+  }
+
+  /// Registers an action that completes each batch just before it is written.
+  void beforeCommit(Runnable action) {
+    beforeCommit.add(action);
+  }
+
+  /// Returns the latest value, saved or not.
+  byte @Nullable [] get(Key key) {
+    Edit edit = unsaved.get(key);
+    return edit != null ? edit.value() : saved(key);
+  }
+
+  byte @Nullable [] saved(Key key) {
+    return keys.read().get(key.bytes());
+  }
+
+  /// Returns the first saved keys of a range, with their values.
+  List<Edit> saved(KeyRange range, int limit) {
+    return keys.read().list(range, limit, OrderedView.Order.ASCENDING).stream()
+        .map(entry -> new Edit(entry.key(), entry.value()))
+        .toList();
+  }
+
+  /// @param value null deletes the key
+  void put(Key key, byte @Nullable [] value) {
+    Edit edit = new Edit(key.bytes(), value);
+    unsaved.put(key, edit);
+    Edit replaced = open.edits.put(key, edit);
+    open.bytes += bytes(edit) - (replaced == null ? 0 : bytes(replaced));
+    touch();
+  }
+
+  /// Makes sure that a batch is written, even if only [#beforeCommit] has something to add.
+  void touch() {
+    if (!open.dirty && inFlight.isEmpty()) {
+      turnEnded.set(true, 0);
+    }
+    open.dirty = true;
+  }
+
+  /// Marks a point at which the edits so far form a state that a restart may find.
+  void boundary() {
+    if (open.bytes >= BATCH_BYTES) {
+      commit();
+    }
+  }
+
+  /// Runs the action once all edits so far are durable, which may be now. Actions run in order.
+  void whenSaved(Runnable action) {
+    Batch last = open.dirty ? open : inFlight.peekLast();
+    if (last == null) {
+      action.run();
+    } else {
+      last.saved.add(action);
+    }
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  boolean overloaded() {
+    return backlogBytes > BACKLOG_BYTES_MAX;
+  }
+
+  private void commit() {
+    if (open.dirty) {
+      beforeCommit.forEach(Runnable::run);
+      turnEnded.cancel(true);
+      Batch batch = open;
+      open = new Batch();
+      inFlight.add(batch);
+      backlogBytes += batch.bytes;
+      keys.write(List.copyOf(batch.edits.values()), failure -> onWritten(batch, failure));
+    }
+  }
+
+  private void onWritten(Batch batch, String failure) {
+    if (!failure.isEmpty()) {
+      stopped = true;
+      failed.accept(failure);
+      return;
+    }
+    backlogBytes -= batch.bytes;
+    batch.edits.forEach(unsaved::remove);
+    // The batch still counts as in flight, so that actions added meanwhile keep their order.
+    for (int i = 0; i < batch.saved.size(); i++) {
+      batch.saved.get(i).run();
+    }
+    inFlight.remove(batch);
+    if (open.dirty && inFlight.isEmpty()) {
+      turnEnded.set(true, 0);
+    }
+  }
+
+  private static int bytes(Edit edit) {
+    byte[] value = edit.value();
+    return edit.key().length + (value == null ? 0 : value.length) + Long.BYTES;
+  }
+}
