@@ -99,7 +99,9 @@ final class Key {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Key that && position == that.position && Arrays.equals(bytes, that.bytes);
+    return other instanceof Key that
+        && position == that.position
+        && Arrays.equals(bytes, that.bytes);
   }
 
   @Override

@@ -40,6 +40,10 @@ public record LeaderlessConfig(
     return new LeaderlessConfig(replicas, bytesMax, repairPeriod, skewMax, writerAge, absenceMax);
   }
 
+  public LeaderlessConfig withRepairPeriod(Duration period) {
+    return new LeaderlessConfig(replicasMin, bytesMax, period, skewMax, writerAge, absenceMax);
+  }
+
   public LeaderlessConfig withBytesMax(long bytes) {
     return new LeaderlessConfig(replicasMin, bytes, repairPeriod, skewMax, writerAge, absenceMax);
   }

@@ -1,0 +1,435 @@
+package dev.dcore.sim.leaderless;
+
+import static dev.dcore.kernel.crdt.Consistency.ALL;
+import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
+import static dev.dcore.kernel.crdt.Consistency.ONE;
+import static dev.dcore.sim.leaderless.Trio.COUNTER;
+import static dev.dcore.sim.leaderless.Trio.HASTY;
+import static dev.dcore.sim.leaderless.Trio.MAP;
+import static dev.dcore.sim.leaderless.Trio.delete;
+import static dev.dcore.sim.leaderless.Trio.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Listed;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.sim.runtime.SimProcess;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// One story for each rule of the protocol. The scenario `crdt` combines them at random.
+class LeaderlessTest {
+  private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
+  private static final byte[] START = {};
+
+  @Test
+  void anUnusedReplicaHasNoFileEvenAfterLocalReads() {
+    Trio trio = new Trio(DEFAULT);
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+    assertEquals(0, trio.ask(trio.n1, new Questions.Size(MAP)).get());
+    assertFalse(trio.status(trio.n1).active());
+    assertFalse(trio.n1.disk().image().keySet().toString().contains("crdt"));
+
+    trio.put(trio.n2, "k", "v");
+    trio.settle();
+    assertTrue(trio.n1.disk().image().keySet().toString().contains("crdt"));
+  }
+
+  @Test
+  void anUpdateReachesAllMembersWithoutRepair() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    long repaired = trio.status(trio.n3).counts().repairedRows();
+    trio.put(trio.n2, "k", "v");
+    trio.cluster.runFor(Duration.ofMillis(100));
+
+    assertEquals(List.of("v"), trio.values(trio.n3, "k"));
+    assertEquals(repaired, trio.status(trio.n3).counts().repairedRows());
+    assertEquals(0, trio.status(trio.n3).residualRows());
+    assertEquals(1, trio.status(trio.n3).lineages());
+  }
+
+  @Test
+  void concurrentValuesAreKeptUntilOneReplacesThem() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n1);
+    trio.put(trio.n1, "first", "a");
+    trio.put(trio.n2, "first", "b");
+    Entry seen = trio.read(trio.n2, MAP, "first", ONE).get();
+    trio.heal();
+    trio.settle();
+    assertEquals(List.of("a", "b"), trio.values(trio.n3, "first"));
+
+    trio.apply(trio.n3, MAP, new Change.Replace(seen.key(), seen.dots(), Bytes.utf8("c")));
+    assertEquals(List.of("a", "c"), trio.values(trio.n3, "first"));
+  }
+
+  @Test
+  void deletedKeysLeaveNothingBehindAndDoNotReturn() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    long bytes = trio.status(trio.n3).bytes();
+    trio.applyAll(trio.n1, 5_000, i -> put("k" + i, "v"));
+    trio.settle();
+    trio.n3.kill();
+    trio.applyAll(trio.n2, 5_000, i -> delete("k" + i));
+    trio.start(trio.n3);
+    trio.settle();
+
+    assertEquals(1, trio.status(trio.n1).entries());
+    assertEquals(bytes, trio.status(trio.n3).bytes());
+  }
+
+  @Test
+  void aRepairThatACrashInterruptsLosesNothing() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n3.kill();
+    trio.applyAll(trio.n1, 2_000, i -> put("k" + i, "v".repeat(1_000)));
+    trio.n3.start();
+    while (trio.status(trio.n3).entries() < 1_000) {
+      trio.cluster.runFor(Duration.ofNanos(100_000));
+    }
+    trio.isolate(trio.n3);
+    trio.restart(trio.n3);
+    long kept = trio.status(trio.n3).entries();
+    assertTrue(kept > 1 && kept < 2_001, "the crash came in the middle: " + kept);
+    trio.heal();
+    trio.settle();
+
+    assertEquals(2_001, trio.status(trio.n1).entries());
+  }
+
+  @Test
+  void repairCostsWhatDiffers() {
+    long small = bytesToRepair100(500);
+    long large = bytesToRepair100(10_000);
+    assertTrue(large < 3 * small, small + " bytes, and for 20 times the data " + large);
+  }
+
+  private static long bytesToRepair100(int entries) {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n2.kill();
+    trio.applyAll(trio.n1, entries, i -> put("k" + i, "v".repeat(64)));
+    trio.settle();
+    trio.n3.kill();
+    trio.applyAll(trio.n1, 100, i -> put("k" + i, "w".repeat(64)));
+    trio.restart(trio.n1);
+    long before = trio.cluster.simulation().network().counters().bytes();
+    trio.start(trio.n3);
+    trio.settle();
+    assertEquals(100, trio.status(trio.n3).counts().repairedRows());
+    return trio.cluster.simulation().network().counters().bytes() - before;
+  }
+
+  @Test
+  void aRestoredDirectoryReusesNoDotAndRevivesNothing() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.kill();
+    Map<String, byte[]> backup = trio.n3.disk().image();
+    trio.start(trio.n3);
+    trio.apply(trio.n3, MAP, put("before", "1"), delete("first"));
+    retireAllWriters(trio);
+
+    trio.n3.kill();
+    trio.n3.disk().wipe();
+    trio.n3.disk().load(backup);
+    trio.isolate(trio.n3);
+    trio.start(trio.n3);
+    trio.put(trio.n3, "after", "2");
+    trio.heal();
+    trio.settle();
+
+    assertEquals(List.of("1"), trio.values(trio.n3, "before"));
+    assertEquals(List.of("2"), trio.values(trio.n1, "after"));
+    assertEquals(List.of(), trio.values(trio.n3, "first"));
+  }
+
+  @Test
+  void restartsGrowNeitherTheVectorNorACounter() {
+    Trio trio = Trio.enrolled(HASTY);
+    for (int i = 0; i < 12; i++) {
+      SimProcess node = trio.cluster.nodes().get(i % 3);
+      trio.restart(node);
+      trio.apply(node, COUNTER, new Change.Add(5));
+    }
+    trio.settle();
+    retireAllWriters(trio);
+    // Both sides fold the same shares.
+    trio.isolate(trio.n1);
+    trio.apply(trio.n1, COUNTER, new Change.Add(1));
+    trio.apply(trio.n2, COUNTER, new Change.Add(-3));
+    trio.heal();
+    trio.settle();
+
+    Entry counter = trio.read(trio.n3, COUNTER, "", ONE).get();
+    assertEquals(58, counter.count());
+    assertEquals(4, counter.siblings().size());
+    for (SimProcess node : trio.cluster.nodes()) {
+      assertEquals(0, trio.status(node).counts().discardedWriters());
+    }
+  }
+
+  @Test
+  void noWriterIsRetiredWhileAMemberIsAway() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.isolate(trio.n3);
+    trio.put(trio.n3, "unsent", "1");
+    addWriters(trio);
+    trio.cluster.runFor(Duration.ofSeconds(40));
+    assertTrue(trio.status(trio.n1).writers() > 3);
+
+    trio.heal();
+    retireAllWriters(trio);
+    assertEquals(List.of("1"), trio.values(trio.n1, "unsent"));
+  }
+
+  @Test
+  void aForgottenMemberReportsItsLostUpdatesAndRevivesNothing() {
+    Trio trio = Trio.enrolled(HASTY);
+    assertEquals(
+        ErrorCode.FAILED_PRECONDITION,
+        trio.ask(trio.n1, new Questions.Forget("n3")).refusal().code());
+    trio.isolate(trio.n3);
+    trio.put(trio.n3, "unsent", "1");
+    trio.n3.kill();
+    trio.await("n3 is forgotten", () -> trio.ask(trio.n1, new Questions.Forget("n3")).ok());
+    trio.apply(trio.n1, MAP, delete("first"));
+    retireAllWriters(trio);
+
+    trio.heal();
+    trio.start(trio.n3);
+    trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.settle();
+    assertEquals(List.of(), trio.values(trio.n3, "unsent"));
+    assertEquals(List.of(), trio.values(trio.n3, "first"));
+    assertEquals(1, trio.status(trio.n3).counts().discardedWriters());
+  }
+
+  @Test
+  void membersThatHaveNeverMetKeepTheirDataThroughRetirements() {
+    Trio trio = new Trio(HASTY);
+    trio.isolate(trio.n3);
+    trio.put(trio.n1, "ours", "1");
+    for (int i = 0; i < 3; i++) {
+      trio.put(trio.n3, "theirs" + i, "2");
+      trio.restart(trio.n3);
+    }
+    addWriters(trio);
+    trio.await(
+        "both sides retire",
+        () -> trio.status(trio.n3).writers() <= 1 && trio.status(trio.n2).writers() <= 2);
+    trio.heal();
+    trio.settle();
+
+    assertEquals(5, trio.status(trio.n2).entries());
+    assertEquals(2, trio.status(trio.n2).lineages());
+  }
+
+  @Test
+  void aMemberThatLeftIsForgottenOnlyAfterALongAbsence() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.leave(Duration.ofHours(1).toNanos());
+    trio.cluster.runFor(Duration.ofSeconds(50));
+    assertEquals(3, trio.status(trio.n1).replicas());
+    trio.cluster.runFor(Duration.ofSeconds(20));
+    assertEquals(2, trio.status(trio.n1).replicas());
+  }
+
+  @Test
+  void aMemberWithAnEmptiedDiskReplacesItself() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.kill();
+    trio.n3.disk().wipe();
+    trio.start(trio.n3);
+    retireAllWriters(trio);
+
+    assertEquals(3, trio.status(trio.n1).replicas());
+    assertEquals(List.of("1"), trio.values(trio.n3, "first"));
+  }
+
+  @Test
+  void quorumsCountMembersThatAreDead() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n1);
+    trio.cluster.runFor(Duration.ofSeconds(60));
+
+    assertEquals(ErrorCode.UNAVAILABLE, trio.update(trio.n1, MAP, MAJORITY, put("k", "a")).code());
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+    assertEquals(Refusal.NONE, trio.update(trio.n2, MAP, MAJORITY, put("k", "b")));
+    assertEquals(ErrorCode.UNAVAILABLE, trio.read(trio.n2, MAP, "k", ALL).refusal().code());
+    assertEquals(new Status.Peer("n1", false, 1, 0, 0), withoutTime(trio.status(trio.n2)));
+  }
+
+  private static Status.Peer withoutTime(Status status) {
+    Status.Peer peer = status.roster().getFirst();
+    return new Status.Peer(peer.name(), peer.reachable(), peer.behind(), peer.ahead(), 0);
+  }
+
+  @Test
+  void aQuorumWriteReplacesWhatAnotherQuorumWrote() {
+    Trio trio = Trio.enrolled(DEFAULT.withRepairPeriod(Duration.ofHours(1)));
+    missedByN1(trio);
+    assertEquals(Refusal.NONE, trio.update(trio.n1, MAP, MAJORITY, put("k", "new")));
+    assertEquals(List.of("new"), trio.values(trio.n2, "k"));
+  }
+
+  @Test
+  void aQuorumReadRepairsBeforeItAnswers() {
+    Trio trio = Trio.enrolled(DEFAULT.withRepairPeriod(Duration.ofHours(1)));
+    missedByN1(trio);
+    assertEquals(List.of("old"), Trio.values(trio.read(trio.n2, MAP, "k", ALL).get()));
+    assertEquals(List.of("old"), trio.values(trio.n1, "k"));
+  }
+
+  private static void missedByN1(Trio trio) {
+    trio.cluster.simulation().network().cut(trio.n3.index(), trio.n1.index());
+    assertEquals(Refusal.NONE, trio.update(trio.n3, MAP, MAJORITY, put("k", "old")));
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    trio.heal();
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+  }
+
+  @Test
+  void aWriteThatTooFewConfirmIsIndeterminate() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n3.disk().hang();
+    assertEquals(ErrorCode.INDETERMINATE, trio.update(trio.n1, MAP, ALL, put("k", "v")).code());
+    assertEquals(List.of(), trio.values(trio.n3, "k"));
+    trio.n3.disk().answer();
+    trio.await("it takes effect", () -> trio.values(trio.n3, "k").equals(List.of("v")));
+  }
+
+  @Test
+  void aMemberWithoutTheServiceIsNoReplica() {
+    Trio trio = new Trio(DEFAULT);
+    trio.n3.kill();
+    trio.n3.services(List.of());
+    trio.start(trio.n3);
+    trio.cluster.runFor(Duration.ofSeconds(2));
+
+    assertEquals(Refusal.NONE, trio.update(trio.n1, MAP, ALL, put("k", "v")));
+    assertEquals(List.of("v"), trio.values(trio.n2, "k"));
+    assertEquals(2, trio.status(trio.n1).replicas());
+  }
+
+  @Test
+  void aFailedDiskStopsTheReplicaWithoutAnAcknowledgement() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n2.disk().failWith(1);
+    assertEquals(ErrorCode.INDETERMINATE, trio.update(trio.n2, MAP, ONE, put("k", "v")).code());
+    assertEquals(ErrorCode.UNAVAILABLE, trio.update(trio.n2, MAP, ONE, put("k", "w")).code());
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+  }
+
+  @Test
+  void updatesBeyondALimitAreRefusedWithoutEffect() {
+    Trio trio = Trio.enrolled(DEFAULT.withBytesMax(20_000));
+    SimProcess n1 = trio.n1;
+    Change large = put("k", "v".repeat(Limits.VALUE_BYTES_MAX + 1));
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(n1, MAP, ONE, put("a", ""), large).code());
+    assertEquals(ErrorCode.INVALID_ARGUMENT, trio.update(n1, MAP, ONE, new Change.Add(1)).code());
+    ObjectId unnamed = new ObjectId("", Kind.MAP);
+    assertEquals(ErrorCode.INVALID_ARGUMENT, trio.update(n1, unnamed, ONE, put("a", "")).code());
+    trio.apply(n1, COUNTER, new Change.Add(Long.MAX_VALUE));
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(n1, COUNTER, ONE, new Change.Add(1)).code());
+    trio.put(n1, "k", "v".repeat(20_000));
+    assertEquals(ErrorCode.STORE_FULL, trio.update(n1, MAP, ONE, put("a", "")).code());
+    assertEquals(List.of(), trio.values(n1, "a"));
+
+    trio.apply(n1, MAP, delete("k"));
+    trio.put(n1, "a", "room again");
+  }
+
+  @Test
+  void aRowThatMergesPastItsLimitKeepsTheLatestValues() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n1);
+    for (SimProcess node : List.of(trio.n1, trio.n2)) {
+      byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
+      Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);
+      while (trio.update(node, MAP, ONE, another).isEmpty()) {}
+    }
+    trio.heal();
+    trio.settle();
+
+    List<String> kept = trio.values(trio.n1, "k");
+    assertEquals(11, kept.size());
+    assertTrue(kept.stream().allMatch(value -> value.startsWith("n2")));
+    assertTrue(trio.cluster.lately().toString().contains("siblings-dropped"));
+  }
+
+  @Test
+  void pagesReturnEveryEntryAndObjectOnce() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.applyAll(trio.n1, 299, i -> put("k" + (100 + i), "v"));
+    trio.apply(trio.n1, COUNTER, new Change.Add(1));
+    List<String> keys = new ArrayList<>();
+    for (byte[] from = START; from != null; ) {
+      Page<Entry> page = trio.ask(trio.n1, new Questions.Scan(MAP, from, 100)).get();
+      page.items().forEach(entry -> keys.add(new String(entry.key(), StandardCharsets.UTF_8)));
+      from = page.next();
+    }
+    List<Listed> objects = new ArrayList<>();
+    for (byte[] from = START; from != null; ) {
+      Page<Listed> page = trio.ask(trio.n1, new Questions.ListObjects("", from, 1)).get();
+      objects.addAll(page.items());
+      from = page.next();
+    }
+
+    assertEquals(300, keys.size());
+    assertEquals(keys.stream().distinct().sorted().toList(), keys);
+    assertEquals(List.of(new Listed(COUNTER, 1), new Listed(MAP, 300)), objects);
+  }
+
+  @Test
+  void aSubscriberHearsRemoteChangesUntilItUnsubscribes() {
+    Trio trio = new Trio(DEFAULT);
+    List<List<String>> heard = new ArrayList<>();
+    var subscription = new Questions.Subscribe(MAP, entry -> heard.add(Trio.values(entry)));
+    assertTrue(trio.ask(trio.n2, subscription));
+    for (Change change : List.of(put("k", "v"), delete("k"))) {
+      trio.apply(trio.n1, MAP, change);
+      trio.cluster.runFor(Duration.ofSeconds(1));
+    }
+    assertTrue(trio.ask(trio.n2, new Questions.Unsubscribe(subscription)));
+    trio.put(trio.n2, "k", "unheard");
+
+    assertEquals(List.of(List.of("v"), List.of()), heard);
+  }
+
+  /// Leaves more old writers than members, which makes a retirement due.
+  private static void addWriters(Trio trio) {
+    for (int i = 0; i < 4; i++) {
+      trio.restart(trio.n2);
+      trio.put(trio.n2, "padding", "" + i);
+    }
+    trio.cluster.runFor(Duration.ofSeconds(1));
+  }
+
+  private static void retireAllWriters(Trio trio) {
+    trio.settle();
+    List<SimProcess> running = trio.cluster.nodes().stream().filter(SimProcess::running).toList();
+    trio.n1.pause();
+    addWriters(trio);
+    trio.cluster.runFor(HASTY.writerAge());
+    trio.n1.resume();
+    trio.await(
+        "all writers are retired",
+        () -> running.stream().allMatch(node -> trio.status(node).writers() == 0));
+    trio.settle();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.dcore.sim.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Leaderless;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.service.SimulatedCluster;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+
+/// Three simulated members with replicas, for tests that tell one story each.
+final class Trio {
+  static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
+  static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
+  static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// Retires writers after 2 seconds, and forgets a member that left after a minute.
+  static final LeaderlessConfig HASTY =
+      new LeaderlessConfig(
+          1,
+          64 << 20,
+          Duration.ofMillis(500),
+          Duration.ofMinutes(1),
+          Duration.ofSeconds(2),
+          Duration.ofMinutes(1));
+
+  final SimulatedCluster cluster;
+  final SimProcess n1;
+  final SimProcess n2;
+  final SimProcess n3;
+
+  Trio(LeaderlessConfig config) {
+    cluster = SimulatedCluster.start(1, 3, host -> new Leaderless(host, config));
+    n1 = cluster.nodes().get(0);
+    n2 = cluster.nodes().get(1);
+    n3 = cluster.nodes().get(2);
+  }
+
+  /// Returns members that have all enrolled.
+  static Trio enrolled(LeaderlessConfig config) {
+    Trio trio = new Trio(config);
+    trio.put(trio.n1, "first", "1");
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.settle();
+    return trio;
+  }
+
+  static Change put(String key, String value) {
+    return new Change.Put(Bytes.utf8(key), Bytes.utf8(value));
+  }
+
+  static Change delete(String key) {
+    return new Change.Delete(Bytes.utf8(key));
+  }
+
+  <A> A ask(SimProcess node, Question<A> question) {
+    return cluster.ask(node, question).orElseThrow();
+  }
+
+  Refusal update(SimProcess node, ObjectId object, Consistency level, Change... changes) {
+    return ask(node, new Questions.Update(object, List.of(changes), level, TIMEOUT_NANOS))
+        .refusal();
+  }
+
+  void apply(SimProcess node, ObjectId object, Change... changes) {
+    assertEquals(Refusal.NONE, update(node, object, Consistency.ONE, changes));
+  }
+
+  void put(SimProcess node, String key, String value) {
+    apply(node, MAP, put(key, value));
+  }
+
+  /// Applies the changes for 0 up to `count`, exclusive.
+  void applyAll(SimProcess node, int count, IntFunction<Change> change) {
+    for (int from = 0; from < count; from += Limits.CHANGES_MAX) {
+      List<Change> changes = new ArrayList<>();
+      for (int i = from; i < Math.min(count, from + Limits.CHANGES_MAX); i++) {
+        changes.add(change.apply(i));
+      }
+      apply(node, MAP, changes.toArray(Change[]::new));
+    }
+  }
+
+  Answer<Entry> read(SimProcess node, ObjectId object, String key, Consistency level) {
+    return ask(node, new Questions.Read(object, Bytes.utf8(key), level, TIMEOUT_NANOS));
+  }
+
+  List<String> values(SimProcess node, String key) {
+    return values(read(node, MAP, key, Consistency.ONE).get());
+  }
+
+  static List<String> values(Entry entry) {
+    return entry.siblings().stream()
+        .map(sibling -> new String(sibling.value(), StandardCharsets.UTF_8))
+        .sorted()
+        .toList();
+  }
+
+  Status status(SimProcess node) {
+    return ask(node, new Questions.AskStatus()).get();
+  }
+
+  void isolate(SimProcess node) {
+    for (SimProcess other : cluster.nodes()) {
+      if (!other.equals(node)) {
+        cluster.simulation().network().cut(node.index(), other.index());
+        cluster.simulation().network().cut(other.index(), node.index());
+      }
+    }
+  }
+
+  void heal() {
+    cluster.simulation().network().healAll();
+  }
+
+  void restart(SimProcess node) {
+    node.losePower();
+    start(node);
+  }
+
+  void start(SimProcess node) {
+    node.start();
+    cluster.runFor(Duration.ofMillis(200));
+  }
+
+  /// Waits until all running members have the same data and no residual.
+  void settle() {
+    await(
+        "the replicas converge",
+        () -> {
+          List<Status> all =
+              cluster.nodes().stream().filter(SimProcess::running).map(this::status).toList();
+          return all.stream()
+              .allMatch(
+                  each -> each.digest() == all.getFirst().digest() && each.residualRows() == 0);
+        });
+  }
+
+  void await(String goal, BooleanSupplier holds) {
+    for (int looks = 0; !holds.getAsBoolean(); looks++) {
+      if (looks == 480) {
+        throw new AssertionError("not within two minutes: " + goal + "\n" + cluster.lately());
+      }
+      cluster.runFor(Duration.ofMillis(250));
+    }
+  }
+}
