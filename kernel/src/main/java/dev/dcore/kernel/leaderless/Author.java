@@ -11,6 +11,7 @@ import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.leaderless.Message.Envelope;
 import dev.dcore.kernel.service.Host;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -154,16 +155,25 @@ final class Author {
         && !replica.seen().retired(writer);
   }
 
-  /// Notes which of this member's dots another member has. [Retirement] shows them to every member
-  /// of the roster before it retires their writers, so a writer that is retired while its dots are
-  /// still unsent was retired without this member.
-  void onHeard(VersionVector theirs) {
-    VersionVector unsent = replica.unsent();
-    long lost = unsent.dots().stream().filter(dot -> theirs.retired(dot.writer())).count();
-    replica.unsent(unsent.beyond(theirs));
+  /// Notes which of this member's dots are safe from [Retirement]: those that a member had before
+  /// it closed their writer, and those that the retiring member shows in its survey. A writer that
+  /// is retired with dots that are neither was retired without this member.
+  void onHeard(Envelope envelope) {
+    VersionVector theirs = envelope.seen();
+    boolean surveyed = envelope.message() instanceof Message.Survey;
+    List<Dot> unsent = new ArrayList<>();
+    int lost = 0;
+    for (Dot dot : replica.unsent().dots()) {
+      if (theirs.retired(dot.writer())) {
+        lost++;
+      } else if (!theirs.covers(dot) || (!surveyed && dot.writer().epoch() < envelope.epochMin())) {
+        unsent.add(dot);
+      }
+    }
+    replica.unsent(new VersionVector(unsent, List.of()));
     if (lost > 0) {
       counters.discardedWriters += lost;
-      host.trace(new LeaderlessTrace.UnsentUpdatesDiscarded((int) lost));
+      host.trace(new LeaderlessTrace.UnsentUpdatesDiscarded(lost));
       storage.touch();
     }
   }

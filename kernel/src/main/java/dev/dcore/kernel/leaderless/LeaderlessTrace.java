@@ -14,7 +14,7 @@ public sealed interface LeaderlessTrace extends TraceRecord {
   record WritersRetired(int writers) implements LeaderlessTrace, Notable {}
 
   /// The others retired writers of this member while it was not in their roster. Updates of those
-  /// writers that had reached no other member are lost.
+  /// writers that had not reached them may be lost.
   record UnsentUpdatesDiscarded(int writers) implements LeaderlessTrace, Warning {}
 
   /// Concurrent values of one key exceeded [Limits#ROW_BYTES_MAX], and the oldest are lost.

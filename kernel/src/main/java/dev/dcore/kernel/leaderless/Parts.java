@@ -106,7 +106,7 @@ final class Parts {
 
   private void onHeard(NodeId from, Envelope envelope) {
     replica.closeWritersBefore(envelope.epochMin());
-    author.onHeard(envelope.seen());
+    author.onHeard(envelope);
     enrolment.onHeard(from, envelope.seen());
   }
 

@@ -14,6 +14,7 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state: a map of [Row]s and one version vector for all of them (Gonçalves et al.,
@@ -123,9 +124,21 @@ final class Replica {
     }
     return Dotted.join(
         local.siblings(),
-        dot -> covers(seen, local, dot),
+        dot -> hasSeen(seen, local, dot, remote),
         remote.siblings(),
-        dot -> covers(theirs, remote, dot));
+        dot -> hasSeen(theirs, remote, dot, local));
+  }
+
+  /// Returns whether the row has seen a dot of the other row. A floor also covers dots that came too
+  /// late for it. Discarding such a share of a counter would lose the earlier additions that it
+  /// includes, so it is kept if the row proves that it was never seen.
+  private static boolean hasSeen(VersionVector vector, Row row, Dot dot, Row other) {
+    if (!vector.retired(dot.writer()) && !row.residual().retired(dot.writer())) {
+      return covers(vector, row, dot);
+    }
+    return !row.key().kind().equals(Optional.of(Kind.COUNTER))
+        || other.siblings().stream()
+            .noneMatch(late -> late.dot().equals(dot) && Shares.replacesAny(late, row.siblings()));
   }
 
   private static boolean covers(VersionVector vector, Row row, Dot dot) {

@@ -56,6 +56,26 @@ final class Shares {
         : writer.lineage() == floor.lineage() && writer.epoch() < floor.epoch();
   }
 
+  /// Returns whether writing the sibling replaced one of the others. A replica that still holds
+  /// that other one has therefore never seen the sibling.
+  static boolean replacesAny(Sibling sibling, List<Sibling> others) {
+    return others.stream().anyMatch(other -> follows(sibling, other) || folds(sibling, other));
+  }
+
+  private static boolean follows(Sibling sibling, Sibling share) {
+    return isShareOf(sibling.dot().writer(), share)
+        && share.dot().counter() < sibling.dot().counter();
+  }
+
+  /// Folds with the same floor may be concurrent.
+  private static boolean folds(Sibling fold, Sibling other) {
+    return isFold(fold)
+        && (isFold(other)
+            ? lineage(other) == lineage(fold) && floor(other) < floor(fold)
+            : other.dot().writer().lineage() == lineage(fold)
+                && other.dot().writer().epoch() < floor(fold));
+  }
+
   private static long sum(List<Sibling> siblings, Predicate<Sibling> wanted) {
     TreeMap<Long, Sibling> folds = new TreeMap<>();
     for (Sibling each : siblings) {

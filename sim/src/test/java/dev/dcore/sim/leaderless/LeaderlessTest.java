@@ -220,6 +220,28 @@ class LeaderlessTest {
   }
 
   @Test
+  void aForgottenMemberTakesNoAcknowledgedAdditionWithIt() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.apply(trio.n2, COUNTER, new Change.Add(100));
+    retireAllWriters(trio);
+    ObjectId other = new ObjectId("other", Kind.COUNTER);
+    assertEquals(Refusal.NONE, trio.update(trio.n3, other, ALL, new Change.Add(100)));
+    trio.isolate(trio.n3);
+    // One replaces a retired share with a fold, and the other replaces this writer's own share.
+    trio.apply(trio.n3, COUNTER, new Change.Add(1));
+    trio.apply(trio.n3, other, new Change.Add(1));
+    trio.n3.kill();
+    trio.await("n3 is forgotten", () -> trio.ask(trio.n1, new Questions.Forget("n3")).ok());
+    retireAllWriters(trio);
+    trio.heal();
+    trio.start(trio.n3);
+    trio.settle();
+
+    assertEquals(100, trio.read(trio.n1, COUNTER, "", ONE).get().count());
+    assertEquals(101, trio.read(trio.n1, other, "", ONE).get().count());
+  }
+
+  @Test
   void membersThatHaveNeverMetKeepTheirDataThroughRetirements() {
     Trio trio = new Trio(HASTY);
     trio.isolate(trio.n3);
