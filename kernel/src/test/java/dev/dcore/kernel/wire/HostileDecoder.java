@@ -6,6 +6,7 @@ import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.leaderless.LeaderlessSamples;
 import dev.dcore.kernel.persistence.SlotPair;
 import dev.dcore.kernel.persistence.SlotPairEffect;
 import dev.dcore.kernel.persistence.SlotPairInput;
@@ -18,6 +19,7 @@ import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.Frames;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.kernel.transport.RecordCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -120,7 +122,14 @@ record HostileDecoder<T>(
     all.addAll(typed("etcd query ", EtcdMessages.QUERIES, EtcdSamples.queries()));
     all.addAll(typed("etcd question ", EtcdMessages.LEADER_QUERIES, EtcdSamples.leaderQueries()));
     all.addAll(typed("etcd response ", EtcdMessages.RESPONSES, EtcdSamples.responses()));
+    for (byte[] good : LeaderlessSamples.encoded()) {
+      all.add(record("crdt " + all.size(), LeaderlessSamples.CODEC, good));
+    }
     return List.copyOf(all);
+  }
+
+  private static <M> HostileDecoder<M> record(String name, RecordCodec<M> codec, byte[] good) {
+    return new HostileDecoder<>(name, codec::decode, codec::encode, good);
   }
 
   private static <M> List<HostileDecoder<M>> typed(

@@ -1,0 +1,48 @@
+package dev.dcore.kernel.leaderless;
+
+import static dev.dcore.kernel.leaderless.LeaderlessSamples.KEY;
+import static dev.dcore.kernel.leaderless.LeaderlessSamples.ROW;
+import static dev.dcore.kernel.leaderless.LeaderlessSamples.SEEN;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.wire.Golden;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/// Members of different releases must read each other's messages and their own old files.
+class LeaderlessBytesTest {
+  /// The sample of a comparison also pins the hashes of keys and rows.
+  @Test
+  void everyMessageHasASampleWhoseBytesArePinned() throws Exception {
+    List<Message> samples = LeaderlessSamples.messages();
+    for (Message sample : samples) {
+      String name = "crdt-" + sample.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+      Golden.check(name, LeaderlessSamples.encode(sample));
+      byte[] golden = Golden.read(name);
+      assertArrayEquals(golden, Messages.ENVELOPE.encode(Messages.ENVELOPE.decode(golden)));
+    }
+    assertEquals(
+        List.of(Message.class.getPermittedSubclasses()),
+        samples.stream().map(Object::getClass).toList());
+  }
+
+  @Test
+  void theStoredBytesArePinned() throws Exception {
+    var header = new Formats.Header(Formats.VERSION, SEEN, -3, 2, VersionVector.EMPTY, 4);
+    List<Sibling> shares = List.of(new Sibling(LeaderlessSamples.DOT, 9, Shares.share(-8)));
+    Golden.check(
+        "crdt-stored-1",
+        Bytes.joined(
+            Formats.HEADER_KEY.bytes(),
+            Formats.HEADER.encode(header),
+            Formats.residualKey(4).bytes(),
+            Formats.VECTOR.encode(SEEN),
+            KEY.bytes(),
+            Formats.STORED.encode(new Formats.Stored(4, ROW.siblings())),
+            Shares.fold(shares, new VersionVector.Floor(-3, 2_000_000_000_000L))));
+  }
+}
