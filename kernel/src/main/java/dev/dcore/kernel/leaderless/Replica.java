@@ -129,8 +129,8 @@ final class Replica {
         dot -> hasSeen(theirs, remote, dot, local));
   }
 
-  /// Returns whether the row has seen a dot of the other row. A floor also covers dots that came too
-  /// late for it. Discarding such a share of a counter would lose the earlier additions that it
+  /// Returns whether the row has seen a dot of the other row. A floor also covers dots that came
+  /// too late for it. Discarding such a share of a counter would lose the earlier additions that it
   /// includes, so it is kept if the row proves that it was never seen.
   private static boolean hasSeen(VersionVector vector, Row row, Dot dot, Row other) {
     if (!vector.retired(dot.writer()) && !row.residual().retired(dot.writer())) {
