@@ -67,9 +67,16 @@ final class DigestTree {
 
   private final Node root = new Node(0);
 
-  /// Adds the row, or changes its digest.
-  void put(Key key, long digest) {
-    remove(key);
+  boolean contains(Key key) {
+    Node node = root;
+    while (node.children != null) {
+      node = node.children[node.digit(key.position())];
+    }
+    return node.indexOf(key) >= 0;
+  }
+
+  /// Adds a row that the tree does not contain.
+  void add(Key key, long digest) {
     root.add(key.bytes(), key.position(), digest);
   }
 
@@ -172,16 +179,23 @@ final class DigestTree {
     }
 
     private void removeFromLeaf(Key key) {
+      int at = indexOf(key);
+      if (at >= 0) {
+        digest ^= digests[at];
+        rows--;
+        keys[at] = keys[rows];
+        positions[at] = positions[rows];
+        digests[at] = digests[rows];
+      }
+    }
+
+    int indexOf(Key key) {
       for (int i = 0; i < rows; i++) {
         if (positions[i] == key.position() && Arrays.equals(keys[i], key.bytes())) {
-          digest ^= digests[i];
-          rows--;
-          keys[i] = keys[rows];
-          positions[i] = positions[rows];
-          digests[i] = digests[rows];
-          return;
+          return i;
         }
       }
+      return -1;
     }
 
     void visit(Visitor visitor) {

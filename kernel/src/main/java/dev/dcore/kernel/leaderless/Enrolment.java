@@ -91,7 +91,7 @@ final class Enrolment {
 
   /// Returns whether this member's lineage has a floor in the vector, so that it can be retired.
   private boolean established() {
-    return replica.seen().floor(replica.lineage()) > 0;
+    return replica.lineage() != 0 && replica.seen().floor(replica.lineage()) > 0;
   }
 
   private boolean wanted() {

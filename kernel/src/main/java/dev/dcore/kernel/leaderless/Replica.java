@@ -71,7 +71,7 @@ final class Replica {
   // ----------------------------------------------------------------------------------------- rows
 
   Row get(Key key) {
-    Stored stored = decode(storage.get(key));
+    Stored stored = decode(stored(key));
     return new Row(key, stored.siblings(), residual(stored));
   }
 
@@ -82,7 +82,7 @@ final class Replica {
 
   /// Gives a row new siblings. The caller has made the vector cover any new dot.
   void write(Key key, List<Sibling> siblings) {
-    byte[] old = storage.get(key);
+    byte[] old = stored(key);
     Stored before = decode(old);
     store(old, before, new Row(key, trimmed(key, siblings), residual(before)));
   }
@@ -97,7 +97,7 @@ final class Replica {
     VersionVector ahead = theirs.beyond(seen);
     int changed = 0;
     for (Row remote : rows) {
-      byte[] old = storage.get(remote.key());
+      byte[] old = stored(remote.key());
       Stored before = decode(old);
       Row local = new Row(remote.key(), before.siblings(), residual(before));
       List<Sibling> siblings = join(local, theirs, remote);
@@ -162,10 +162,12 @@ final class Replica {
   private void store(byte @Nullable [] old, Stored before, Row row) {
     Key key = row.key();
     residuals.detach(before.residual(), key);
-    bytes -= old == null ? 0 : footprint(key, old);
+    if (old != null) {
+      bytes -= footprint(key, old);
+      tree.remove(key);
+    }
     if (row.isAbsent()) {
       storage.put(key, null);
-      tree.remove(key);
     } else {
       long residual = residuals.idOf(row.residual());
       byte[] value = Formats.STORED.encode(new Stored(residual, row.siblings()));
@@ -179,8 +181,13 @@ final class Replica {
 
   private void index(Row row, long residual, byte[] value) {
     residuals.attach(residual, row.key(), row.siblings().isEmpty());
-    tree.put(row.key(), row.digest());
+    tree.add(row.key(), row.digest());
     bytes += footprint(row.key(), value);
+  }
+
+  /// The tree finds out faster than the ordered keys that a row is new, as all are in a bulk copy.
+  private byte @Nullable [] stored(Key key) {
+    return tree.contains(key) ? storage.get(key) : null;
   }
 
   private VersionVector residual(Stored stored) {

@@ -23,7 +23,9 @@ class DigestTreeTest {
     for (int i = 0; i < 6_000; i++) {
       Key key = new Key(Bytes.ofLong(draws.below(4_000)));
       long digest = draws.bits();
-      tree.put(key, digest);
+      assertEquals(model.containsKey(key), tree.contains(key));
+      tree.remove(key);
+      tree.add(key, digest);
       model.put(key, digest);
       checkSometimes(i, key);
     }

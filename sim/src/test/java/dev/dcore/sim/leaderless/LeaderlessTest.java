@@ -15,9 +15,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
@@ -25,12 +27,16 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Questions.Listed;
 import dev.dcore.kernel.leaderless.Questions.Page;
 import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.service.DurableKeys;
+import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// One story for each rule of the protocol. The scenario `crdt` combines them at random.
@@ -374,6 +380,56 @@ class LeaderlessTest {
 
     trio.apply(n1, MAP, delete("k"));
     trio.put(n1, "a", "room again");
+  }
+
+  @Test
+  void aFullVectorRefusesNewWritersButNotDeletions() {
+    Trio trio = new Trio(DEFAULT);
+    List<SavedDot> dots =
+        IntStream.rangeClosed(1, Limits.WRITERS_MAX)
+            .mapToObj(i -> new SavedDot(0, i, 0, 1))
+            .toList();
+    plant(trio, new SavedHeader(1, new SavedVector(dots), 7, 0, new SavedVector(List.of())));
+
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, put("k", "v")).code());
+    trio.apply(trio.n1, MAP, delete("k"));
+  }
+
+  @Test
+  void filesOfALaterFormatAreRefused() {
+    Trio trio = new Trio(DEFAULT);
+    SavedVector empty = new SavedVector(List.of());
+    plant(trio, new SavedHeader(2, empty, 7, 0, empty));
+
+    Refusal refusal = trio.update(trio.n1, MAP, ONE, put("k", "v"));
+    assertEquals(ErrorCode.UNAVAILABLE, refusal.code());
+    assertTrue(refusal.sentence().contains("format 2"), refusal.sentence());
+  }
+
+  record SavedDot(long lineage, long epoch, long id, long counter) {}
+
+  record SavedVector(List<SavedDot> dots) {}
+
+  record SavedHeader(int version, SavedVector seen, long lineage, long epoch, SavedVector unsent) {}
+
+  /// Restarts n1 on a replica that has only this header.
+  private static void plant(Trio trio, SavedHeader header) {
+    byte[] bytes = RecordCodec.plain("header", SavedHeader.class).encode(header);
+    List<DurableKeys.Edit> edits = List.of(new DurableKeys.Edit(new byte[] {'h'}, bytes));
+    Service.Factory planter =
+        host -> {
+          DurableKeys keys = host.keys("dcore-crdt");
+          return new Service() {
+            @Override
+            public void start(NodeIdentity self) {
+              keys.open(_ -> keys.write(edits, _ -> {}));
+            }
+          };
+        };
+    trio.n1.services(List.of(planter));
+    trio.restart(trio.n1);
+    trio.n1.services(List.of(host -> new Leaderless(host, DEFAULT)));
+    trio.restart(trio.n1);
   }
 
   @Test
