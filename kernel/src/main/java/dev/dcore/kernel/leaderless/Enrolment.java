@@ -118,29 +118,30 @@ final class Enrolment {
   private void ask(NodeId peer) {
     if (!asking && peers.isLive(peer)) {
       asking = true;
-      peers.call(peer, new Enrol(self.name()), Welcome.class, this::onWelcome, () -> onMiss(0));
+      peers.call(
+          peer, new Enrol(self.name()), Welcome.class, this::onWelcome, () -> onFailed(peer));
     }
   }
 
   private void onWelcome(VersionVector theirs, Welcome welcome) throws MalformedFrame {
+    asking = false;
     if (welcome.lineage() == 0) {
-      onMiss(1);
+      misses = Math.min(misses + 1, MISSES_MAX);
+      onPeersChanged();
       return;
     }
     var _ = replica.merge(theirs, welcome.rows(), false);
-    asking = false;
     misses = 0;
     if (!established()) {
       adopt(welcome.lineage());
     }
   }
 
-  /// A failed call is not retried at once, since it may fail at once again.
-  private void onMiss(int answers) {
+  /// A call to a member that still counts is not retried at once, since it may fail at once again.
+  private void onFailed(NodeId peer) {
     asking = false;
-    misses = Math.min(misses + answers, MISSES_MAX);
-    if (!waiting.isEmpty() && answers > 0) {
-      seek();
+    if (!peers.isLive(peer)) {
+      onPeersChanged();
     }
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 ///   Questions -> Operations -> Author --> Replica <-- Deltas    new rows, to all, at once
-///                    |                     |  |  ^--- Repair    what differs, from one, each period
+///                    |                     |  |  ^--- Repair    what differs, from one peer
 ///                 Catalog <----------------+  |  ^--- Quorums   some rows, with enough members
 ///                                          Storage       |
 ///   Enrolment -> Roster -> Retirement                  Peers    saves before it sends

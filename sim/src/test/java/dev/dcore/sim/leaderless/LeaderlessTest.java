@@ -355,6 +355,19 @@ class LeaderlessTest {
   }
 
   @Test
+  void theFirstUpdateDoesNotWaitForMembersWithoutTheService() {
+    Trio trio = new Trio(DEFAULT);
+    for (SimProcess node : List.of(trio.n2, trio.n3)) {
+      node.services(List.of());
+      trio.restart(node);
+    }
+    trio.cluster.runFor(Duration.ofSeconds(2));
+    long startNanos = trio.cluster.nowNanos();
+    trio.put(trio.n1, "k", "v");
+    assertTrue(trio.cluster.nowNanos() - startNanos < Duration.ofMillis(500).toNanos());
+  }
+
+  @Test
   void aFailedDiskStopsTheReplicaWithoutAnAcknowledgement() {
     Trio trio = Trio.enrolled(DEFAULT);
     trio.n2.disk().failWith(1);
