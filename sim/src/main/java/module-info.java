@@ -39,6 +39,8 @@ module dev.dcore.sim {
   exports dev.dcore.sim.shrink;
   exports dev.dcore.sim.base to
       dev.dcore.cli;
+  exports dev.dcore.sim.leaderless to
+      dev.dcore.cli;
   exports dev.dcore.sim.story to
       dev.dcore.cli;
 }

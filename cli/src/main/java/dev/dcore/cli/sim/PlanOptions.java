@@ -15,7 +15,7 @@ final class PlanOptions {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Number of nodes (default: 50; raft: 5).")
+      description = "Number of nodes (default: 50; raft: 5; crdt: 4).")
   private @Nullable Integer nodes;
 
   @Option(

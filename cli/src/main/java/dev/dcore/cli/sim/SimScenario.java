@@ -3,6 +3,7 @@ package dev.dcore.cli.sim;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.sim.cluster.MembershipScenario;
 import dev.dcore.sim.consensus.RaftScenario;
+import dev.dcore.sim.leaderless.CrdtScenario;
 import dev.dcore.sim.measure.BootstrapScenario;
 import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.runtime.RunChoices;
@@ -179,6 +180,47 @@ enum SimScenario {
     @Override
     Duration faultsUsual() {
       return CLUSTER.faultsUsual();
+    }
+  },
+  CRDT(CrdtScenario.NAME, "replicas without a leader, through faults, lost disks and clock jumps") {
+    @Override
+    int nodesUsual() {
+      return 4;
+    }
+
+    // The history follows every change on every replica.
+    @Override
+    int nodesMax() {
+      return 100;
+    }
+
+    @Override
+    ScenarioResult run(long seed, SimPlan plan, RunChoices log, Consumer<Simulation> watch) {
+      return new CrdtScenario(settings(seed, plan), log).run(watch);
+    }
+
+    @Override
+    String source(long seed, SimPlan plan) {
+      CrdtScenario.Settings all = settings(seed, plan);
+      return sourceOf(
+          CrdtScenario.class,
+          List.of(all.seed(), all.nodes(), all.faultNanos(), all.runNanos()),
+          all.swarm());
+    }
+
+    @Override
+    Duration faultsUsual() {
+      return Duration.ofNanos(CrdtScenario.Settings.of(1, nodesUsual(), false).faultNanos());
+    }
+
+    private CrdtScenario.Settings settings(long seed, SimPlan plan) {
+      Duration faults = plan.faults();
+      return new CrdtScenario.Settings(
+          seed,
+          plan.nodes(),
+          (faults == null ? faultsUsual() : faults).toNanos(),
+          plan.atLeast().toNanos(),
+          plan.swarm());
     }
   };
 

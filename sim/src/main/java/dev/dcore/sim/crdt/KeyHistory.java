@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,14 @@ final class KeyHistory<V> {
     }
   }
 
-  /// Returns the writes of these values.
+  /// Returns the writes of these values, as far as they were written.
+  BitSet writesOf(Collection<? extends V> values) {
+    BitSet found = new BitSet();
+    values.stream().map(writes::get).filter(Objects::nonNull).forEach(each -> found.set(each.index));
+    return found;
+  }
+
+  /// Returns the writes of the values that a read has found, and reports phantoms.
   BitSet identify(Collection<? extends V> values, String reader) {
     BitSet found = new BitSet();
     for (V value : values) {

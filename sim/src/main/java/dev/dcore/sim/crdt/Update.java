@@ -46,7 +46,7 @@ public final class Update<V> {
   /// held when it applied the update. This is optional. Without it, the checker must assume that
   /// the update may supersede any concurrent value, and so it misses some lost updates.
   public Update<V> replaces(Collection<? extends V> values) {
-    BitSet found = key.identify(values, toString());
+    BitSet found = key.writesOf(values);
     replaced.or(found);
     replaced.or(key.past(found));
     past.or(replaced);

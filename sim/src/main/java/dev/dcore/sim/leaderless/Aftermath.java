@@ -1,0 +1,164 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.sim.leaderless.Data.Row;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// What must hold once the faults have ended. Each check advances virtual time, and returns whether
+/// the run is still without a violation.
+final class Aftermath {
+  /// Members that have declared each other dead find each other again within half of this.
+  private static final long LIMIT_NANOS = Duration.ofSeconds(90).toNanos();
+
+  private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
+
+  private final Fleet fleet;
+  private final Operator operator;
+  private final Workload workload;
+  private Map<Row, List<Long>> settled = new LinkedHashMap<>();
+  private int unanswered;
+
+  Aftermath(Fleet fleet, Operator operator, Workload workload) {
+    this.fleet = fleet;
+    this.operator = operator;
+    this.workload = workload;
+  }
+
+  /// All calls end and all replicas converge, although their wall clocks are still wrong.
+  boolean converge() {
+    List<Row> key = List.of(new Row(Data.MAP, "last"));
+    return await("all calls are answered", fleet.promises::allAnswered)
+        && await("the replicas converge", () -> isUnused() || isAtRest(_ -> true))
+        && onEachMember(
+            "every member takes an update",
+            (member, done) -> workload.put(member, key, 0, Consistency.ONE, done))
+        && await("the last updates spread", () -> isAtRest(_ -> true));
+  }
+
+  /// The faults may have destroyed every replica that had an update.
+  private boolean isUnused() {
+    return fleet.members().stream()
+        .map(Replica::status)
+        .allMatch(status -> status != null && status.roster().isEmpty() && status.entries() == 0);
+  }
+
+  /// The final state explains the history, and the listeners have heard all of it.
+  boolean explainHistory() {
+    Map<Replica, Map<Row, List<Long>>> states = new LinkedHashMap<>();
+    if (!onEachMember(
+        "every member can be read",
+        (member, done) ->
+            member.scan(
+                state -> {
+                  states.put(member, state);
+                  done.run();
+                }))) {
+      return false;
+    }
+    fleet.discards.rejectUnreported();
+    states.forEach(
+        (member, state) -> {
+          fleet.history.settled(member.name(), state);
+          Map<Row, List<Long>> heard = new LinkedHashMap<>(member.mirror());
+          heard.values().removeIf(List::isEmpty);
+          if (!heard.equals(state)) {
+            fleet.violate(member.name() + " has " + state + ", but its listener heard " + heard);
+          }
+          settled = state;
+        });
+    return fleet.violations().isEmpty();
+  }
+
+  /// Once the writers have aged and the map is empty, nothing is left of deleted keys, of past runs
+  /// of a process, or of members that are gone.
+  boolean boundMetadata() {
+    List<Replica> members = fleet.members();
+    long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
+    members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
+    if (!await("old writers are retired", () -> isAtRest(status -> status.writers() <= members.size()))) {
+      return false;
+    }
+    Replica last = members.getLast();
+    List<Row> keys = settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
+    workload.delete(last, keys, Consistency.ALL, () -> unanswered--);
+    Data.COUNTERS.forEach(each -> workload.add(last, each, Consistency.ALL, () -> unanswered--));
+    unanswered += 1 + Data.COUNTERS.size();
+    return await("all replicas acknowledge an update", () -> unanswered == 0)
+        && await("only the counters are left", () -> isAtRest(this::isMinimal));
+  }
+
+  private boolean isMinimal(Status status) {
+    int counters = Data.COUNTERS.size();
+    return status.entries() == counters
+        && status.residualRows() == 0
+        && status.lineages() <= fleet.disks()
+        && status.writers() <= status.roster().size() + 1
+        && status.siblings() <= (long) counters * (status.writers() + status.lineages());
+  }
+
+  /// All of it is on every disk.
+  boolean survivePowerLoss() {
+    fleet.members().forEach(member -> member.process.losePower());
+    fleet.members().forEach(fleet::start);
+    return onEachMember("every member recovers", (member, done) -> member.scan(_ -> done.run()));
+  }
+
+  private boolean isAtRest(Predicate<Status> wanted) {
+    List<Status> all = fleet.members().stream().map(Replica::status).filter(Objects::nonNull).toList();
+    return fleet.rostersAgree()
+        && all.stream().map(Status::digest).distinct().count() == 1
+        && all.stream().allMatch(wanted);
+  }
+
+  /// Repeats a call on each member until it is done, since a member may still restart.
+  private boolean onEachMember(String goal, BiConsumer<Replica, Runnable> call) {
+    Set<Replica> waiting = new LinkedHashSet<>(fleet.members());
+    return await(
+        goal,
+        () -> {
+          for (Replica member : List.copyOf(waiting)) {
+            if (member.process.prompt()) {
+              call.accept(member, () -> waiting.remove(member));
+            }
+          }
+          return waiting.isEmpty();
+        });
+  }
+
+  private boolean await(String goal, BooleanSupplier reached) {
+    long limit = fleet.simulation.queue().nowNanos() + LIMIT_NANOS;
+    while (fleet.violations().isEmpty() && !reached.getAsBoolean()) {
+      if (fleet.simulation.queue().nowNanos() > limit) {
+        String statuses = fleet.members().stream().map(Aftermath::describe).collect(Collectors.joining("; "));
+        fleet.violate("after the faults it does not come to hold that " + goal + ": " + statuses);
+      }
+      operator.tend();
+      fleet.simulation.runFor(LOOK_NANOS);
+    }
+    return fleet.violations().isEmpty();
+  }
+
+  private static String describe(Replica member) {
+    Status status = member.status();
+    if (status == null) {
+      return member.name() + " has no status";
+    }
+    return String.format(
+        Locale.ROOT,
+        "%s has digest %04x, %d entries, %d siblings, %d residual rows, %d writers, %d lineages and roster %s",
+        member.name(), status.digest() & 0xffff, status.entries(), status.siblings(), status.residualRows(),
+        status.writers(), status.lineages(), Fleet.roster(status));
+  }
+}

@@ -1,0 +1,138 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Replicas without a leader take updates ([Workload]) under every kind of fault, including those
+/// of the [Operator]. [Promises] says what must hold throughout, and [Aftermath] what must hold
+/// when the faults have ended.
+public final class CrdtScenario {
+  public static final String NAME = "crdt";
+
+  /// Time for the members to find each other. The first updates do not wait for that.
+  private static final long SETTLE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long LOOK_NANOS = Duration.ofMillis(100).toNanos();
+
+  /// The calls of a run without faults last this long.
+  private static final long QUIET_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /// @param nodes the initial members, at least 2
+  /// @param faultNanos how long faults are injected; 0 for a quiet run
+  /// @param runNanos the minimum time for which the clients run
+  /// @param swarm whether the seed draws its own subset and strength of faults
+  public record Settings(long seed, int nodes, long faultNanos, long runNanos, boolean swarm) {
+    public static Settings of(long seed, int nodes, boolean swarm) {
+      return new Settings(seed, nodes, Duration.ofSeconds(20).toNanos(), 0, swarm);
+    }
+  }
+
+  private final Settings settings;
+  private final Simulation simulation;
+  private final Fleet fleet;
+  private final Workload workload;
+  private final FaultSchedule faults;
+  private final Operator operator;
+  private final long faultsEndNanos;
+
+  public CrdtScenario(Settings settings, RunChoices log) {
+    this.settings = settings;
+    this.simulation = new Simulation(settings.seed, log, settings.faultNanos > 0);
+    this.fleet = new Fleet(simulation, settings.nodes, config());
+    this.workload = new Workload(fleet);
+    this.faultsEndNanos = SETTLE_NANOS + settings.faultNanos;
+    this.faults = new FaultSchedule(simulation, plan());
+    this.operator = new Operator(fleet, faults, workload, settings.swarm);
+    simulation.observe(fleet);
+  }
+
+  /// Hours and days shrink to seconds, so that writers retire and absent members are forgotten
+  /// within a run.
+  private LeaderlessConfig config() {
+    Choices choices = simulation.choices("world").of("replicas");
+    return new LeaderlessConfig(
+        choices.choice("expects-none").chance(0.3) ? 1 : settings.nodes,
+        LeaderlessConfig.DEFAULT.bytesMax(),
+        Duration.ofMillis(choices.choice("repairs-often").chance(0.3) ? 300 : 1_000),
+        Duration.ofSeconds(1),
+        Duration.ofMillis(choices.choice("writer-age").between(0, 4_000)),
+        choices.choice("forgets-soon").chance(0.5) ? Duration.ofSeconds(2) : Duration.ofDays(1));
+  }
+
+  private FaultPlan plan() {
+    FaultPlan usual = FaultPlan.ofConsensus(SETTLE_NANOS, faultsEndNanos);
+    List<FaultKind> kinds = List.of(FaultKind.values());
+    FaultPlan all =
+        new FaultPlan(SETTLE_NANOS, faultsEndNanos, usual.slotNanos(), usual.durationMaxNanos(), usual.density(), 0, kinds, kinds);
+    return settings.swarm ? all.swarm(simulation.choices("chaos").of("swarm")) : all;
+  }
+
+  /// @return the result; call once
+  public ScenarioResult run() {
+    return run(_ -> {});
+  }
+
+  /// As [#run()].
+  ///
+  /// @param watch gets the simulation before anything happens in it
+  public ScenarioResult run(Consumer<Simulation> watch) {
+    watch.accept(simulation);
+    Choice startDelay = simulation.choices("world").choice("start-delay");
+    for (Replica member : fleet.members()) {
+      simulation.queue().in(startDelay.between(0, SETTLE_NANOS / 2), () -> fleet.start(member));
+    }
+    if (settings.faultNanos > 0) {
+      faults.arm();
+      operator.arm(SETTLE_NANOS, faultsEndNanos);
+    }
+    long endNanos =
+        Math.max(settings.runNanos, settings.faultNanos > 0 ? faultsEndNanos : QUIET_NANOS);
+    workload.runUntil(endNanos);
+    while (simulation.queue().nowNanos() <= endNanos && fleet.violations().isEmpty()) {
+      if (!fleet.promises.quorumsOverlap() && (fleet.rosterIsFixed() || fleet.rostersAgree())) {
+        fleet.promises.beginQuorumSessions();
+      }
+      simulation.runFor(LOOK_NANOS);
+    }
+    Aftermath after = new Aftermath(fleet, operator, workload);
+    boolean converged = after.converge();
+    long convergedNanos = Math.max(0, simulation.queue().nowNanos() - endNanos);
+    boolean _ = converged && after.explainHistory() && after.boundMetadata() && after.survivePowerLoss();
+    return result(convergedNanos);
+  }
+
+  private ScenarioResult result(long convergedNanos) {
+    Map<String, Object> fired = new LinkedHashMap<>();
+    faults.fired().forEach((kind, times) -> fired.put(kind.name().toLowerCase(Locale.ROOT), times));
+    fired.putAll(operator.done());
+    fired.putAll(fleet.happened());
+    Map<String, Object> figures = new LinkedHashMap<>();
+    figures.put("acknowledged", fleet.promises.acknowledged());
+    figures.put("acknowledgedByQuorums", fleet.promises.acknowledgedInQuorum());
+    figures.put("convergedAfterMillis", convergedNanos / 1_000_000);
+    figures.put("draws", simulation.log().draws());
+    figures.put("faults", fired);
+    return new ScenarioResult(
+        NAME,
+        settings.seed,
+        settings.nodes,
+        simulation.traceHash(),
+        simulation.queue().nowNanos() / 1e9,
+        simulation.queue().executed(),
+        figures,
+        List.copyOf(fleet.violations()));
+  }
+}

@@ -1,0 +1,110 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.cluster.swim.SwimConfig;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Leaderless;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.sim.measure.MeasuredCluster;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// Measures what an update costs and how soon every replica has it, on whole nodes with the default
+/// settings and a calm network. Traffic is all that the replicas send in the time of a measurement,
+/// including anti-entropy, without the headers of frames and of lower layers.
+public final class CrdtSpread {
+  private static final long LIMIT_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// A value of 100 bytes, with its number.
+  private static final int PADDING_BYTES = 92;
+
+  /// @param secondsToConverge for each update, from the call until it is durable on every replica
+  public record Result(double messagesPerUpdate, double bytesPerUpdate, List<Double> secondsToConverge) {}
+
+  private final Simulation simulation;
+  private final List<SimProcess> nodes;
+  private final Choice draw;
+
+  /// For each update: when it was made, and the replicas that have it.
+  private final List<Long> madeNanos = new ArrayList<>();
+
+  private final List<BitSet> holders = new ArrayList<>();
+  private final List<Double> seconds = new ArrayList<>();
+
+  /// Starts a cluster, and waits until all its members are replicas.
+  public CrdtSpread(int size, long seed) {
+    MeasuredCluster cluster = new MeasuredCluster(seed, size, SwimConfig.DEFAULT);
+    simulation = cluster.simulation();
+    nodes = simulation.processes();
+    draw = simulation.choices("measure").choice("writer");
+    nodes.forEach(node -> node.services(List.of(host -> new Leaderless(host, LeaderlessConfig.DEFAULT))));
+    Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster does not form");
+    for (SimProcess node : nodes) {
+      node.ask(new Questions.Subscribe(Data.MAP, entry -> onArrived(node, entry.key())), _ -> {});
+    }
+    Result _ = measure(1, Duration.ZERO);
+    long limit = simulation.queue().nowNanos() + LIMIT_NANOS;
+    while (sum(status -> status.roster().size()) < (long) size * size) {
+      Invariant.check(simulation.queue().nowNanos() < limit, "the rosters do not converge");
+      simulation.runFor(LOOK_NANOS);
+    }
+  }
+
+  /// Makes updates of distinct keys on random members, and waits until every replica has them.
+  public Result measure(int updates, Duration interval) {
+    long messages = -sum(status -> status.counts().messagesSent());
+    long bytes = -sum(status -> status.counts().bytesSent());
+    seconds.clear();
+    for (int i = 0; i < updates; i++) {
+      simulation.queue().in(i * interval.toNanos(), this::update);
+    }
+    long limit = simulation.queue().nowNanos() + updates * interval.toNanos() + LIMIT_NANOS;
+    boolean arrived = simulation.queue().runUntil(() -> seconds.size() == updates, limit);
+    Invariant.check(arrived, "an update does not reach every replica");
+    messages += sum(status -> status.counts().messagesSent());
+    bytes += sum(status -> status.counts().bytesSent());
+    return new Result((double) messages / updates, (double) bytes / updates, List.copyOf(seconds));
+  }
+
+  private void update() {
+    int number = madeNanos.size();
+    madeNanos.add(simulation.queue().nowNanos());
+    holders.add(new BitSet());
+    Change put = new Change.Put(Bytes.ofLong(number), Data.value(number, PADDING_BYTES));
+    nodes.get(draw.below(nodes.size()))
+        .ask(new Questions.Update(Data.MAP, List.of(put), Consistency.ONE, LIMIT_NANOS),
+            answer -> Invariant.check(answer.ok(), answer.refusal().sentence()));
+  }
+
+  private void onArrived(SimProcess node, byte[] key) {
+    int number = Math.toIntExact(Bytes.getLong(key, 0));
+    BitSet have = holders.get(number);
+    if (!have.get(node.index())) {
+      have.set(node.index());
+      if (have.cardinality() == nodes.size()) {
+        seconds.add((simulation.queue().nowNanos() - madeNanos.get(number)) / 1e9);
+      }
+    }
+  }
+
+  private long sum(ToLongFunction<Status> figure) {
+    List<Long> each = new ArrayList<>();
+    for (SimProcess node : nodes) {
+      node.ask(new Questions.AskStatus(), answer -> each.add(figure.applyAsLong(answer.get())));
+    }
+    long limit = simulation.queue().nowNanos() + LIMIT_NANOS;
+    Invariant.check(simulation.queue().runUntil(() -> each.size() == nodes.size(), limit), "a replica has no status");
+    return each.stream().mapToLong(Long::longValue).sum();
+  }
+}

@@ -1,0 +1,70 @@
+package dev.dcore.sim.leaderless;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.kernel.leaderless.ObjectId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
+/// The scenario's objects, and how their entries become the keys and values of a history.
+///
+/// Replication treats all kinds but the counter alike, and a multi-value map hides no sibling, so
+/// one such map stands for them all. Addition number `i` to a counter adds `(-4)^i`. The digits of
+/// a total then say exactly which additions it includes, and whether it includes one twice.
+final class Data {
+  static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
+  static final List<ObjectId> COUNTERS =
+      List.of(new ObjectId("visits", Kind.COUNTER), new ObjectId("stock", Kind.COUNTER));
+  static final List<ObjectId> OBJECTS = List.of(MAP, COUNTERS.get(0), COUNTERS.get(1));
+
+  /// The digits that fit in a `long`.
+  static final int ADDITIONS_MAX = 31;
+
+  private static final int BASE = -4;
+
+  /// One key of an object.
+  record Row(ObjectId object, String name) {
+    static Row of(ObjectId object, Entry entry) {
+      return new Row(object, new String(entry.key(), UTF_8));
+    }
+
+    byte[] bytes() {
+      return Bytes.utf8(name);
+    }
+
+    @Override
+    public String toString() {
+      return name.isEmpty() ? object.name() : name;
+    }
+  }
+
+  private Data() {}
+
+  static byte[] value(long number, int paddingBytes) {
+    return Arrays.copyOf(Bytes.ofLong(number), Long.BYTES + paddingBytes);
+  }
+
+  static long amount(int addition) {
+    return Math.powExact((long) BASE, addition);
+  }
+
+  /// Returns the numbers of the writes or additions that the entry includes.
+  static List<Long> values(ObjectId object, Entry entry) {
+    List<Long> values = new ArrayList<>();
+    if (object.kind() != Kind.COUNTER) {
+      entry.siblings().forEach(sibling -> values.add(Bytes.getLong(sibling.value(), 0)));
+      return values;
+    }
+    for (long rest = entry.count(), addition = 0; rest != 0; addition++) {
+      int times = Math.floorMod(rest, -BASE);
+      values.addAll(Collections.nCopies(times, addition));
+      rest = (rest - times) / BASE;
+    }
+    return values;
+  }
+}

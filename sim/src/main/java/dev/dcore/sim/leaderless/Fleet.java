@@ -1,0 +1,216 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.leaderless.Leaderless;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.LeaderlessTrace;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.monitoring.TraceText;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.sim.crdt.Anomaly;
+import dev.dcore.sim.crdt.ReplicaHistory;
+import dev.dcore.sim.leaderless.Data.Row;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// The machines of a run and their history. It follows their traces, and restarts a node that stops
+/// itself, as a supervisor would.
+final class Fleet implements Observer {
+  /// Machines that can join later. Each costs the run a little even while it is off.
+  private static final int SPARES = 2;
+
+  private static final long RESTART_NANOS = Duration.ofSeconds(1).toNanos();
+
+  final Simulation simulation;
+  final LeaderlessConfig config;
+  final ReplicaHistory<Row, Long> history = ReplicaHistory.keepingConcurrentWrites();
+  final Promises promises = new Promises(history);
+  final Discards discards = new Discards(promises.anyone());
+
+  private final List<Replica> all = new ArrayList<>();
+  private final int founders;
+  private final List<String> violations = new ArrayList<>();
+  private final Map<String, Integer> happened = new LinkedHashMap<>();
+  private int disksLost;
+  private boolean grown;
+  private int anomalies;
+
+  Fleet(Simulation simulation, int founders, LeaderlessConfig config) {
+    this.simulation = simulation;
+    this.config = config;
+    this.founders = founders;
+    List<String> names = IntStream.rangeClosed(1, founders + SPARES).mapToObj(i -> "n" + i).toList();
+    for (String name : names) {
+      SimProcess process = simulation.add("simulated", name, names);
+      process.services(List.of(host -> new Leaderless(host, config)));
+      Replica replica = new Replica(process, simulation.queue(), history);
+      replica.member = all.size() < founders;
+      all.add(replica);
+    }
+    List.of("writers_retired", "replica_forgotten", "updates_discarded")
+        .forEach(event -> happened.put(event, 0));
+  }
+
+  List<Replica> all() {
+    return all;
+  }
+
+  List<Replica> members() {
+    return all.stream().filter(replica -> replica.member).toList();
+  }
+
+  int founders() {
+    return founders;
+  }
+
+  /// Returns the most disks on which a replica can have begun without knowing of another.
+  int disks() {
+    return all.size() + disksLost;
+  }
+
+  /// Returns whether every member's saved roster lists exactly the members.
+  boolean rostersAgree() {
+    List<String> names = members().stream().map(Replica::name).sorted().toList();
+    return members().stream().allMatch(Replica::isSaved)
+        && members().stream()
+            .map(Replica::status)
+            .allMatch(status -> status != null && roster(status).equals(names));
+  }
+
+  static List<String> roster(Status status) {
+    return status.roster().stream().map(Status.Peer::name).toList();
+  }
+
+  /// If all possible members are expected, their quorums overlap whatever the rosters say.
+  boolean rosterIsFixed() {
+    return !grown && config.replicasMin() == founders;
+  }
+
+  void onJoining(Replica replica) {
+    replica.member = true;
+    grown = true;
+    promises.endQuorumSessions();
+  }
+
+  /// @param mark see [Promises#mark]
+  void onDiskLost(Replica replica, int mark) {
+    disksLost++;
+    discards.onDiskLost(replica);
+    promises.onDataLost(replica, mark);
+  }
+
+  @Override
+  public void started(SimProcess process) {
+    all.get(process.index()).onStarted();
+  }
+
+  @Override
+  public void stopped(SimProcess process) {
+    Replica replica = all.get(process.index());
+    promises.onStopped(replica);
+    if (!replica.member) {
+      onDiskLost(replica, 0);
+    }
+  }
+
+  @Override
+  public void delivered(SimProcess process, Delivery delivery) {
+    if (delivery instanceof Delivery.Failed) {
+      restartSoon(process);
+    }
+  }
+
+  @Override
+  public void traced(SimProcess process, TraceEvent event) {
+    if (event instanceof LeaderlessTrace trace) {
+      onTrace(all.get(process.index()), trace);
+    }
+  }
+
+  private void onTrace(Replica replica, LeaderlessTrace trace) {
+    switch (trace) {
+      case LeaderlessTrace.ReplicaEnrolled _ -> onRosterChanged();
+      case LeaderlessTrace.ReplicaForgotten(String member) -> {
+        count("replica_forgotten");
+        discards.onForgotten(member);
+        onRosterChanged();
+      }
+      case LeaderlessTrace.WritersRetired _ -> {
+        count("writers_retired");
+        discards.onRetired(replica);
+      }
+      case LeaderlessTrace.UnsentUpdatesDiscarded _ -> {
+        count("updates_discarded");
+        if (!discards.isExposed(replica)) {
+          violate(replica.name() + " discards updates, but it was not forgotten and no disk was lost");
+        }
+        discards.onReported(replica);
+      }
+      case LeaderlessTrace.ReplicaStopped _ -> {
+        if (!replica.process.disk().failing()) {
+          violate(replica.name() + " stops on a healthy disk: " + TraceText.of(trace));
+        }
+        replica.after(0, replica.process::kill);
+        restartSoon(replica.process);
+      }
+      case LeaderlessTrace.SiblingsDropped _, LeaderlessTrace.ReplicaMessageDropped _ ->
+          violate(replica.name() + " reports " + TraceText.of(trace));
+      case LeaderlessTrace.ReplicaRepaired _ -> {}
+    }
+  }
+
+  private void onRosterChanged() {
+    if (!rosterIsFixed()) {
+      promises.endQuorumSessions();
+    }
+  }
+
+  private void restartSoon(SimProcess process) {
+    int starts = process.starts();
+    simulation
+        .queue()
+        .in(
+            RESTART_NANOS,
+            () -> {
+              if (process.starts() == starts) {
+                start(all.get(process.index()));
+              }
+            });
+  }
+
+  /// Starts a member's process, unless it is running.
+  void start(Replica replica) {
+    if (replica.member && !replica.process.running()) {
+      replica.process.start();
+    }
+  }
+
+  private void count(String event) {
+    happened.merge(event, 1, Integer::sum);
+  }
+
+  Map<String, Integer> happened() {
+    return happened;
+  }
+
+  void violate(String what) {
+    violations.add(what);
+    simulation.observer().violated(what);
+  }
+
+  /// Returns the violations so far, including the history's new anomalies.
+  List<String> violations() {
+    List<Anomaly> found = history.anomalies();
+    while (anomalies < found.size()) {
+      violate(found.get(anomalies++).toString());
+    }
+    return violations;
+  }
+}

@@ -1,0 +1,290 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The faults that a [FaultSchedule] lacks: wall clocks jump, disks are emptied, rolled back and
+/// copied, and members come, go and stay away. As there, each slot has its own draws.
+final class Operator {
+  private enum Action {
+    CLOCK_JUMP,
+    EMPTIED_DISK,
+    ROLLED_BACK_DISK,
+    LONG_ABSENCE,
+    FORGOTTEN_WHILE_AWAY,
+    JOIN,
+    /// A member is lost, and a copy of its directory starts on another machine with another name.
+    MOVED_DISK,
+    GONE_FOR_GOOD,
+    POWER_LOSS_AFTER_ACKNOWLEDGEMENT,
+    /// Each start that writes adds a writer, so these make retirement necessary.
+    QUICK_RESTART;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// No wall clock is set further ahead or behind.
+  static final Duration JUMP_MAX = Duration.ofDays(400);
+
+  /// Jumps below, around and far above the scenario's bound on skew and its age of writers.
+  private static final List<Duration> JUMPS =
+      List.of(Duration.ofMillis(500), Duration.ofSeconds(10), Duration.ofHours(2), JUMP_MAX);
+
+  private static final long SLOT_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long QUICK_NANOS = Duration.ofMillis(300).toNanos();
+
+  /// Long enough for the others to declare a member dead, forget it, and retire its writers.
+  private static final long ABSENCE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+
+  private final Fleet fleet;
+  private final Simulation simulation;
+  private final FaultSchedule faults;
+  private final Workload workload;
+  private final List<Action> actions;
+  private final Map<String, Integer> done = new LinkedHashMap<>();
+  private long endNanos;
+
+  /// @param swarm whether the seed picks a subset of the actions
+  Operator(Fleet fleet, FaultSchedule faults, Workload workload, boolean swarm) {
+    this.fleet = fleet;
+    this.simulation = fleet.simulation;
+    this.faults = faults;
+    this.workload = workload;
+    Choice included = simulation.choices("operator").choice("included");
+    this.actions = Stream.of(Action.values()).filter(_ -> !swarm || included.chance(0.5)).toList();
+    Stream.of(Action.values()).forEach(action -> done.put(action.label(), 0));
+    fleet.all().stream().filter(each -> !each.member).forEach(this::keepDown);
+  }
+
+  void arm(long beginNanos, long endNanos) {
+    this.endNanos = endNanos;
+    int slot = 0;
+    for (long at = beginNanos; at < endNanos && !actions.isEmpty(); at += SLOT_NANOS) {
+      Choices choices = simulation.choices("operator").of("action-" + slot++);
+      simulation.queue().at(at, () -> act(choices));
+    }
+  }
+
+  Map<String, Integer> done() {
+    return done;
+  }
+
+  /// Once the faults are over: starts the members that are down, and forgets those that are gone.
+  void tend() {
+    List<Replica> members = fleet.members();
+    members.forEach(fleet::start);
+    Status status = members.getFirst().status();
+    for (Replica other : fleet.all()) {
+      if (!other.member && other.process.running()) {
+        other.process.kill();
+      }
+      if (!other.member && status != null && Fleet.roster(status).contains(other.name())) {
+        forget(other, members.getFirst());
+      }
+    }
+  }
+
+  private void act(Choices choices) {
+    if (!choices.choice("happens").chance(0.6)) {
+      return;
+    }
+    Action action = actions.get(choices.choice("action").below(actions.size()));
+    List<Replica> members = fleet.members();
+    int index = choices.choice("target").below(members.size());
+    Replica victim = members.get(index);
+    Replica other = members.get((index + 1) % members.size());
+    long nanos = choices.choice("duration").between(QUICK_NANOS, ABSENCE_NANOS_MAX);
+    Choice how = choices.choice("how");
+    switch (action) {
+      case CLOCK_JUMP -> jump(victim, how);
+      case EMPTIED_DISK -> empty(victim);
+      case ROLLED_BACK_DISK -> rollBack(victim, nanos / 2);
+      case LONG_ABSENCE -> sendAway(action, victim, nanos, how);
+      case FORGOTTEN_WHILE_AWAY -> strand(victim, other, choices);
+      case JOIN -> spare().ifPresent(this::join);
+      case MOVED_DISK -> move(victim, nanos / 4);
+      case GONE_FOR_GOOD -> remove(victim, other, how);
+      case POWER_LOSS_AFTER_ACKNOWLEDGEMENT ->
+          workload.onNextAcknowledgement(replica -> after(0, () -> ambush(replica, choices)));
+      case QUICK_RESTART -> {
+        count(action);
+        faults.strike(FaultKind.CRASH, victim.process, QUICK_NANOS, choices);
+      }
+    }
+  }
+
+  private void jump(Replica victim, Choice how) {
+    long most = JUMPS.get(how.below(JUMPS.size())).toMillis();
+    long millis = how.between(1, most);
+    boolean behind = how.chance(0.5);
+    victim.process.clock().wallAhead(behind ? -millis : millis);
+    String words = "has a wall clock that is " + millis / 1e3 + " s " + (behind ? "behind" : "ahead");
+    tell(Action.CLOCK_JUMP, victim, words, 0);
+  }
+
+  private void empty(Replica victim) {
+    tell(Action.EMPTIED_DISK, victim, "restarts with an empty disk", 0);
+    powerOff(victim);
+    victim.process.disk().wipe();
+    fleet.onDiskLost(victim, 0);
+    after(QUICK_NANOS, () -> fleet.start(victim));
+  }
+
+  private void rollBack(Replica victim, long nanos) {
+    Map<String, byte[]> backup = victim.process.disk().image();
+    int mark = fleet.promises.mark();
+    after(
+        nanos,
+        () -> {
+          String age = String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+          tell(Action.ROLLED_BACK_DISK, victim, "restarts with its disk of " + age + " ago", 0);
+          powerOff(victim);
+          victim.process.disk().load(backup);
+          fleet.onDiskLost(victim, mark);
+          after(QUICK_NANOS, () -> fleet.start(victim));
+        });
+  }
+
+  /// A member that is cut off keeps taking updates.
+  private void sendAway(Action action, Replica victim, long nanos, Choice how) {
+    if (how.chance(0.3)) {
+      tell(action, victim, "is switched off", nanos);
+      powerOff(victim);
+      after(nanos, () -> fleet.start(victim));
+      return;
+    }
+    tell(action, victim, "is cut off from the others", nanos);
+    BitSet side = new BitSet();
+    side.set(victim.process.index());
+    simulation.network().split(side);
+    after(nanos, () -> simulation.network().rejoin(side));
+  }
+
+  /// The others forget the victim as soon as they can, and restart until writers need retiring.
+  private void strand(Replica victim, Replica other, Choices choices) {
+    sendAway(Action.FORGOTTEN_WHILE_AWAY, victim, ABSENCE_NANOS_MAX, choices.choice("away"));
+    for (long at = 0; at < ABSENCE_NANOS_MAX; at += SLOT_NANOS) {
+      after(at, () -> forget(victim, other));
+    }
+    for (Replica member : fleet.members()) {
+      if (member != victim) {
+        faults.strike(FaultKind.CRASH, member.process, QUICK_NANOS, choices);
+      }
+    }
+  }
+
+  private void forget(Replica gone, Replica at) {
+    if (at.process.running()) {
+      at.ask(new Questions.Forget(gone.name()), _ -> {});
+    }
+  }
+
+  private Optional<Replica> spare() {
+    return fleet.all().stream().filter(each -> !each.member && each.process.starts() == 0).findFirst();
+  }
+
+  private void join(Replica spare) {
+    tell(Action.JOIN, spare, "joins", 0);
+    admit(spare);
+  }
+
+  private void move(Replica victim, long nanos) {
+    Map<String, byte[]> copy = victim.process.disk().image();
+    after(
+        nanos,
+        () -> {
+          Replica spare = spare().orElse(null);
+          if (spare != null && victim.member) {
+            tell(Action.MOVED_DISK, victim, "is lost, and " + spare.name() + " starts with a copy of its disk", 0);
+            powerOff(victim);
+            dismiss(victim);
+            spare.process.disk().load(copy);
+            admit(spare);
+          }
+        });
+  }
+
+  private void admit(Replica spare) {
+    faults.staysDown().remove(spare.process);
+    fleet.onJoining(spare);
+    fleet.start(spare);
+  }
+
+  private void dismiss(Replica victim) {
+    victim.member = false;
+    keepDown(victim);
+    fleet.onDiskLost(victim, 0);
+  }
+
+  /// The cluster never shrinks below the size that its quorums expect.
+  private void remove(Replica victim, Replica other, Choice how) {
+    if (fleet.members().size() == fleet.founders()) {
+      spare().ifPresent(this::join);
+    }
+    if (fleet.members().size() == fleet.founders()) {
+      return;
+    }
+    SimProcess process = victim.process;
+    boolean leaves = process.phase() == Phase.UP && how.chance(0.5);
+    tell(Action.GONE_FOR_GOOD, victim, leaves ? "leaves for good" : "is lost for good", 0);
+    dismiss(victim);
+    if (leaves) {
+      process.leave(0);
+    } else {
+      powerOff(victim);
+      after(how.between(0, SLOT_NANOS), () -> forget(victim, other));
+    }
+  }
+
+  private void ambush(Replica victim, Choices choices) {
+    count(Action.POWER_LOSS_AFTER_ACKNOWLEDGEMENT);
+    FaultKind kind = choices.choice("all").chance(0.3) ? FaultKind.POWER_LOSS_OF_ALL : FaultKind.POWER_LOSS;
+    faults.strike(kind, victim.process, QUICK_NANOS, choices);
+  }
+
+  private void keepDown(Replica replica) {
+    faults.staysDown().add(replica.process);
+  }
+
+  private static void powerOff(Replica victim) {
+    if (victim.process.running()) {
+      victim.process.losePower();
+    }
+  }
+
+  /// Runs an action later, unless the faults are over by then.
+  private void after(long nanos, Runnable action) {
+    if (simulation.queue().nowNanos() + nanos < endNanos) {
+      simulation.queue().in(nanos, action);
+    }
+  }
+
+  private void tell(Action action, Replica victim, String words, long nanos) {
+    count(action);
+    String kind = action.label().replace('_', ' ');
+    long left = Math.min(nanos, endNanos - simulation.queue().nowNanos());
+    simulation.observer().struck(new Fault(victim.name(), kind, victim.name() + " " + words, left));
+  }
+
+  private void count(Action action) {
+    done.merge(action.label(), 1, Integer::sum);
+  }
+}

@@ -1,0 +1,158 @@
+package dev.dcore.sim.leaderless;
+
+import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_WRITES;
+import static dev.dcore.sim.crdt.SessionGuarantee.READ_YOUR_WRITES;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.sim.crdt.ReplicaHistory;
+import dev.dcore.sim.crdt.Session;
+import dev.dcore.sim.crdt.Update;
+import dev.dcore.sim.leaderless.Data.Row;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// What the cluster has promised, and exactly which faults release it from a promise.
+///
+/// - An update that `n` replicas acknowledged must survive until `n` replicas, including the one
+///   that made it, have lost their data.
+/// - Overlapping quorums share a session, which ends when a replica loses its data or the roster
+///   changes. The next one begins when all members have the same roster.
+final class Promises {
+  private static final class Promise {
+    final Replica origin;
+    final int copies;
+    final List<Update<Long>> updates;
+    final BitSet lost = new BitSet();
+
+    /// The value of [#answers] when it was acknowledged.
+    int acknowledged = Integer.MAX_VALUE;
+
+    Promise(Replica origin, int copies, List<Update<Long>> updates) {
+      this.origin = origin;
+      this.copies = copies;
+      this.updates = updates;
+    }
+
+    boolean isReleased() {
+      return lost.get(origin.process.index()) && lost.cardinality() >= copies;
+    }
+  }
+
+  private final ReplicaHistory<Row, Long> history;
+  private final Session<Row, Long> anyone;
+  private final List<Promise> open = new ArrayList<>();
+  private final List<Promise> binding = new ArrayList<>();
+  private Session<Row, Long> majorities;
+  private Session<Row, Long> writeAll;
+  private boolean quorumsOverlap;
+  private int answers;
+  private int acknowledged;
+  private int acknowledgedInQuorum;
+
+  Promises(ReplicaHistory<Row, Long> history) {
+    this.history = history;
+    this.anyone = history.session("a client", List.of());
+    this.majorities = anyone;
+    this.writeAll = anyone;
+  }
+
+  /// The session without guarantees.
+  Session<Row, Long> anyone() {
+    return anyone;
+  }
+
+  /// The session of all reads and writes of at least a majority.
+  Session<Row, Long> majorities() {
+    return majorities;
+  }
+
+  /// The session of writes to all replicas and reads of any one.
+  Session<Row, Long> writeAll() {
+    return writeAll;
+  }
+
+  /// Records a call, and returns what takes its answer.
+  Consumer<Answer<?>> begin(Replica origin, int copies, List<Update<Long>> updates) {
+    Promise promise = new Promise(origin, copies, updates);
+    open.add(promise);
+    return answer -> {
+      answers++;
+      if (!open.remove(promise)) {
+        throw new IllegalStateException(origin.name() + " answers an update twice");
+      } else if (answer.ok() && !promise.isReleased()) {
+        updates.forEach(Update::acknowledged);
+        promise.acknowledged = answers;
+        binding.add(promise);
+        acknowledged += updates.size();
+        acknowledgedInQuorum += copies > 1 && quorumsOverlap ? updates.size() : 0;
+      } else if (answer.ok() || answer.refusal().code() == ErrorCode.INDETERMINATE) {
+        updates.forEach(Update::indeterminate);
+      } else {
+        updates.forEach(Update::rejected);
+      }
+    };
+  }
+
+  /// Returns a mark for [#onDataLost]. The mark 0 precedes everything.
+  int mark() {
+    return answers;
+  }
+
+  void onStopped(Replica replica) {
+    for (Promise promise : List.copyOf(open)) {
+      if (promise.origin == replica) {
+        open.remove(promise);
+        promise.updates.forEach(Update::indeterminate);
+      }
+    }
+  }
+
+  /// The replica has lost what it learned since the mark.
+  void onDataLost(Replica replica, int mark) {
+    replica.onDataLost();
+    endQuorumSessions();
+    open.forEach(promise -> promise.lost.set(replica.process.index()));
+    for (Promise promise : binding) {
+      if (promise.acknowledged > mark) {
+        promise.lost.set(replica.process.index());
+      }
+      if (promise.isReleased()) {
+        promise.updates.forEach(Update::indeterminate);
+      }
+    }
+    binding.removeIf(Promise::isReleased);
+  }
+
+  void endQuorumSessions() {
+    majorities.end();
+    writeAll.end();
+    quorumsOverlap = false;
+  }
+
+  void beginQuorumSessions() {
+    if (!quorumsOverlap) {
+      majorities = history.session("a majority");
+      writeAll = history.session("a writer to all", List.of(READ_YOUR_WRITES, MONOTONIC_WRITES));
+      quorumsOverlap = true;
+    }
+  }
+
+  boolean quorumsOverlap() {
+    return quorumsOverlap;
+  }
+
+  boolean allAnswered() {
+    return open.isEmpty();
+  }
+
+  int acknowledged() {
+    return acknowledged;
+  }
+
+  int acknowledgedInQuorum() {
+    return acknowledgedInQuorum;
+  }
+}

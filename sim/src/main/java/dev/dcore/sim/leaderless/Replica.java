@@ -1,0 +1,180 @@
+package dev.dcore.sim.leaderless;
+
+import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_READS;
+
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Questions.Answer;
+import dev.dcore.kernel.leaderless.Questions.Page;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.service.Question;
+import dev.dcore.sim.crdt.ReplicaHistory;
+import dev.dcore.sim.crdt.Session;
+import dev.dcore.sim.leaderless.Data.Row;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.time.EventQueue;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One machine, and the application on it. The application listens to every change, so the history
+/// learns each state that the replica reveals. Its sessions last as long as the machine's data,
+/// across restarts.
+final class Replica {
+  /// Small, so that a scan takes several pages.
+  private static final int PAGE_ENTRIES = 16;
+
+  final SimProcess process;
+
+  /// False before it joins, and after it has gone for good.
+  boolean member;
+
+  private final EventQueue queue;
+  private final ReplicaHistory<Row, Long> history;
+  private Session<Row, Long> client;
+  private Session<Row, Long> listener;
+
+  /// What the listener has been told in this run of the process, on top of a first scan.
+  private final Map<Row, List<Long>> mirror = new LinkedHashMap<>();
+
+  /// All values that the listener has been told of since the replica last lost its data.
+  private final Map<Row, Set<Long>> heard = new LinkedHashMap<>();
+
+  Replica(SimProcess process, EventQueue queue, ReplicaHistory<Row, Long> history) {
+    this.process = process;
+    this.queue = queue;
+    this.history = history;
+    this.client = history.session(name() + "'s client");
+    this.listener = history.session(name() + "'s listener", List.of(MONOTONIC_READS));
+  }
+
+  String name() {
+    return process.name();
+  }
+
+  /// The session of the calls that involve only this replica.
+  Session<Row, Long> client() {
+    return client;
+  }
+
+  Map<Row, List<Long>> mirror() {
+    return mirror;
+  }
+
+  void onDataLost() {
+    client.end();
+    listener.end();
+    client = history.session(name() + "'s client");
+    listener = history.session(name() + "'s listener", List.of(MONOTONIC_READS));
+    heard.clear();
+  }
+
+  void onStarted() {
+    mirror.clear();
+    later(
+        () -> {
+          Data.OBJECTS.forEach(this::listen);
+          scan(state -> state.forEach(mirror::putIfAbsent));
+        });
+  }
+
+  private void listen(ObjectId object) {
+    Consumer<Entry> onChange =
+        entry -> {
+          Row key = Row.of(object, entry);
+          List<Long> values = Data.values(object, entry);
+          mirror.put(key, values);
+          heard.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
+          listener.read(key).returned(values);
+        };
+    process.ask(new Questions.Subscribe(object, onChange), _ -> {});
+  }
+
+  /// Reads all entries, in both sessions. The answer never comes if the replica stops or refuses.
+  void scan(Consumer<Map<Row, List<Long>>> answer) {
+    Map<Row, List<Session.Read<Long>>> reads = new LinkedHashMap<>();
+    heard.keySet().forEach(key -> reads.put(key, List.of(client.read(key), listener.read(key))));
+    scan(
+        0,
+        new byte[0],
+        new LinkedHashMap<>(),
+        state -> {
+          reads.forEach(
+              (key, both) -> both.forEach(read -> read.returned(state.getOrDefault(key, List.of()))));
+          answer.accept(state);
+        });
+  }
+
+  private void scan(
+      int index, byte[] from, Map<Row, List<Long>> state, Consumer<Map<Row, List<Long>>> answer) {
+    if (index == Data.OBJECTS.size()) {
+      answer.accept(state);
+      return;
+    }
+    ObjectId object = Data.OBJECTS.get(index);
+    ask(
+        new Questions.Scan(object, from, PAGE_ENTRIES),
+        (Page<Entry> page) -> {
+          page.items().forEach(each -> state.put(Row.of(object, each), Data.values(object, each)));
+          byte[] next = page.next();
+          later(() -> scan(next == null ? index + 1 : index, next == null ? new byte[0] : next, state, answer));
+        });
+  }
+
+  /// Returns the status, or null if the replica is down, busy or still loading.
+  @Nullable Status status() {
+    return askNow(new Questions.AskStatus());
+  }
+
+  /// Returns whether the replica has saved all that it holds. Otherwise it would delay this answer.
+  boolean isSaved() {
+    return askNow(new Questions.Size(Data.MAP)) != null;
+  }
+
+  boolean hasHeard(Row row, long value) {
+    Set<Long> values = heard.get(row);
+    return values != null && values.contains(value);
+  }
+
+  private <T> @Nullable T askNow(Question<Answer<T>> question) {
+    List<T> answer = new ArrayList<>();
+    if (process.prompt()) {
+      ask(question, answer::add);
+    }
+    return answer.isEmpty() ? null : answer.getFirst();
+  }
+
+  /// Asks a question, and ignores a refusal.
+  <T> void ask(Question<Answer<T>> question, Consumer<T> then) {
+    process.ask(
+        question,
+        answer -> {
+          if (answer.ok()) {
+            then.accept(answer.get());
+          }
+        });
+  }
+
+  /// Runs an action after the node's current step, unless the process ends first.
+  private void later(Runnable action) {
+    after(0, action);
+  }
+
+  /// Runs an action after a delay, unless the process ends first.
+  void after(long nanos, Runnable action) {
+    int starts = process.starts();
+    queue.in(
+        nanos,
+        () -> {
+          if (process.running() && process.starts() == starts) {
+            action.run();
+          }
+        });
+  }
+}

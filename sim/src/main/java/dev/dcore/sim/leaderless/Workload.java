@@ -1,0 +1,227 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.sim.crdt.Session;
+import dev.dcore.sim.crdt.Update;
+import dev.dcore.sim.leaderless.Data.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import dev.dcore.kernel.leaderless.Status;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// The applications' calls, on any replica and at every level of consistency.
+///
+/// A few hot keys provoke conflicts. All other keys are used for a moment and then left alone,
+/// because the next write to a key would hide a value that was lost or that returned.
+final class Workload {
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long PAUSE_MEAN_NANOS = Duration.ofMillis(90).toNanos();
+
+  /// About the time of a sync. Calls this close together share a batch.
+  private static final long HURRY_MEAN_NANOS = Duration.ofMillis(1).toNanos();
+
+  private static final int HOT_KEYS = 3;
+
+  /// The keys that are in use besides the hot ones, and the calls after which they move on by one.
+  private static final int WINDOW_KEYS = 6;
+
+  private static final int CALLS_PER_KEY = 5;
+
+  /// A burst fills several leaves of the digest tree, and with padding several messages.
+  private static final int BURST_KEYS_MAX = 120;
+
+  private static final int PADDING_BYTES_MAX = 8 << 10;
+
+  private final Fleet fleet;
+  private final Promises promises;
+  private final Choice draw;
+  private final double quorumShare;
+  private final double deleteShare;
+  private final Map<ObjectId, Integer> additions = new LinkedHashMap<>();
+  private int burstsLeft;
+  private long written;
+  private int calls;
+  private Consumer<Replica> onAcknowledged = _ -> {};
+
+  Workload(Fleet fleet) {
+    this.fleet = fleet;
+    this.promises = fleet.promises;
+    Choices choices = fleet.simulation.choices("clients");
+    this.draw = choices.choice("call");
+    this.quorumShare = choices.choice("quorum-share").below(4) * 0.2;
+    this.deleteShare = choices.choice("delete-share").between(1, 3) * 0.15;
+    this.burstsLeft = choices.choice("bursts").chance(0.2) ? 2 : 0;
+  }
+
+  /// Makes calls until the given time.
+  void runUntil(long endNanos) {
+    long pause = draw.exponential(draw.chance(0.3) ? HURRY_MEAN_NANOS : PAUSE_MEAN_NANOS);
+    if (fleet.simulation.queue().nowNanos() + pause < endNanos) {
+      fleet.simulation.queue().in(pause, () -> callAndContinue(endNanos));
+    }
+  }
+
+  /// Passes the replica that next acknowledges an update to the action.
+  void onNextAcknowledgement(Consumer<Replica> action) {
+    onAcknowledged = action;
+  }
+
+  private void callAndContinue(long endNanos) {
+    Replica replica = fleet.all().get(draw.below(fleet.all().size()));
+    if (replica.process.running()) {
+      call(replica);
+    }
+    runUntil(endNanos);
+  }
+
+  private void call(Replica replica) {
+    calls++;
+    Consistency level = level();
+    ObjectId counter = Data.COUNTERS.get(draw.below(Data.COUNTERS.size()));
+    int cold = HOT_KEYS + calls / CALLS_PER_KEY + draw.below(WINDOW_KEYS);
+    Row key = new Row(Data.MAP, "k" + (draw.chance(0.3) ? draw.below(HOT_KEYS) : cold));
+    if (draw.chance(0.3)) {
+      read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
+    } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
+      add(replica, counter, level, () -> {});
+    } else if (draw.chance(deleteShare)) {
+      delete(replica, List.of(key), level, () -> {});
+    } else if (draw.chance(0.1)) {
+      readAndReplace(replica, key);
+    } else if (burstsLeft > 0 && draw.chance(0.03)) {
+      burst(replica, level);
+    } else {
+      put(replica, List.of(key), 0, level, () -> {});
+    }
+  }
+
+  private Consistency level() {
+    if (!draw.chance(quorumShare)) {
+      return Consistency.ONE;
+    }
+    return draw.chance(0.7) ? Consistency.MAJORITY : draw.chance(0.5) ? Consistency.ALL : Consistency.of(2);
+  }
+
+  private Session<Row, Long> session(Replica replica, Consistency level) {
+    if (level.equals(Consistency.ONE)) {
+      return replica.client();
+    } else if (level.equals(Consistency.MAJORITY)) {
+      return promises.majorities();
+    }
+    return level.equals(Consistency.ALL) ? promises.writeAll() : promises.anyone();
+  }
+
+  private void read(Replica replica, Row key, Consistency level) {
+    Session.Read<Long> own = session(replica, level).read(key);
+    Session.Read<Long> afterAll = promises.writeAll().read(key);
+    replica.ask(
+        new Questions.Read(key.object(), key.bytes(), level, TIMEOUT_NANOS),
+        (Entry entry) -> {
+          own.returned(Data.values(key.object(), entry));
+          afterAll.returned(Data.values(key.object(), entry));
+        });
+  }
+
+  private void burst(Replica replica, Consistency level) {
+    String prefix = "burst" + burstsLeft-- + "-";
+    List<Row> keys =
+        IntStream.rangeClosed(0, draw.below(BURST_KEYS_MAX))
+            .mapToObj(i -> new Row(Data.MAP, prefix + i))
+            .toList();
+    put(replica, keys, draw.chance(0.3) ? draw.below(PADDING_BYTES_MAX) : 0, level, () -> {});
+    if (draw.chance(0.5)) {
+      List<Row> half = keys.subList(keys.size() / 2, keys.size());
+      replica.after(draw.exponential(TIMEOUT_NANOS), () -> delete(replica, half, level, () -> {}));
+    }
+  }
+
+  /// @param then runs if the call is acknowledged, within the node's step
+  void put(Replica replica, List<Row> keys, int paddingBytes, Consistency level, Runnable then) {
+    List<Change> changes = new ArrayList<>();
+    List<Update<Long>> updates = new ArrayList<>();
+    for (Row key : keys) {
+      changes.add(new Change.Put(key.bytes(), Data.value(nextValue(replica, key), paddingBytes)));
+      updates.add(session(replica, level).write(key, written));
+    }
+    narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
+  }
+
+  void delete(Replica replica, List<Row> keys, Consistency level, Runnable then) {
+    List<Change> changes = keys.stream().<Change>map(key -> new Change.Delete(key.bytes())).toList();
+    List<Update<Long>> updates = keys.stream().map(session(replica, level)::delete).toList();
+    narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
+  }
+
+  void add(Replica replica, ObjectId counter, Consistency level, Runnable then) {
+    int addition = additions.merge(counter, 1, Integer::sum) - 1;
+    Update<Long> update = session(replica, level).add(new Row(counter, ""), (long) addition);
+    fleet.discards.onWriting(replica, new Row(counter, ""), addition);
+    Change change = new Change.Add(Data.amount(addition));
+    update(replica, counter, List.of(change), List.of(update), level, then);
+  }
+
+  private long nextValue(Replica replica, Row key) {
+    fleet.discards.onWriting(replica, key, ++written);
+    return written;
+  }
+
+  /// Makes a call. If the replica has nothing unsaved and applies the call at once, then the call
+  /// replaces exactly what a read finds just before, and the history is told so.
+  private void narrowing(Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
+    Status before = replica.isSaved() ? replica.status() : null;
+    List<Entry> found = new ArrayList<>();
+    for (int i = 0; before != null && i < keys.size(); i++) {
+      replica.ask(new Questions.Read(Data.MAP, keys.get(i).bytes(), Consistency.ONE, 0), found::add);
+    }
+    call.run();
+    Status after = replica.status();
+    if (before != null && after != null && after.counts().updates() == before.counts().updates() + keys.size()) {
+      for (int i = 0; i < keys.size(); i++) {
+        var _ = updates.get(i).replaces(Data.values(Data.MAP, found.get(i)));
+      }
+    }
+  }
+
+  private void readAndReplace(Replica replica, Row key) {
+    long thinkingNanos = draw.exponential(PAUSE_MEAN_NANOS);
+    replica.ask(
+        new Questions.Read(Data.MAP, key.bytes(), Consistency.ONE, TIMEOUT_NANOS),
+        (Entry seen) -> replica.after(thinkingNanos, () -> replace(replica, key, seen)));
+  }
+
+  private void replace(Replica replica, Row key, Entry seen) {
+    Change change = new Change.Replace(key.bytes(), seen.dots(), Data.value(nextValue(replica, key), 0));
+    Update<Long> update = promises.anyone().write(key, written).replaces(Data.values(Data.MAP, seen));
+    update(replica, Data.MAP, List.of(change), List.of(update), Consistency.ONE, () -> {});
+  }
+
+  private void update(
+      Replica replica,
+      ObjectId object,
+      List<Change> changes,
+      List<Update<Long>> updates,
+      Consistency level,
+      Runnable then) {
+    var outcome = promises.begin(replica, level.required(fleet.config.replicasMin()), updates);
+    replica.process.ask(
+        new Questions.Update(object, changes, level, TIMEOUT_NANOS),
+        answer -> {
+          outcome.accept(answer);
+          if (answer.ok()) {
+            onAcknowledged.accept(replica);
+            onAcknowledged = _ -> {};
+            then.run();
+          }
+        });
+  }
+}

@@ -1,0 +1,54 @@
+package dev.dcore.sim.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.sim.Campaign;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The guarantees of replication without a leader.
+@Tag("slow")
+class CrdtScenarioTest {
+  @Test
+  void replicasHoldTheirGuaranteesUnderAllFaults() {
+    new Campaign().scenario(20, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
+  }
+
+  /// Its short form is the test above.
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void andUnderEachSeedsOwnFaults() {
+    Campaign campaign = new Campaign();
+    for (int nodes : new int[] {2, 3, 5}) {
+      String replay = "./dcore sim crdt --swarm --nodes " + nodes + " --seed ";
+      campaign.scenario(100, replay, seed -> run(seed, nodes, true));
+    }
+    campaign.assertEveryFaultHappened();
+  }
+
+  @Test
+  void aSeedIsOneRun() {
+    String first = run(1, 3, false).traceHash();
+    assertEquals(first, run(1, 3, false).traceHash());
+    assertNotEquals(first, run(2, 3, false).traceHash());
+  }
+
+  @Test
+  void onACalmNetworkAnUpdateCostsAboutOneMessageForEachReplica() {
+    int nodes = 10;
+    CrdtSpread.Result result = new CrdtSpread(nodes, 1).measure(20, Duration.ofMillis(20));
+    assertTrue(result.messagesPerUpdate() >= nodes - 1, result::toString);
+    assertTrue(result.messagesPerUpdate() < 2 * nodes, result::toString);
+    assertTrue(result.secondsToConverge().stream().allMatch(each -> each < 0.5), result::toString);
+  }
+
+  private static ScenarioResult run(long seed, int nodes, boolean swarm) {
+    return new CrdtScenario(CrdtScenario.Settings.of(seed, nodes, swarm), RunChoices.plain()).run();
+  }
+}

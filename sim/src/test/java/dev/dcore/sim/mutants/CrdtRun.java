@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.leaderless.CrdtScenario;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// One run of replicas without a leader, for [Zoo] to load anew.
+public final class CrdtRun extends ScenarioRun {
+  public CrdtRun() {
+    super(false);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return new CrdtScenario(CrdtScenario.Settings.of(seed, 3, true), log).run();
+  }
+}
