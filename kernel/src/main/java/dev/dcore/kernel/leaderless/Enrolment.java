@@ -173,8 +173,10 @@ final class Enrolment {
     return new Welcome(replica.lineage(), both.stream().map(replica::get).toList());
   }
 
+  /// A data directory that starts under another name replaces its former self.
   private void enrol(String name, NodeId id) {
     if (!roster.has(name, id)) {
+      roster.namesOf(id).forEach(this::remove);
       Key key = Roster.key(name);
       var _ = author.apply(key, new Change.Put(key.userKey(), Roster.value(id)));
       host.trace(new LeaderlessTrace.ReplicaEnrolled(name));
@@ -187,16 +189,20 @@ final class Enrolment {
     NodeId id = roster.members().get(name);
     if (name.equals(self.name())) {
       resigned = true;
-    } else if (id != null && peers.isLive(id)) {
+    } else if (id != null && peers.isLive(id) && peers.name(id).equals(name)) {
       String why = name + " is still running and would enrol again; stop it first";
       return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, why));
     }
     if (id != null) {
-      Key key = Roster.key(name);
-      var _ = author.apply(key, new Change.Delete(key.userKey()));
-      host.trace(new LeaderlessTrace.ReplicaForgotten(name));
+      remove(name);
     }
     return Answer.of(id != null);
+  }
+
+  private void remove(String name) {
+    Key key = Roster.key(name);
+    var _ = author.apply(key, new Change.Delete(key.userKey()));
+    host.trace(new LeaderlessTrace.ReplicaForgotten(name));
   }
 
   /// A restart also begins with a leave, so only a long absence counts as leaving for good.

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -38,6 +39,10 @@ final class Roster {
 
   boolean has(String name, NodeId id) {
     return id.equals(members.get(name));
+  }
+
+  List<String> namesOf(NodeId id) {
+    return members.keySet().stream().filter(name -> has(name, id)).toList();
   }
 
   /// Returns a number that grows whenever the members change.
