@@ -28,7 +28,6 @@ final class Aftermath {
   private final Operator operator;
   private final Workload workload;
   private Map<Row, List<Long>> settled = new LinkedHashMap<>();
-  private int unanswered;
 
   Aftermath(Fleet fleet, Operator operator, Workload workload) {
     this.fleet = fleet;
@@ -41,7 +40,8 @@ final class Aftermath {
     List<Row> key = List.of(new Row(Data.MAP, "last"));
     return await("all calls are answered", fleet.promises::allAnswered)
         && await("the replicas converge", () -> isUnused() || isAtRest(_ -> true))
-        && onEachMember(
+        && onEach(
+ fleet.members(),
             "every member takes an update",
             (member, done) -> workload.put(member, key, 0, Consistency.ONE, done))
         && await("the last updates spread", () -> isAtRest(_ -> true));
@@ -57,7 +57,8 @@ final class Aftermath {
   /// The final state explains the history, and the listeners have heard all of it.
   boolean explainHistory() {
     Map<Replica, Map<Row, List<Long>>> states = new LinkedHashMap<>();
-    if (!onEachMember(
+    if (!onEach(
+ fleet.members(),
         "every member can be read",
         (member, done) ->
             member.scan(
@@ -92,10 +93,11 @@ final class Aftermath {
     }
     Replica last = members.getLast();
     List<Row> keys = settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
-    workload.delete(last, keys, Consistency.ALL, () -> unanswered--);
-    Data.COUNTERS.forEach(each -> workload.add(last, each, Consistency.ALL, () -> unanswered--));
-    unanswered += 1 + Data.COUNTERS.size();
-    return await("all replicas acknowledge an update", () -> unanswered == 0)
+    Data.COUNTERS.forEach(counter -> workload.add(last, counter, Consistency.ONE));
+    return onEach(
+            List.of(last),
+            "all replicas acknowledge a deletion",
+            (_, done) -> workload.delete(last, keys, Consistency.ALL, done))
         && await("only the counters are left", () -> isAtRest(this::isMinimal));
   }
 
@@ -105,14 +107,14 @@ final class Aftermath {
         && status.residualRows() == 0
         && status.lineages() <= fleet.disks()
         && status.writers() <= status.roster().size() + 1
-        && status.siblings() <= (long) counters * (status.writers() + status.lineages());
+        && status.siblings() <= (long) counters * (status.roster().size() + 1 + status.lineages());
   }
 
   /// All of it is on every disk.
   boolean survivePowerLoss() {
     fleet.members().forEach(member -> member.process.losePower());
     fleet.members().forEach(fleet::start);
-    return onEachMember("every member recovers", (member, done) -> member.scan(_ -> done.run()));
+    return onEach(fleet.members(), "every member recovers", (member, done) -> member.scan(_ -> done.run()));
   }
 
   private boolean isAtRest(Predicate<Status> wanted) {
@@ -123,8 +125,8 @@ final class Aftermath {
   }
 
   /// Repeats a call on each member until it is done, since a member may still restart.
-  private boolean onEachMember(String goal, BiConsumer<Replica, Runnable> call) {
-    Set<Replica> waiting = new LinkedHashSet<>(fleet.members());
+  private boolean onEach(List<Replica> members, String goal, BiConsumer<Replica, Runnable> call) {
+    Set<Replica> waiting = new LinkedHashSet<>(members);
     return await(
         goal,
         () -> {

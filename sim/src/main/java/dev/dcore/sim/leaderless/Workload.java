@@ -93,7 +93,7 @@ final class Workload {
     if (draw.chance(0.3)) {
       read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
     } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
-      add(replica, counter, level, () -> {});
+      add(replica, counter, level);
     } else if (draw.chance(deleteShare)) {
       delete(replica, List.of(key), level, () -> {});
     } else if (draw.chance(0.1)) {
@@ -150,8 +150,8 @@ final class Workload {
     List<Change> changes = new ArrayList<>();
     List<Update<Long>> updates = new ArrayList<>();
     for (Row key : keys) {
-      changes.add(new Change.Put(key.bytes(), Data.value(nextValue(replica, key), paddingBytes)));
-      updates.add(session(replica, level).write(key, written));
+      updates.add(write(session(replica, level), replica, key));
+      changes.add(new Change.Put(key.bytes(), Data.value(written, paddingBytes)));
     }
     narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
   }
@@ -162,17 +162,19 @@ final class Workload {
     narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
   }
 
-  void add(Replica replica, ObjectId counter, Consistency level, Runnable then) {
+  void add(Replica replica, ObjectId counter, Consistency level) {
     int addition = additions.merge(counter, 1, Integer::sum) - 1;
     Update<Long> update = session(replica, level).add(new Row(counter, ""), (long) addition);
     fleet.discards.onWriting(replica, new Row(counter, ""), addition);
     Change change = new Change.Add(Data.amount(addition));
-    update(replica, counter, List.of(change), List.of(update), level, then);
+    update(replica, counter, List.of(change), List.of(update), level, () -> {});
   }
 
-  private long nextValue(Replica replica, Row key) {
-    fleet.discards.onWriting(replica, key, ++written);
-    return written;
+  /// Records the write of the next value.
+  private Update<Long> write(Session<Row, Long> session, Replica replica, Row key) {
+    Update<Long> update = session.write(key, ++written);
+    fleet.discards.onWriting(replica, key, written);
+    return update;
   }
 
   /// Makes a call. If the replica has nothing unsaved and applies the call at once, then the call
@@ -200,8 +202,8 @@ final class Workload {
   }
 
   private void replace(Replica replica, Row key, Entry seen) {
-    Change change = new Change.Replace(key.bytes(), seen.dots(), Data.value(nextValue(replica, key), 0));
-    Update<Long> update = promises.anyone().write(key, written).replaces(Data.values(Data.MAP, seen));
+    Update<Long> update = write(promises.anyone(), replica, key).replaces(Data.values(Data.MAP, seen));
+    Change change = new Change.Replace(key.bytes(), seen.dots(), Data.value(written, 0));
     update(replica, Data.MAP, List.of(change), List.of(update), Consistency.ONE, () -> {});
   }
 
