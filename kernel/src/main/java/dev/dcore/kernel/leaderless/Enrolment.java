@@ -15,7 +15,9 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
+import dev.dcore.kernel.crdt.Dot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,7 @@ final class Enrolment {
     this.peers = peers;
     this.absenceNanosMax = absenceMax.toNanos();
     this.patience = host.timers(_ -> found());
+    replica.observe(this::onChanged);
   }
 
   // ------------------------------------------------------------------------------------- entering
@@ -203,6 +206,17 @@ final class Enrolment {
     Key key = Roster.key(name);
     var _ = author.apply(key, new Change.Delete(key.userKey()));
     host.trace(new LeaderlessTrace.ReplicaForgotten(name));
+  }
+
+  /// Only a member's removal deletes one of its entries: enrolling never replaces a valid one.
+  private void onChanged(List<Sibling> before, Row row) {
+    if (row.key().inRoster() && !resigned && row.key().equals(Roster.key(self.name()))) {
+      List<Dot> kept = row.entry().dots();
+      byte[] id = Roster.value(self.id());
+      if (before.stream().anyMatch(old -> Arrays.equals(old.value(), id) && !kept.contains(old.dot()))) {
+        host.trace(new LeaderlessTrace.ForgottenWhileAway());
+      }
+    }
   }
 
   /// A restart also begins with a leave, so only a long absence counts as leaving for good.

@@ -12,7 +12,7 @@ import java.util.Set;
 /// its member is unknown to the roster. That needs a forgotten member or a lost disk.
 ///
 /// The history gets a pending deletion for each value that is at risk. The deletion stands if the
-/// member reports that it has discarded updates. Otherwise it is rejected in the end, so a silent
+/// member reports that it has discarded updates or was forgotten. Otherwise it is rejected in the end, so a silent
 /// discard is a lost update.
 final class Discards {
   private record Written(Replica author, Row row, long value) {}
@@ -21,6 +21,7 @@ final class Discards {
 
   private final Session<Row, Long> session;
   private final Set<String> forgotten = new LinkedHashSet<>();
+  private final Set<String> warned = new LinkedHashSet<>();
   private final List<Written> safe = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
   private boolean diskLost;
@@ -37,6 +38,13 @@ final class Discards {
 
   void onForgotten(String member) {
     forgotten.add(member);
+    warned.remove(member);
+  }
+
+  /// The warning also covers what the member writes before it has enrolled again.
+  void onWarned(Replica member) {
+    warned.add(member.name());
+    onReported(member);
   }
 
   /// A member that has lost its disk cannot report anything about it.
@@ -75,6 +83,9 @@ final class Discards {
   }
 
   private void endanger(Written written) {
-    pending.add(new Pending(written.author, session.delete(written.row).replaces(List.of(written.value))));
+    Update<Long> deletion = session.delete(written.row).replaces(List.of(written.value));
+    if (!warned.contains(written.author.name())) {
+      pending.add(new Pending(written.author, deletion));
+    }
   }
 }

@@ -153,6 +153,7 @@ final class Fleet implements Observer {
         }
         discards.onReported(replica);
       }
+      case LeaderlessTrace.ForgottenWhileAway _ -> discards.onWarned(replica);
       case LeaderlessTrace.ReplicaStopped _ -> {
         if (!replica.process.disk().failing()) {
           violate(replica.name() + " stops on a healthy disk: " + TraceText.of(trace));

@@ -226,6 +226,33 @@ class LeaderlessTest {
   }
 
   @Test
+  void aForgottenMemberIsWarnedEvenIfAnotherForgottenOneHasItsUpdates() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.isolate(trio.n1);
+    trio.put(trio.n2, "shared", "1");
+    for (String name : List.of("n2", "n3")) {
+      trio.await("it is forgotten", () -> trio.ask(trio.n1, new Questions.Forget(name)).ok());
+    }
+    trio.heal();
+    trio.await(
+        "n2 is warned",
+        () -> trio.cluster.lately().stream().anyMatch(line -> line.contains("n2 forgotten-while-away")));
+  }
+
+  @Test
+  void aDirectoryThatStartsUnderAnotherNameReplacesItsEntry() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.kill();
+    SimProcess renamed = trio.cluster.simulation().add("simulated", "n4", List.of("n1"));
+    renamed.services(List.of(host -> new Leaderless(host, HASTY)));
+    renamed.disk().load(trio.n3.disk().image());
+    trio.start(renamed);
+    trio.await(
+        "n4 takes the place of n3",
+        () -> Fleet.roster(trio.status(trio.n1)).equals(List.of("n1", "n2", "n4")));
+  }
+
+  @Test
   void aForgottenMemberTakesNoAcknowledgedAdditionWithIt() {
     Trio trio = Trio.enrolled(HASTY);
     trio.apply(trio.n2, COUNTER, new Change.Add(100));
