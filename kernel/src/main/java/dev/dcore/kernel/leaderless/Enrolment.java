@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -15,7 +16,6 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
-import dev.dcore.kernel.crdt.Dot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -213,7 +213,8 @@ final class Enrolment {
     if (row.key().inRoster() && !resigned && row.key().equals(Roster.key(self.name()))) {
       List<Dot> kept = row.entry().dots();
       byte[] id = Roster.value(self.id());
-      if (before.stream().anyMatch(old -> Arrays.equals(old.value(), id) && !kept.contains(old.dot()))) {
+      if (before.stream()
+          .anyMatch(old -> Arrays.equals(old.value(), id) && !kept.contains(old.dot()))) {
         host.trace(new LeaderlessTrace.ForgottenWhileAway());
       }
     }

@@ -82,7 +82,10 @@ final class KeyHistory<V> {
   /// Returns the writes of these values, as far as they were written.
   BitSet writesOf(Collection<? extends V> values) {
     BitSet found = new BitSet();
-    values.stream().map(writes::get).filter(Objects::nonNull).forEach(each -> found.set(each.index));
+    values.stream()
+        .map(writes::get)
+        .filter(Objects::nonNull)
+        .forEach(each -> found.set(each.index));
     return found;
   }
 

@@ -5,14 +5,14 @@ import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
-import java.util.function.BiConsumer;
-import java.util.LinkedHashSet;
-import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -41,7 +41,7 @@ final class Aftermath {
     return await("all calls are answered", fleet.promises::allAnswered)
         && await("the replicas converge", () -> isUnused() || isAtRest(_ -> true))
         && onEach(
- fleet.members(),
+            fleet.members(),
             "every member takes an update",
             (member, done) -> workload.put(member, key, 0, Consistency.ONE, done))
         && await("the last updates spread", () -> isAtRest(_ -> true));
@@ -58,7 +58,7 @@ final class Aftermath {
   boolean explainHistory() {
     Map<Replica, Map<Row, List<Long>>> states = new LinkedHashMap<>();
     if (!onEach(
- fleet.members(),
+        fleet.members(),
         "every member can be read",
         (member, done) ->
             member.scan(
@@ -88,11 +88,13 @@ final class Aftermath {
     List<Replica> members = fleet.members();
     long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
     members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
-    if (!await("old writers are retired", () -> isAtRest(status -> status.writers() <= members.size()))) {
+    if (!await(
+        "old writers are retired", () -> isAtRest(status -> status.writers() <= members.size()))) {
       return false;
     }
     Replica last = members.getLast();
-    List<Row> keys = settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
+    List<Row> keys =
+        settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
     Data.COUNTERS.forEach(counter -> workload.add(last, counter, Consistency.ONE));
     return onEach(
             List.of(last),
@@ -114,11 +116,13 @@ final class Aftermath {
   boolean survivePowerLoss() {
     fleet.members().forEach(member -> member.process.losePower());
     fleet.members().forEach(fleet::start);
-    return onEach(fleet.members(), "every member recovers", (member, done) -> member.scan(_ -> done.run()));
+    return onEach(
+        fleet.members(), "every member recovers", (member, done) -> member.scan(_ -> done.run()));
   }
 
   private boolean isAtRest(Predicate<Status> wanted) {
-    List<Status> all = fleet.members().stream().map(Replica::status).filter(Objects::nonNull).toList();
+    List<Status> all =
+        fleet.members().stream().map(Replica::status).filter(Objects::nonNull).toList();
     return fleet.rostersAgree()
         && all.stream().map(Status::digest).distinct().count() == 1
         && all.stream().allMatch(wanted);
@@ -143,7 +147,8 @@ final class Aftermath {
     long limit = fleet.simulation.queue().nowNanos() + LIMIT_NANOS;
     while (fleet.violations().isEmpty() && !reached.getAsBoolean()) {
       if (fleet.simulation.queue().nowNanos() > limit) {
-        String statuses = fleet.members().stream().map(Aftermath::describe).collect(Collectors.joining("; "));
+        String statuses =
+            fleet.members().stream().map(Aftermath::describe).collect(Collectors.joining("; "));
         fleet.violate("after the faults it does not come to hold that " + goal + ": " + statuses);
       }
       operator.tend();
@@ -160,7 +165,13 @@ final class Aftermath {
     return String.format(
         Locale.ROOT,
         "%s has digest %04x, %d entries, %d siblings, %d residual rows, %d writers, %d lineages and roster %s",
-        member.name(), status.digest() & 0xffff, status.entries(), status.siblings(), status.residualRows(),
-        status.writers(), status.lineages(), Fleet.roster(status));
+        member.name(),
+        status.digest() & 0xffff,
+        status.entries(),
+        status.siblings(),
+        status.residualRows(),
+        status.writers(),
+        status.lineages(),
+        Fleet.roster(status));
   }
 }

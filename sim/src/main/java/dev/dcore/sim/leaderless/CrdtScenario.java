@@ -76,7 +76,15 @@ public final class CrdtScenario {
     FaultPlan usual = FaultPlan.ofConsensus(SETTLE_NANOS, faultsEndNanos);
     List<FaultKind> kinds = List.of(FaultKind.values());
     FaultPlan all =
-        new FaultPlan(SETTLE_NANOS, faultsEndNanos, usual.slotNanos(), usual.durationMaxNanos(), usual.density(), 0, kinds, kinds);
+        new FaultPlan(
+            SETTLE_NANOS,
+            faultsEndNanos,
+            usual.slotNanos(),
+            usual.durationMaxNanos(),
+            usual.density(),
+            0,
+            kinds,
+            kinds);
     return settings.swarm ? all.swarm(simulation.choices("chaos").of("swarm")) : all;
   }
 
@@ -110,7 +118,8 @@ public final class CrdtScenario {
     Aftermath after = new Aftermath(fleet, operator, workload);
     boolean converged = after.converge();
     long convergedNanos = Math.max(0, simulation.queue().nowNanos() - endNanos);
-    boolean _ = converged && after.explainHistory() && after.boundMetadata() && after.survivePowerLoss();
+    boolean _ =
+        converged && after.explainHistory() && after.boundMetadata() && after.survivePowerLoss();
     return result(convergedNanos);
   }
 

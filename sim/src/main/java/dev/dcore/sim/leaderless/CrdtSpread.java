@@ -30,7 +30,8 @@ public final class CrdtSpread {
   private static final int PADDING_BYTES = 92;
 
   /// @param secondsToConverge for each update, from the call until it is durable on every replica
-  public record Result(double messagesPerUpdate, double bytesPerUpdate, List<Double> secondsToConverge) {}
+  public record Result(
+      double messagesPerUpdate, double bytesPerUpdate, List<Double> secondsToConverge) {}
 
   private final Simulation simulation;
   private final List<SimProcess> nodes;
@@ -48,7 +49,8 @@ public final class CrdtSpread {
     simulation = cluster.simulation();
     nodes = simulation.processes();
     draw = simulation.choices("measure").choice("writer");
-    nodes.forEach(node -> node.services(List.of(host -> new Leaderless(host, LeaderlessConfig.DEFAULT))));
+    nodes.forEach(
+        node -> node.services(List.of(host -> new Leaderless(host, LeaderlessConfig.DEFAULT))));
     Invariant.check(cluster.bootstrap(LIMIT_NANOS).isPresent(), "the cluster does not form");
     for (SimProcess node : nodes) {
       node.ask(new Questions.Subscribe(Data.MAP, entry -> onArrived(node, entry.key())), _ -> {});
@@ -82,8 +84,10 @@ public final class CrdtSpread {
     madeNanos.add(simulation.queue().nowNanos());
     holders.add(new BitSet());
     Change put = new Change.Put(Bytes.ofLong(number), Data.value(number, PADDING_BYTES));
-    nodes.get(draw.below(nodes.size()))
-        .ask(new Questions.Update(Data.MAP, List.of(put), Consistency.ONE, LIMIT_NANOS),
+    nodes
+        .get(draw.below(nodes.size()))
+        .ask(
+            new Questions.Update(Data.MAP, List.of(put), Consistency.ONE, LIMIT_NANOS),
             answer -> Invariant.check(answer.ok(), answer.refusal().sentence()));
   }
 
@@ -104,7 +108,9 @@ public final class CrdtSpread {
       node.ask(new Questions.AskStatus(), answer -> each.add(figure.applyAsLong(answer.get())));
     }
     long limit = simulation.queue().nowNanos() + LIMIT_NANOS;
-    Invariant.check(simulation.queue().runUntil(() -> each.size() == nodes.size(), limit), "a replica has no status");
+    Invariant.check(
+        simulation.queue().runUntil(() -> each.size() == nodes.size(), limit),
+        "a replica has no status");
     return each.stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 /// its member is unknown to the roster. That needs a forgotten member or a lost disk.
 ///
 /// The history gets a pending deletion for each value that is at risk. The deletion stands if the
-/// member reports that it has discarded updates or was forgotten. Otherwise it is rejected in the end, so a silent
-/// discard is a lost update.
+/// member reports that it has discarded updates or was forgotten. Otherwise it is rejected in the
+/// end, so a silent discard is a lost update.
 final class Discards {
   private record Written(Replica author, Row row, long value) {}
 

@@ -46,7 +46,8 @@ final class Fleet implements Observer {
     this.simulation = simulation;
     this.config = config;
     this.founders = founders;
-    List<String> names = IntStream.rangeClosed(1, founders + SPARES).mapToObj(i -> "n" + i).toList();
+    List<String> names =
+        IntStream.rangeClosed(1, founders + SPARES).mapToObj(i -> "n" + i).toList();
     for (String name : names) {
       SimProcess process = simulation.add("simulated", name, names);
       process.services(List.of(host -> new Leaderless(host, config)));
@@ -149,7 +150,8 @@ final class Fleet implements Observer {
       case LeaderlessTrace.UnsentUpdatesDiscarded _ -> {
         count("updates_discarded");
         if (!discards.isExposed(replica)) {
-          violate(replica.name() + " discards updates, but it was not forgotten and no disk was lost");
+          violate(
+              replica.name() + " discards updates, but it was not forgotten and no disk was lost");
         }
         discards.onReported(replica);
       }

@@ -136,7 +136,8 @@ final class Operator {
     long millis = how.between(1, most);
     boolean behind = how.chance(0.5);
     victim.process.clock().wallAhead(behind ? -millis : millis);
-    String words = "has a wall clock that is " + millis / 1e3 + " s " + (behind ? "behind" : "ahead");
+    String words =
+        "has a wall clock that is " + millis / 1e3 + " s " + (behind ? "behind" : "ahead");
     tell(Action.CLOCK_JUMP, victim, words, 0);
   }
 
@@ -198,7 +199,9 @@ final class Operator {
   }
 
   private Optional<Replica> spare() {
-    return fleet.all().stream().filter(each -> !each.member && each.process.starts() == 0).findFirst();
+    return fleet.all().stream()
+        .filter(each -> !each.member && each.process.starts() == 0)
+        .findFirst();
   }
 
   private void join(Replica spare) {
@@ -213,7 +216,11 @@ final class Operator {
         () -> {
           Replica spare = spare().orElse(null);
           if (spare != null && victim.member) {
-            tell(Action.MOVED_DISK, victim, "is lost, and " + spare.name() + " starts with a copy of its disk", 0);
+            tell(
+                Action.MOVED_DISK,
+                victim,
+                "is lost, and " + spare.name() + " starts with a copy of its disk",
+                0);
             powerOff(victim);
             dismiss(victim);
             spare.process.disk().load(copy);
@@ -256,7 +263,8 @@ final class Operator {
 
   private void ambush(Replica victim, Choices choices) {
     count(Action.POWER_LOSS_AFTER_ACKNOWLEDGEMENT);
-    FaultKind kind = choices.choice("all").chance(0.3) ? FaultKind.POWER_LOSS_OF_ALL : FaultKind.POWER_LOSS;
+    FaultKind kind =
+        choices.choice("all").chance(0.3) ? FaultKind.POWER_LOSS_OF_ALL : FaultKind.POWER_LOSS;
     faults.strike(kind, victim.process, QUICK_NANOS, choices);
   }
 

@@ -14,11 +14,11 @@ import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.leaderless.Data.Row;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.time.EventQueue;
-import java.util.LinkedHashMap;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,8 @@ final class Replica {
         new LinkedHashMap<>(),
         state -> {
           reads.forEach(
-              (key, both) -> both.forEach(read -> read.returned(state.getOrDefault(key, List.of()))));
+              (key, both) ->
+                  both.forEach(read -> read.returned(state.getOrDefault(key, List.of()))));
           answer.accept(state);
         });
   }
@@ -123,7 +124,13 @@ final class Replica {
         (Page<Entry> page) -> {
           page.items().forEach(each -> state.put(Row.of(object, each), Data.values(object, each)));
           byte[] next = page.next();
-          later(() -> scan(next == null ? index + 1 : index, next == null ? new byte[0] : next, state, answer));
+          later(
+              () ->
+                  scan(
+                      next == null ? index + 1 : index,
+                      next == null ? new byte[0] : next,
+                      state,
+                      answer));
         });
   }
 

@@ -7,12 +7,12 @@ import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.crdt.Update;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
 import java.util.ArrayList;
-import dev.dcore.kernel.leaderless.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +109,9 @@ final class Workload {
     if (!draw.chance(quorumShare)) {
       return Consistency.ONE;
     }
-    return draw.chance(0.7) ? Consistency.MAJORITY : draw.chance(0.5) ? Consistency.ALL : Consistency.of(2);
+    return draw.chance(0.7)
+        ? Consistency.MAJORITY
+        : draw.chance(0.5) ? Consistency.ALL : Consistency.of(2);
   }
 
   private Session<Row, Long> session(Replica replica, Consistency level) {
@@ -153,13 +155,16 @@ final class Workload {
       updates.add(write(session(replica, level), replica, key));
       changes.add(new Change.Put(key.bytes(), Data.value(written, paddingBytes)));
     }
-    narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
+    narrowing(
+        replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
   }
 
   void delete(Replica replica, List<Row> keys, Consistency level, Runnable then) {
-    List<Change> changes = keys.stream().<Change>map(key -> new Change.Delete(key.bytes())).toList();
+    List<Change> changes =
+        keys.stream().<Change>map(key -> new Change.Delete(key.bytes())).toList();
     List<Update<Long>> updates = keys.stream().map(session(replica, level)::delete).toList();
-    narrowing(replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
+    narrowing(
+        replica, keys, updates, () -> update(replica, Data.MAP, changes, updates, level, then));
   }
 
   void add(Replica replica, ObjectId counter, Consistency level) {
@@ -179,15 +184,19 @@ final class Workload {
 
   /// Makes a call. If the replica has nothing unsaved and applies the call at once, then the call
   /// replaces exactly what a read finds just before, and the history is told so.
-  private void narrowing(Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
+  private void narrowing(
+      Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
     List<Entry> found = new ArrayList<>();
     for (int i = 0; before != null && i < keys.size(); i++) {
-      replica.ask(new Questions.Read(Data.MAP, keys.get(i).bytes(), Consistency.ONE, 0), found::add);
+      replica.ask(
+          new Questions.Read(Data.MAP, keys.get(i).bytes(), Consistency.ONE, 0), found::add);
     }
     call.run();
     Status after = replica.status();
-    if (before != null && after != null && after.counts().updates() == before.counts().updates() + keys.size()) {
+    if (before != null
+        && after != null
+        && after.counts().updates() == before.counts().updates() + keys.size()) {
       for (int i = 0; i < keys.size(); i++) {
         var _ = updates.get(i).replaces(Data.values(Data.MAP, found.get(i)));
       }
@@ -202,7 +211,8 @@ final class Workload {
   }
 
   private void replace(Replica replica, Row key, Entry seen) {
-    Update<Long> update = write(promises.anyone(), replica, key).replaces(Data.values(Data.MAP, seen));
+    Update<Long> update =
+        write(promises.anyone(), replica, key).replaces(Data.values(Data.MAP, seen));
     Change change = new Change.Replace(key.bytes(), seen.dots(), Data.value(written, 0));
     update(replica, Data.MAP, List.of(change), List.of(update), Consistency.ONE, () -> {});
   }

@@ -236,7 +236,9 @@ class LeaderlessTest {
     trio.heal();
     trio.await(
         "n2 is warned",
-        () -> trio.cluster.lately().stream().anyMatch(line -> line.contains("n2 forgotten-while-away")));
+        () ->
+            trio.cluster.lately().stream()
+                .anyMatch(line -> line.contains("n2 forgotten-while-away")));
   }
 
   @Test
