@@ -69,7 +69,7 @@ public final class Job<T> {
   /// Acknowledges the job as done, so that no worker receives it again.
   ///
   /// @return false if this worker no longer holds the job: another worker took it after the
-  ///   visibility timeout expired, or it no longer exists
+  ///   visibility timeout expired, it no longer exists, or the store was restored
   public CompletableFuture<Boolean> ack() {
     return queue.ack(receipt());
   }

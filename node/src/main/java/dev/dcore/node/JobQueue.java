@@ -131,7 +131,8 @@ public final class JobQueue<T> {
   /// Acknowledges a job as done, so that no worker receives it again.
   ///
   /// @param receipt identifies the attempt ([Job#receipt])
-  /// @return false if another worker has since taken the job, or it no longer exists
+  /// @return false if another worker has since taken the job, it no longer exists, or the store was
+  ///   restored
   public CompletableFuture<Boolean> ack(String receipt) {
     return end(receipt, attempt -> queues.port().ack(name, attempt));
   }

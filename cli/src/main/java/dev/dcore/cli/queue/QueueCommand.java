@@ -217,8 +217,8 @@ public final class QueueCommand extends CommandGroup {
         throw new CommandFailed(
             "job "
                 + receipt
-                + " is not yours any more: its time was over and another worker took it, or "
-                + "it is done");
+                + " is not yours any more: its time was over and another worker took it, "
+                + "it is done, or the store was restored");
       }
       return output.line(answer, _ -> text) + (held ? 0 : 1);
     }

@@ -220,11 +220,18 @@ final class GroupState {
     }
     state.beginEra(era.position(Math.max(backup.index(), replaced.index())), records);
     for (KvMutation write : RestoredSettings.writes(state.reader())) {
-      Operation operation = Operation.Execute.once(KvMessages.MUTATIONS.encode(write));
-      byte[] entry = new ReplicatedEntry(state.nowNanos(), operation).encode();
-      Applied applied = apply(new Entry(position() + 1, term, Entry.Kind.COMMAND, entry));
-      Invariant.check(applied != null, "a store that holds settings executes transactions");
+      execute(term, KvMessages.MUTATIONS.encode(write));
     }
+    for (byte[] release : RestoredJobs.releases(machine, state)) {
+      execute(term, release);
+    }
+  }
+
+  /// Applies a command of the restore itself, which is in no log.
+  private void execute(long term, byte[] command) {
+    byte[] entry = new ReplicatedEntry(state.nowNanos(), Operation.Execute.once(command)).encode();
+    Applied applied = apply(new Entry(position() + 1, term, Entry.Kind.COMMAND, entry));
+    Invariant.check(applied != null, "a store executes commands for the data that it holds");
   }
 
   /// @return null when this version cannot apply it; [#failure] says why

@@ -101,7 +101,7 @@ final class JobLease implements AutoCloseable {
 
   private synchronized String whyStop() {
     if (lost) {
-      return "was deleted or went to another worker";
+      return "was deleted or went to another worker, or the store was restored";
     }
     return isOlderThan(PERIODS - 1) ? "could not be extended within its visibility timeout" : "";
   }

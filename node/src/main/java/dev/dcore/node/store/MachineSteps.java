@@ -81,7 +81,7 @@ public final class MachineSteps {
       return failed(
           ErrorCode.CONFLICT,
           "the transaction wrote nothing, because its job is already done, was deleted, or went to"
-              + " another worker");
+              + " another worker, or because the store was restored");
     }
     try {
       KvAnswer read = KvMessages.ANSWERS.decode(answer);

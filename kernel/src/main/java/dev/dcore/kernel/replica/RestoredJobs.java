@@ -1,0 +1,72 @@
+package dev.dcore.kernel.replica;
+
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
+import dev.dcore.kernel.queue.QueueQuestion;
+import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.ReplicatedState;
+import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.kernel.store.UnknownQuery;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The commands that end the attempts that were running when a backup was made.
+///
+/// The restore may have undone what such an attempt wrote. If its worker could still acknowledge
+/// the job, the job would be gone without its effects. Each job is therefore released, which voids
+/// its receipt, and stays hidden for the rest of its visibility timeout. The restore itself applies
+/// these commands, so they hold for workers and replicas of every release.
+final class RestoredJobs {
+  private RestoredJobs() {}
+
+  /// @return one command for each job that has a valid receipt
+  static List<byte[]> releases(StateMachine machine, ReplicatedState state) {
+    List<byte[]> releases = new ArrayList<>();
+    boolean more =
+        machine.features().stream().anyMatch(each -> each.startsWith(QueueMachine.NAME + "/"));
+    for (String last = ""; more; ) {
+      var page = (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(last, Integer.MAX_VALUE));
+      for (QueueAnswer.Counts each : page.queues()) {
+        last = each.queue();
+        releases.addAll(releases(state, last));
+      }
+      more = page.more();
+    }
+    return releases;
+  }
+
+  /// Includes waiting and dead jobs, because a receipt outlasts its visibility timeout.
+  private static List<byte[]> releases(ReplicatedState state, String queue) {
+    List<byte[]> releases = new ArrayList<>();
+    byte[] last = {};
+    do {
+      var page =
+          (QueueAnswer.Jobs)
+              ask(state, new QueueQuestion.Jobs(queue, false, last, Integer.MAX_VALUE));
+      for (QueuedJob job : page.jobs()) {
+        if (job.taken() != 0) {
+          long leftNanos = Math.max(0, job.dueNanos() - state.nowNanos());
+          var release = new QueueCommand.Release(queue, job.number(), job.taken(), leftNanos);
+          releases.add(
+              NamedMachines.request(QueueMachine.NAME, QueueMessages.COMMANDS.encode(release)));
+        }
+      }
+      last = page.last();
+    } while (last.length > 0);
+    return releases;
+  }
+
+  private static QueueAnswer ask(ReplicatedState state, QueueQuestion question) {
+    byte[] query =
+        NamedMachines.request(QueueMachine.NAME, QueueMessages.QUESTIONS.encode(question));
+    try {
+      return QueueMessages.ANSWERS.decode(state.query(query));
+    } catch (UnknownQuery | MalformedFrame e) {
+      throw new IllegalStateException("a store with queues answers questions about them", e);
+    }
+  }
+}

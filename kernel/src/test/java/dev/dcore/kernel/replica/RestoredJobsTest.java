@@ -1,0 +1,106 @@
+package dev.dcore.kernel.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.persistence.state.MemoryBytes;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.queue.QueueCommand;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.queue.QueueMessages;
+import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.ReplicatedEntry;
+import dev.dcore.kernel.store.ReplicatedState;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RestoredJobsTest {
+  private static final long VISIBILITY_NANOS = 30;
+  private static final QueueAnswer UNCHANGED = new QueueAnswer.Changed(0);
+
+  private final GroupState state =
+      new GroupState(
+          new MemoryBytes(),
+          GroupConfig.of(List.of()).machine(),
+          ReplicatedState.Config.DEFAULT,
+          _ -> {});
+  private long nowNanos;
+
+  @Test
+  void aTakenJobLosesItsWorkerAndRunsAgainAfterItsVisibilityTimeout() throws Exception {
+    QueuedJob job = putAndTake("q", 5);
+    nowNanos = 10;
+    assertEquals(List.of(), take("q"));
+
+    restore();
+
+    assertEquals(UNCHANGED, apply(new QueueCommand.Extend("q", job.number(), job.taken(), 100)));
+    assertEquals(UNCHANGED, ack("q", job));
+    nowNanos = VISIBILITY_NANOS - 1;
+    assertEquals(List.of(), take("q"));
+    nowNanos = VISIBILITY_NANOS;
+    assertEquals(new QueueAnswer.Changed(1), ack("q", take("q").getFirst()));
+  }
+
+  @Test
+  void aJobWhoseTimeoutHadExpiredCannotBeAcknowledgedLate() throws Exception {
+    QueuedJob waiting = putAndTake("q", 5);
+    QueuedJob dead = putAndTake("q", 1);
+    nowNanos = 2 * VISIBILITY_NANOS;
+    assertEquals(List.of(), take("another"));
+
+    restore();
+
+    assertEquals(UNCHANGED, ack("q", waiting));
+    assertEquals(UNCHANGED, ack("q", dead));
+    assertEquals(List.of(waiting.number()), take("q").stream().map(QueuedJob::number).toList());
+  }
+
+  @Test
+  void receiptsOnAllPagesOfQueuesAndJobsAreVoid() throws Exception {
+    List<QueueCommand> acks = new ArrayList<>();
+    for (int i = 0; i <= 1_000; i++) {
+      for (String queue : List.of("long", "short" + i)) {
+        QueuedJob job = putAndTake(queue, 5);
+        acks.add(new QueueCommand.Ack(queue, job.number(), job.taken()));
+      }
+    }
+
+    restore();
+
+    for (QueueCommand ack : acks) {
+      assertEquals(UNCHANGED, apply(ack), ack::toString);
+    }
+  }
+
+  private void restore() {
+    state.restored(List.of(new NodeId(1, 1)), GroupRestore.NOTHING, new NewEra(10_000, 0));
+  }
+
+  private QueuedJob putAndTake(String queue, int attempts) throws Exception {
+    var _ = apply(new QueueCommand.Put(queue, "", new byte[1], 0, attempts));
+    return take(queue).getFirst();
+  }
+
+  private List<QueuedJob> take(String queue) throws Exception {
+    return ((QueueAnswer.Taken) apply(new QueueCommand.Take(queue, 10, VISIBILITY_NANOS))).jobs();
+  }
+
+  private QueueAnswer ack(String queue, QueuedJob job) throws Exception {
+    return apply(new QueueCommand.Ack(queue, job.number(), job.taken()));
+  }
+
+  private QueueAnswer apply(QueueCommand command) throws Exception {
+    byte[] request =
+        NamedMachines.request(QueueMachine.NAME, QueueMessages.COMMANDS.encode(command));
+    byte[] entry = new ReplicatedEntry(nowNanos, Operation.Execute.once(request)).encode();
+    Applied applied = state.apply(new Entry(state.position() + 1, 1, Entry.Kind.COMMAND, entry));
+    return QueueMessages.ANSWERS.decode(((Applied.Executed) applied).result());
+  }
+}
