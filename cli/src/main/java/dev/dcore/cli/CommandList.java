@@ -14,6 +14,7 @@ import dev.dcore.cli.coordination.CoordinatorCommand;
 import dev.dcore.cli.coordination.ElectCommand;
 import dev.dcore.cli.coordination.LockCommand;
 import dev.dcore.cli.coordination.ServiceCommand;
+import dev.dcore.cli.crdt.CrdtCommand;
 import dev.dcore.cli.doctor.DoctorCommand;
 import dev.dcore.cli.members.DrainCommand;
 import dev.dcore.cli.members.EventCommand;
@@ -117,6 +118,7 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("checkpoint", CheckpointCommand.class),
               new Entry("compact", CheckpointCommand.Compact.class),
               new Entry("trace", TraceCommand.class)),
+          new Subject("Replication without a leader", new Entry("crdt", CrdtCommand.class)),
           new Subject(
               "Coordination",
               new Entry("service", ServiceCommand.class),

@@ -448,6 +448,7 @@ class ClusterIT {
   @Order(9)
   void aCutOffAgentIsFoundDeadAndRejoinsByItself() throws Exception {
     awaitAllAlive();
+    crdt("n1", "insert tags old --consistency=all --timeout=50s").succeeded();
     dcore.run("chaos", "partition", "n2", "--for", "10m").succeeded();
     try {
       String secondCut = "chaos partition " + String.join(" / ", others("n2"));
@@ -457,11 +458,38 @@ class ClusterIT {
         awaitState(observer, "n2", "dead");
       }
       writes.add(dcore.client("n1"), 10);
+      updateCrdtsOnBothSides();
     } finally {
       dcore.run("chaos", "heal").succeeded();
     }
     awaitAllAlive();
     assertNothingIsLost("after n2 was cut off");
+    assertCrdtsConverge();
+  }
+
+  private Dcore.Ended crdt(String agent, String line) throws Exception {
+    return dcore.run(("crdt " + line + " --agent=" + agent).split(" "));
+  }
+
+  private void updateCrdtsOnBothSides() throws Exception {
+    assertEquals("1\n", crdt("n1", "add visits 1").succeeded().out());
+    assertEquals("2\n", crdt("n2", "add visits 2").succeeded().out());
+    crdt("n2", "add visits 4 --consistency=majority --timeout=1s").is(1, "nothing was written");
+    crdt("n1", "insert tags new").succeeded();
+    crdt("n2", "remove tags old").succeeded();
+  }
+
+  private void assertCrdtsConverge() throws Exception {
+    for (String name : NAMES) {
+      Dcore.await(
+          name + " has the updates of both sides",
+          DETECTION,
+          () ->
+              crdt(name, "get visits").out().equals("3\n")
+                  && crdt(name, "get tags").out().equals("new\n"));
+    }
+    String agreed = "2 objects on " + NAMES.size() + " agents, with the same digest";
+    Dcore.await(agreed, DETECTION, () -> dcore.run("doctor").out().contains(agreed));
   }
 
   @Test

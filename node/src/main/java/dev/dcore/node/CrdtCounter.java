@@ -10,7 +10,7 @@ import dev.dcore.node.crdt.ReplicatedObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// A replicated counter that can go up and down, and wraps around like a `long`. See [Crdts].
+/// A replicated counter that can go up and down, within the range of a `long`. See [Crdts].
 public final class CrdtCounter {
   private final ReplicatedObject object;
 

@@ -128,7 +128,8 @@ public final class Crdts {
   /// Stops counting a member that is gone for good, so that quorums no longer wait for it. If the
   /// member does return, updates that only it had may be lost.
   ///
-  /// @param member the member's name
+  /// @param member the name of a member that is not running, or of the caller's own replica just
+  ///   before it stops for good
   /// @return false if the member was not a replica
   public boolean forget(String member) throws DcoreException, InterruptedException {
     return await(session.replica().forget(Texts.requireEncodable(member)));

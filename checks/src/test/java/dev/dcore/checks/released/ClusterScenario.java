@@ -57,6 +57,7 @@ final class ClusterScenario {
     messages(subscriber);
     topics();
     queues();
+    crdts();
     coordination();
     resources();
     services();
@@ -246,6 +247,37 @@ final class ClusterScenario {
     dcore.run(1, "queue delete jobs --dead");
     n1.ask("DELETE /v1/queue/jobs?queue=jobs");
     dcore.feed("one\ntwo\n", "queue put work");
+  }
+
+  private void crdts() throws Exception {
+    Feed stream = n1.open("GET /v1/crdt/watch?name=carts&type=map");
+    dcore.run("crdt add visits 2 --agent=n1");
+    n1.ask("POST /v1/crdt/add?name=visits&amount=-1");
+    dcore.run("crdt enable open");
+    dcore.run("crdt disable open");
+    dcore.run("crdt set motd hello");
+    dcore.run("crdt insert tags red --agent=n1");
+    dcore.run("crdt put carts ann tea --agent=n1");
+    n1.ask("PUT /v1/crdt?name=carts&type=map&key=bob jam");
+    n1.ask("POST /v1/crdt/update?name=carts&type=map {\"edits\":[{\"key\":\"eve\"}]}");
+    stream.await(".entry.values[].value string");
+    dcore.start("crdt watch carts --agent=n1").await(".entry.values[].value string");
+    for (String what : List.of("visits", "carts", "carts ann")) {
+      dcore.run("crdt get " + what + " --agent=n1");
+    }
+    n1.ask("GET /v1/crdt?name=visits&type=counter");
+    n1.ask("GET /v1/crdt?name=carts&type=map&key=ann");
+    n1.ask("GET /v1/crdt/entries?name=carts&type=map&limit=1");
+    dcore.run("crdt list --agent=n1");
+    n1.ask("GET /v1/crdt/list");
+    dcore.run("crdt status --agent=n1", ".replicas[].agreedMillis number");
+    n1.ask("GET /v1/crdt/status", ".replicas[].agreedMillis number");
+    dcore.run("crdt remove carts ann --agent=n1");
+    n1.ask("DELETE /v1/crdt?name=carts&type=map&key=bob");
+    dcore.run("crdt delete tags --agent=n1");
+    n1.ask("POST /v1/crdt/clear?name=visits&type=counter");
+    n1.ask("POST /v1/crdt/forget?member=n9");
+    dcore.run("crdt forget n1 --agent=n1");
   }
 
   private void coordination() throws Exception {

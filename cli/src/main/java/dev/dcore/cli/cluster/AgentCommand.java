@@ -218,6 +218,14 @@ public final class AgentCommand implements Callable<Integer> {
   private @Nullable Integer expected;
 
   @Option(
+      names = "--crdt-replicas",
+      paramLabel = "N",
+      description =
+          "Quorums of `dcore crdt` count at least N replicas, even before that many agents have "
+              + "met (default: as many as --expect or --voters names, or else 1).")
+  private @Nullable Integer crdtReplicas;
+
+  @Option(
       names = "--coordinator",
       paramLabel = "KIND",
       converter = Word.Kind.class,
@@ -442,6 +450,9 @@ public final class AgentCommand implements Callable<Integer> {
     Integer wanted = expected;
     if (wanted != null) {
       builder.expect(wanted);
+    }
+    if (crdtReplicas != null) {
+      builder.crdtReplicas(crdtReplicas);
     }
     String kind = coordinator;
     if (kind != null) {

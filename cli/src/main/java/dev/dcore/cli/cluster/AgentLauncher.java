@@ -100,6 +100,7 @@ final class AgentLauncher {
     command.addAll(List.of("--bind", node.address(), "--admin", node.admin()));
     command.addAll(List.of("--data-dir", home.toString(), "--quiet"));
     command.addAll(cluster.arguments(Node.findVoters(home)));
+    command.addAll(List.of("--crdt-replicas", String.valueOf(cluster.nodes().size())));
     int dns = cluster.dnsPort(node.name());
     if (dns > 0) {
       command.addAll(List.of("--dns", String.valueOf(dns)));

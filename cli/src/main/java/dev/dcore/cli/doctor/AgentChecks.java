@@ -60,12 +60,14 @@ final class AgentChecks {
           Alert.NO_LEADER,
           Alert.REPLICA_SILENT,
           Alert.STORE_STOPPED,
-          Alert.CHECKPOINTS_FAIL);
+          Alert.CHECKPOINTS_FAIL,
+          Alert.CRDT_REPLICA_GONE);
 
   private final Path dataDirectory;
   private final List<Finding> found = new ArrayList<>();
   private final SequencedMap<String, List<MemberInfo>> views = new LinkedHashMap<>();
   private final StoreChecks store = new StoreChecks(found);
+  private final CrdtChecks crdts = new CrdtChecks();
   private final Set<String> ids = new TreeSet<>();
   private final Set<String> dropped = new TreeSet<>();
   private final Set<String> shutOut = new TreeSet<>();
@@ -100,6 +102,7 @@ final class AgentChecks {
     if (views.size() > 1) {
       agreement();
     }
+    found.addAll(crdts.findings());
     if (cluster.coordinatedElsewhere() || alone) {
       coordinator(cluster);
     }
@@ -250,6 +253,7 @@ final class AgentChecks {
       String why = status.phaseDetail();
       chaos(caller);
       stableView(caller);
+      crdts.ask(caller);
       alerts(check, who, client);
       if (replicated || alone) {
         replica(check, who, caller);

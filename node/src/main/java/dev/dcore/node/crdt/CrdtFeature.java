@@ -36,8 +36,13 @@ public final class CrdtFeature implements Feature, Served {
     LeaderlessConfig config =
         LeaderlessConfig.DEFAULT
             .withReplicasMin(replicasMin)
-            .withBytesMax(Platform.current().memoryMax() / HEAP_PART);
+            .withBytesMax(bytesMax());
     return host -> new Leaderless(host, config);
+  }
+
+  /// The size above which a replica in this process refuses new data.
+  public static long bytesMax() {
+    return Platform.current().memoryMax() / HEAP_PART;
   }
 
   public Crdts crdts() {

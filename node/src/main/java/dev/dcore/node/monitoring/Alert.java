@@ -98,7 +98,32 @@ public enum Alert {
       60,
       of(Metric.STORE_REQUESTS, "write").above(1),
       "a write to the store at {agent} took {value} s",
-      "run `dcore trace --slow` to see where the time went");
+      "run `dcore trace --slow` to see where the time went"),
+  CRDT_FILLS(
+      WARNING,
+      0,
+      of(Metric.CRDT_HELD).per(Metric.CRDT_LIMIT).above(0.75),
+      "the replicated data types take more than three quarters of their space on {agent}",
+      "delete objects (`dcore crdt delete NAME`), or restart all agents with more `--memory`"),
+  CRDT_REPLICA_GONE(
+      WARNING,
+      300,
+      of(Metric.CRDT_REPLICAS, "unreachable").above(0),
+      "{agent} cannot reach members that its quorums count ({value})",
+      "find them with `dcore crdt status`, then restart them, or run `dcore crdt forget NODE` if"
+          + " one is gone for good"),
+  CRDT_STOPPED(
+      CRITICAL,
+      0,
+      of(Metric.CRDT_STOPPED).above(0),
+      "{agent} has stopped its replica of the replicated data types",
+      "run `dcore crdt status` on it for the cause, then fix its disk and restart it"),
+  CRDT_DATA_LOST(
+      WARNING,
+      0,
+      of(Metric.CRDT_LOSSES).above(0),
+      "{agent} has had to discard updates of replicated data types",
+      "its log says which; the alert ends when the agent restarts");
 
   /// How urgent an alert is.
   public enum Severity {

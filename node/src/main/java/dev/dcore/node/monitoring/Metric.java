@@ -130,7 +130,36 @@ public enum Metric {
       "Latency of admin API requests, until the response starts.",
       "method",
       "route",
-      "status");
+      "status"),
+  CRDT_ENTRIES(GAUGE, "dcore.crdt.entries", "", "Entries of all replicated data types."),
+  CRDT_HELD(GAUGE, "dcore.crdt.held", "bytes", "Size of those entries, including overhead."),
+  CRDT_LIMIT(GAUGE, "dcore.crdt.limit", "bytes", "Size above which new entries are refused."),
+  CRDT_WRITERS(GAUGE, "dcore.crdt.writers", "", "Writers that the version vector lists."),
+  CRDT_REPLICAS(
+      GAUGE,
+      "dcore.crdt.replicas",
+      "",
+      "Members that hold replicated data types, by state: `reachable` or `unreachable`.",
+      "state"),
+  CRDT_LAG(
+      GAUGE,
+      "dcore.crdt.replica.lag",
+      "updates",
+      "Updates that a member lacked when it last reported. Above 200 members, only the maximum,"
+          + " labelled `*`.",
+      "member"),
+  CRDT_STOPPED(
+      GAUGE, "dcore.crdt.stopped", "", "1 if the replica of the data types has stopped, else 0."),
+  CRDT_UPDATES(COUNTER, "dcore.crdt.updates", "", "Updates that this agent made."),
+  CRDT_REPAIRS(COUNTER, "dcore.crdt.repairs", "", "Entries that anti-entropy changed."),
+  CRDT_SKEWED(
+      COUNTER, "dcore.crdt.skewed", "", "Timestamps too far ahead of this agent's wall clock."),
+  CRDT_LOSSES(
+      COUNTER,
+      "dcore.crdt.losses",
+      "",
+      "Times that the replica had to discard data: unsent updates after it was forgotten, or"
+          + " concurrent values beyond a key's limit.");
 
   /// The type of a metric.
   public enum Type {

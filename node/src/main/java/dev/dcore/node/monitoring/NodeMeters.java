@@ -63,6 +63,10 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
 
   private static final String OTHERS = "other";
 
+  /// Counters that are read with the gauges.
+  private static final List<Metric> TOTALS =
+      List.of(Metric.CRDT_UPDATES, Metric.CRDT_REPAIRS, Metric.CRDT_SKEWED, Metric.CRDT_LOSSES);
+
   private final Node node;
   private final MeterRegistry registry;
   private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
@@ -70,6 +74,7 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   /// What the gauges show. Each stays registered, so that none is missing while others are read.
   private Map<String, AtomicReference<Number>> values = Map.of();
 
+  private final Map<Metric, Number> totals = new ConcurrentHashMap<>();
   private final Map<String, Counter> events = new ConcurrentHashMap<>();
   private final Map<String, Timer> probes = new ConcurrentHashMap<>();
   private final Counter probeFailures;
@@ -86,6 +91,8 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
         gauges.put(each, gauge(each));
       }
     }
+    Map<Metric, Number> read = totals; // The registry must not keep the node alive.
+    TOTALS.forEach(each -> function(each, _ -> read.getOrDefault(each, 0).doubleValue()));
     this.probeFailures = counter(Metric.PROBE_FAILURES, registry);
     this.syncs = timer(Metric.DISK_SYNC, registry);
     traffic("sent", "datagram", Traffic::datagramsSent);
@@ -163,6 +170,7 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
           gauge.register(rows);
         });
     values = now;
+    TOTALS.forEach(each -> readings.of(each).forEach(row -> totals.put(each, row.value())));
     for (String reason : node.refused().keySet()) {
       if (refused.add(reason)) {
         function(

@@ -5,13 +5,17 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeHealth;
+import dev.dcore.node.crdt.CrdtFeature;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -31,7 +35,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The values of all gauges at one moment.
+/// The values of all gauges at one moment, and of the counters that the kernel keeps.
 final class Readings {
   /// Members that have a row of their own, where each member could have one.
   private static final int NAMES_MAX = 200;
@@ -66,6 +70,7 @@ final class Readings {
     List<Member> members = node.members();
     readings.members(members);
     readings.add(Metric.RESOURCES, node.ownedResources());
+    readings.crdts(answer(node.ask(new Questions.AskStatus())), node.name());
     node.replica()
         .ifPresent(
             group -> {
@@ -191,6 +196,34 @@ final class Readings {
     }
     named(Metric.RAFT_LAG, lags);
     named(Metric.RAFT_SILENCE, silences);
+  }
+
+  private void crdts(Questions.@Nullable Answer<Status> answer, String self) {
+    if (answer == null) {
+      return;
+    }
+    boolean stopped = !answer.ok() && answer.refusal().code() == ErrorCode.UNAVAILABLE;
+    add(Metric.CRDT_STOPPED, stopped ? 1 : 0);
+    if (!answer.ok()) {
+      return;
+    }
+    Status status = answer.get();
+    add(Metric.CRDT_ENTRIES, status.entries());
+    add(Metric.CRDT_HELD, status.bytes());
+    add(Metric.CRDT_LIMIT, CrdtFeature.bytesMax());
+    add(Metric.CRDT_WRITERS, status.writers());
+    long reachable = status.roster().stream().filter(Status.Peer::reachable).count();
+    add(Metric.CRDT_REPLICAS, reachable, "reachable");
+    add(Metric.CRDT_REPLICAS, status.roster().size() - reachable, "unreachable");
+    Map<String, Double> lags = new TreeMap<>();
+    status.roster().forEach(each -> lags.put(each.name(), (double) each.behind()));
+    lags.remove(self);
+    named(Metric.CRDT_LAG, lags);
+    Status.Counts counts = status.counts();
+    add(Metric.CRDT_UPDATES, counts.updates());
+    add(Metric.CRDT_REPAIRS, counts.repairedRows());
+    add(Metric.CRDT_SKEWED, counts.skewedTimestamps());
+    add(Metric.CRDT_LOSSES, counts.discardedWriters() + counts.droppedSiblings());
   }
 
   private void disk(Node node) {

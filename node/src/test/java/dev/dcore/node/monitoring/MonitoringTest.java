@@ -125,6 +125,7 @@ class MonitoringTest {
     group.keyValues().put(new byte[] {1}, new byte[] {1}).join();
     var _ = group.keyValues().get(new byte[] {1}, ReadLevel.FOLLOWER).join(); // It is here, too.
     var _ = group.checkpoint().join();
+    long _ = first.node().crdts().counter("visits").add(1);
     long until = System.nanoTime() + PATIENCE.toNanos();
     // The first probes, the leader's first answers, and the log's first entry.
     while (!printed.equals(listed()) && System.nanoTime() < until) {

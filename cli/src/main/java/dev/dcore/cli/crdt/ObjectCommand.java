@@ -1,0 +1,117 @@
+package dev.dcore.cli.crdt;
+
+import dev.dcore.cli.agents.AgentOptions;
+import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Endpoint;
+import dev.dcore.node.crdt.CrdtApi;
+import dev.dcore.node.crdt.CrdtApi.ObjectInfo;
+import dev.dcore.node.crdt.CrdtApi.ObjectPage;
+import dev.dcore.node.crdt.CrdtApi.Target;
+import dev.dcore.node.crdt.CrdtNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
+
+/// A command about one replicated object. All its calls go to the same agent.
+abstract class ObjectCommand extends AskingCommand {
+  static final List<Kind> ALL = List.of(Kind.values());
+  static final List<Kind> KEYED = ALL.stream().filter(Kind::keyed).toList();
+
+  static final String TYPE = "The object's type. Needed only if the name has several.";
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the object.")
+  private String name = "";
+
+  private @Nullable AdminClient agent;
+
+  final AdminClient agent() throws CommandFailed {
+    if (agent == null) {
+      agent = agents.any();
+    }
+    return agent;
+  }
+
+  final <Q, A> A call(Endpoint<Q, A> endpoint, Q request)
+      throws CommandFailed, InterruptedException {
+    return AgentOptions.callStore(agent(), endpoint, request);
+  }
+
+  final Target target(Kind type) throws CommandFailed {
+    try {
+      return Target.of(CrdtNames.id(name, type));
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// The object of the type that was typed, or else the only one that the agent has by this name.
+  ///
+  /// @param possible the types that the command works on
+  final Optional<Target> find(@Nullable String typed, List<Kind> possible)
+      throws CommandFailed, InterruptedException {
+    if (typed != null) {
+      List<String> words = possible.stream().map(CrdtNames::word).toList();
+      if (!words.contains(typed)) {
+        throw CommandFailed.usage("--type must be one of these here: " + String.join(", ", words));
+      }
+      return Optional.of(target(possible.get(words.indexOf(typed))));
+    }
+    List<Kind> found = typesAtAgent().stream().filter(possible::contains).toList();
+    if (found.size() > 1) {
+      throw CommandFailed.usage(
+          "\"%s\" names objects of several types (%s): choose one with --type"
+              .formatted(name, String.join(", ", found.stream().map(CrdtNames::word).toList())));
+    }
+    return found.isEmpty() ? Optional.empty() : Optional.of(target(found.getFirst()));
+  }
+
+  /// As [#find], for an object that must exist. Above one replica, the agent may not have heard of
+  /// it yet, and a read at that level fetches it.
+  ///
+  /// @param key null for the whole object
+  final Target existing(@Nullable String typed, @Nullable String key, LevelOptions level)
+      throws CommandFailed, InterruptedException {
+    List<Kind> possible = key == null ? ALL : KEYED;
+    Optional<Target> found = find(typed, possible);
+    if (found.isEmpty() && !level.isOne()) {
+      for (Kind each : possible) {
+        if (each.keyed() == (key != null)) {
+          var _ = call(CrdtApi.GET, new CrdtApi.Key(target(each), key, level.level()));
+        }
+      }
+      found = find(null, possible);
+    }
+    if (found.isEmpty()) {
+      throw missing((key == null ? "object" : "set or map") + " \"" + name + "\"", "");
+    }
+    return found.get();
+  }
+
+  final CommandFailed missing(String what, String advice) throws CommandFailed {
+    return new CommandFailed(ErrorCode.NOT_FOUND, agent().name() + " has no " + what + advice);
+  }
+
+  /// A name sorts before all that begin with it.
+  private List<Kind> typesAtAgent() throws CommandFailed, InterruptedException {
+    String wanted = target(Kind.COUNTER).name();
+    List<Kind> types = new ArrayList<>();
+    String from = null;
+    do {
+      ObjectPage page = call(CrdtApi.LIST, new CrdtApi.ListObjects(wanted, from));
+      for (ObjectInfo each : page.objects()) {
+        if (!each.name().equals(wanted)) {
+          return types;
+        }
+        types.add(each.type());
+      }
+      from = page.next();
+    } while (from != null);
+    return types;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.dcore.cli.crdt;
+
+import dev.dcore.cli.agents.AgentOptions;
+import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.api.None;
+import dev.dcore.node.crdt.CrdtApi;
+import dev.dcore.node.crdt.CrdtApi.Forgotten;
+import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
+import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// The commands of `dcore crdt` about the members that hold replicas.
+final class ReplicaCommands {
+  private ReplicaCommands() {}
+
+  /// `dcore crdt status`.
+  @Command(
+      name = "status",
+      description = {
+        "Shows how far the other replicas differ from an agent's.",
+        "BEHIND counts the updates that a member lacks, and AHEAD those that the agent lacks, "
+            + "as of the member's last message. AGREED is the time since the agent last had all of "
+            + "that member's data."
+      })
+  static final class Status extends AskingCommand {
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      return output.lines(
+          AgentOptions.callStore(agents.any(), CrdtApi.STATUS, None.NONE), Status::text);
+    }
+
+    private static String text(ReplicaStatus status) {
+      if (!status.active()) {
+        return "no update has reached " + status.agent() + " yet\n";
+      }
+      List<List<String>> rows = new ArrayList<>();
+      rows.add(List.of("REPLICA", "STATE", "BEHIND", "AHEAD", "AGREED"));
+      for (ReplicaInfo each : status.replicas()) {
+        Duration agreed = each.agreedMillis();
+        rows.add(
+            each.member().equals(status.agent())
+                ? List.of(each.member(), "self", "-", "-", "-")
+                : List.of(
+                    each.member(),
+                    each.reachable() ? "reachable" : "unreachable",
+                    Long.toString(each.behind()),
+                    Long.toString(each.ahead()),
+                    agreed == null ? "-" : TypedSpan.text(agreed.toMillis()) + " ago"));
+      }
+      return "%s has %s in %d KiB, digest %s; quorums count %s\n"
+              .formatted(
+                  status.agent(),
+                  Output.count(status.objects(), "object"),
+                  Math.ceilDiv(status.bytes(), 1_024),
+                  status.digest(),
+                  Output.count(status.configured(), "replica"))
+          + Output.table(rows);
+    }
+  }
+
+  /// `dcore crdt forget`.
+  @Command(
+      name = "forget",
+      description = {
+        "Stops counting a member that is gone for good as a replica.",
+        "Stop the member first. If it does return, updates that only it had may be lost."
+      })
+  static final class Forget extends AskingCommand {
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "Name of the member.")
+    private String member = "";
+
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      Forgotten answer =
+          AgentOptions.callStore(agents.any(member), CrdtApi.FORGET, new CrdtApi.Forget(member));
+      if (!answer.forgotten()) {
+        throw new CommandFailed(
+            ErrorCode.NOT_FOUND,
+            "\"" + member + "\" is not a replica; `dcore crdt status` lists those that are");
+      }
+      return output.line(answer, _ -> "forgot " + ShownText.of(member));
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.dcore.cli.doctor;
+
+import dev.dcore.cli.command.Output;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.crdt.CrdtApi;
+import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
+import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// Checks of `doctor` for the replicated data types: whether the agents hold the same data, and
+/// whether quorums count a member that nobody reaches. Silent in a cluster that has no such data.
+final class CrdtChecks {
+  private static final String CHECK = "crdt";
+
+  private final List<ReplicaStatus> replicas = new ArrayList<>();
+
+  void ask(Caller agent) {
+    try {
+      replicas.add(Output.shown(agent.call(CrdtApi.STATUS)));
+    } catch (IOException _) {
+      // An agent of release 0.2 has no replica, and an alert reports one that has stopped.
+    }
+  }
+
+  List<Finding> findings() {
+    return findings(replicas);
+  }
+
+  static List<Finding> findings(List<ReplicaStatus> replicas) {
+    if (replicas.stream().noneMatch(ReplicaStatus::active)) {
+      return List.of();
+    }
+    List<Finding> found = new ArrayList<>(List.of(agreement(replicas)));
+    for (String member : gone(replicas)) {
+      found.add(
+          Finding.note(
+              CHECK,
+              "quorums count %s, which no agent reaches: start it, or run `dcore crdt forget %s` if it is gone for good"
+                  .formatted(member, Output.quoted(member))));
+    }
+    return found;
+  }
+
+  private static Finding agreement(List<ReplicaStatus> replicas) {
+    ReplicaStatus first = replicas.getFirst();
+    if (replicas.stream().allMatch(each -> each.digest().equals(first.digest()))) {
+      return Finding.ok(
+          CHECK,
+          "%s on %s, with the same digest"
+              .formatted(
+                  Output.count(first.objects(), "object"), Output.count(replicas.size(), "agent")));
+    }
+    return Finding.note(
+        CHECK,
+        "the replicas differ, by up to %s as far as they know: that is normal during writes; if it lasts, run `dcore crdt status` and `dcore reachability`"
+            .formatted(Output.count(lagMax(replicas), "update")));
+  }
+
+  private static long lagMax(List<ReplicaStatus> replicas) {
+    return replicas.stream()
+        .flatMap(each -> each.replicas().stream())
+        .mapToLong(each -> Math.max(each.behind(), each.ahead()))
+        .max()
+        .orElse(0);
+  }
+
+  private static SortedSet<String> gone(List<ReplicaStatus> replicas) {
+    List<ReplicaInfo> all = replicas.stream().flatMap(each -> each.replicas().stream()).toList();
+    SortedSet<String> gone = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
+    all.stream().filter(ReplicaInfo::reachable).map(ReplicaInfo::member).forEach(gone::remove);
+    replicas.stream().map(ReplicaStatus::agent).forEach(gone::remove);
+    return gone;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.dcore.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.leaderless.Kind;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.api.Caller;
+import dev.dcore.node.crdt.CrdtApi;
+import dev.dcore.node.crdt.CrdtApi.Level;
+import dev.dcore.node.crdt.CrdtApi.Target;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `dcore crdt` and its routes, on agents that share no store.
+class CrdtCommandsTest {
+  private static final Level ONE = new Level("one", Duration.ofSeconds(5));
+
+  /// Any wait for the other agent, however busy the machine is.
+  private static final String ALL = " --consistency=all --timeout=50s";
+
+  @TempDir private static Path directory;
+  private static Dcore dcore;
+  private static LocalAgents agents;
+
+  record Cart(List<String> items) {}
+
+  @BeforeAll
+  static void start() throws Exception {
+    dcore = new Dcore(directory);
+    agents = LocalAgents.up(dcore, 2, "gossip");
+    assertEquals("no update has reached n1 yet\n", out("status --agent=n1"));
+    assertEquals("no objects on n1\n", out("list --agent=n1"));
+  }
+
+  @AfterAll
+  static void stop() {
+    agents.close();
+  }
+
+  private static Dcore.Ended run(String line) throws Exception {
+    return dcore.run(("crdt " + line).split(" "));
+  }
+
+  private static String out(String line) throws Exception {
+    return run(line).succeeded().out();
+  }
+
+  @Test
+  void whatOneAgentWritesAnotherReads() throws Exception {
+    assertEquals("1\n", out("add all/visits --agent=n1"));
+    assertEquals("-4\n", out("add all/visits -5 --agent=n2" + ALL));
+    assertEquals("enabled\n", out("enable all/open --agent=n1" + ALL));
+    assertEquals("stored\n", out("set all/motd hello --agent=n1" + ALL));
+    assertEquals("inserted\n", out("insert all/tags red --agent=n1" + ALL));
+    assertEquals("stored\n", out("put all/carts ann tea --type=multi-map --agent=n1" + ALL));
+    assertEquals("stored\n", out("put all/carts bob jam --agent=n2"));
+
+    assertEquals("-4\n", out("get all/visits --agent=n1"));
+    assertEquals("true\n", out("get all/open --agent=n2"));
+    assertEquals("hello\n", out("get all/motd --agent=n2"));
+    assertEquals("red\n", out("get all/tags --agent=n2"));
+    assertEquals("ann  tea\nbob  jam\n", out("get all/carts --agent=n2"));
+    assertEquals(
+        """
+        NAME        TYPE       ENTRIES
+        all/carts   multi-map  2
+        all/motd    register   1
+        all/open    flag       1
+        all/tags    set        1
+        all/visits  counter    1
+        """,
+        out("list all/ --agent=n2"));
+
+    assertEquals("removed\n", out("remove all/carts ann --agent=n2" + ALL));
+    assertEquals("disabled\n", out("disable all/open --agent=n2" + ALL));
+    assertEquals("deleted\n", out("delete all/tags --agent=n2" + ALL));
+    run("get all/carts ann --agent=n2").is(1, "n2 has no \"ann\" in the multi-map \"all/carts\"");
+    assertEquals("false\n", out("get all/open --type=flag --agent=n1"));
+    run("get all/tags --agent=n1").is(1, "n1 has no object \"all/tags\"");
+    assertTrue(out("status --agent=n1").contains("quorums count 2 replicas"));
+  }
+
+  @Test
+  void programsReadWhatCommandsWrite() throws Exception {
+    var _ = out("put java ann {\"items\":[\"tea\"]} --agent=n1");
+    var _ = out("set java 5 --raw --agent=n1");
+
+    var crdts = agents.node("n1").crdts();
+    assertEquals(Optional.of(new Cart(List.of("tea"))), crdts.map("java", Cart.class).get("ann"));
+    assertEquals(Optional.of(5), crdts.register("java", Integer.class).get());
+    run("get java --agent=n1").is(2, "several types (map, register): choose one with --type");
+    assertEquals("5\n", out("get java --type=register --agent=n1"));
+  }
+
+  @Test
+  void badInputGetsOneSentence() throws Exception {
+    var _ = out("insert bad x --agent=n1");
+    run("add " + "n".repeat(129)).is(2, "1 to 128 bytes");
+    run("add n --consistency=most").is(2, "one, majority, all or a number");
+    run("add n --consistency=3").is(1, "needs 3 of 2 replicas");
+    run("add n --timeout=1h").is(2, "from 1ms to 50s");
+    run("set r v --type=map").is(2, "register, multi-register");
+    run("set r " + "v".repeat(40_000)).is(2, "more than 32 KiB");
+    run("insert s " + "e".repeat(1_025)).is(1, "at most 1024 bytes");
+    run("get bad --agent=n1 --consistency=all").is(2, "give a key");
+    run("get bad --agent=n1 --from=!").is(2, "`next` value");
+    run("remove none k").is(1, "has no set or map \"none\"");
+    run("watch none").is(1, "give its --type");
+    run("forget n9").is(1, "is not a replica");
+  }
+
+  @Test
+  void theRoutesRefuseWhatATypeDoesNotHave() throws Exception {
+    refuses(Kind.COUNTER, null, null, "cannot be set");
+    refuses(Kind.FLAG, null, null, "takes no value");
+    refuses(Kind.MAP, null, null, "needs a key");
+    refuses(Kind.REGISTER, "k", null, "only sets and maps have keys");
+    refuses(Kind.MULTI_MAP, "k", "AAAA", "`context` of an earlier read");
+  }
+
+  private static void refuses(
+      Kind type, @Nullable String key, @Nullable String replaces, String said) throws Exception {
+    Caller agent = Caller.of(dcore.client("n1"));
+    var put = new CrdtApi.Put(new Target("refused", type), key, replaces, ONE, new byte[1]);
+    var refused = assertThrows(AdminClient.Refused.class, () -> agent.call(CrdtApi.PUT, put));
+    assertEquals(400, refused.status());
+    assertTrue(String.valueOf(refused.getMessage()).contains(said), refused::getMessage);
+  }
+
+  @Test
+  void usersTextStaysText() throws Exception {
+    String name = "text &type=set#?%41+";
+    String text = "x\nn9\r\u001b[2J\u202e&key=b";
+    dcore.run("crdt", "put", name, text, text, "--agent=n1").succeeded();
+
+    String table = dcore.run("crdt", "get", name, "--agent=n1").succeeded().out();
+    String json = dcore.run("crdt", "get", name, text, "--json", "--agent=n1").succeeded().out();
+
+    assertEquals(1, table.lines().count(), table);
+    assertFalse((table + json).contains("\u001b") || (table + json).contains("\u202e"), table);
+    assertEquals(text, JsonObject.parse(json).text("key"));
+    assertEquals(Optional.of(text), agents.node("n1").crdts().map(name, String.class).get(text));
+  }
+}

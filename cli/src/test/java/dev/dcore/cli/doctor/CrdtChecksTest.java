@@ -1,0 +1,44 @@
+package dev.dcore.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
+import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CrdtChecksTest {
+  private static ReplicaStatus replica(String agent, String digest, ReplicaInfo... others) {
+    return new ReplicaStatus(agent, true, 1, 1, 200, digest, 3, List.of(others));
+  }
+
+  @Test
+  void aClusterWithoutSuchDataHasNoFinding() {
+    var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of());
+    assertEquals(List.of(), CrdtChecks.findings(List.of(unused)));
+  }
+
+  @Test
+  void replicasThatDifferAreNotedWithTheirLag() {
+    ReplicaInfo cutOff = new ReplicaInfo("n2", false, 7, 0, null);
+
+    List<Finding> found =
+        CrdtChecks.findings(List.of(replica("n1", "a", cutOff), replica("n2", "b")));
+
+    assertEquals(List.of(Finding.Level.NOTE), found.stream().map(Finding::level).toList());
+    assertTrue(found.getFirst().sentence().contains("by up to 7 updates"), found::toString);
+  }
+
+  @Test
+  void aMemberThatNobodyReachesComesWithItsRemedy() {
+    ReplicaInfo gone = new ReplicaInfo("n3", false, 0, 0, null);
+
+    List<Finding> found =
+        CrdtChecks.findings(List.of(replica("n1", "a", gone), replica("n2", "a", gone)));
+
+    assertEquals(
+        List.of(Finding.Level.OK, Finding.Level.NOTE), found.stream().map(Finding::level).toList());
+    assertTrue(found.getLast().sentence().contains("`dcore crdt forget n3`"), found::toString);
+  }
+}
