@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
@@ -112,7 +113,7 @@ class CrdtCommandsTest {
     run("add n --timeout=1h").is(2, "from 1ms to 50s");
     run("set r v --type=map").is(2, "register, multi-register");
     run("set r " + "v".repeat(40_000)).is(2, "more than 32 KiB");
-    run("insert s " + "e".repeat(1_025)).is(1, "at most 1024 bytes");
+    run("insert s " + "e".repeat(1_025)).is(2, "at most 1024 bytes");
     run("get bad --agent=n1 --consistency=all").is(2, "give a key");
     run("get bad --agent=n1 --from=!").is(2, "`next` value");
     run("remove none k").is(1, "has no set or map \"none\"");
@@ -126,11 +127,11 @@ class CrdtCommandsTest {
     refuses(Kind.FLAG, null, null, "takes no value");
     refuses(Kind.MAP, null, null, "needs a key");
     refuses(Kind.REGISTER, "k", null, "only sets and maps have keys");
-    refuses(Kind.MULTI_MAP, "k", "AAAA", "`context` of an earlier read");
+    refuses(Kind.MULTI_MAP, "k", Bytes.utf8("AAAA"), "`context` of an earlier read");
   }
 
   private static void refuses(
-      Kind type, @Nullable String key, @Nullable String replaces, String said) throws Exception {
+      Kind type, @Nullable String key, byte @Nullable [] replaces, String said) throws Exception {
     Caller agent = Caller.of(dcore.client("n1"));
     var put = new CrdtApi.Put(new Target("refused", type), key, replaces, ONE, new byte[1]);
     var refused = assertThrows(AdminClient.Refused.class, () -> agent.call(CrdtApi.PUT, put));
@@ -149,7 +150,7 @@ class CrdtCommandsTest {
 
     assertEquals(1, table.lines().count(), table);
     assertFalse((table + json).contains("\u001b") || (table + json).contains("\u202e"), table);
-    assertEquals(text, JsonObject.parse(json).text("key"));
+    assertEquals(text, JsonObject.parse(json).get("key"));
     assertEquals(Optional.of(text), agents.node("n1").crdts().map(name, String.class).get(text));
   }
 }

@@ -84,7 +84,7 @@ final class ReadCommands {
         if (!level.isOne()) {
           throw CommandFailed.usage("--consistency applies to one key of a set or map: give a key");
         }
-        return output.lines(call(CrdtApi.ENTRIES, new CrdtApi.Scan(target, from, PAGE)), Get::table);
+        return output.lines(call(CrdtApi.ENTRIES, CrdtApi.Scan.of(target, from, PAGE)), Get::table);
       }
       if (from != null) {
         throw CommandFailed.usage("--from applies only to all keys of a set or map");

@@ -8,7 +8,7 @@ import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// Checks of `doctor` for the replicated data types: whether the agents hold the same data, and
@@ -68,9 +68,9 @@ final class CrdtChecks {
         .orElse(0);
   }
 
-  private static SortedSet<String> gone(List<ReplicaStatus> replicas) {
+  private static Set<String> gone(List<ReplicaStatus> replicas) {
     List<ReplicaInfo> all = replicas.stream().flatMap(each -> each.replicas().stream()).toList();
-    SortedSet<String> gone = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
+    Set<String> gone = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
     all.stream().filter(ReplicaInfo::reachable).map(ReplicaInfo::member).forEach(gone::remove);
     replicas.stream().map(ReplicaStatus::agent).forEach(gone::remove);
     return gone;

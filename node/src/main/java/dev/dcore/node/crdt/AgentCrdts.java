@@ -60,14 +60,14 @@ public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPo
   public CompletableFuture<Page<Item>> scan(ObjectId object, byte[] from, int limit) {
     return call(
         CrdtApi.ENTRIES,
-        new CrdtApi.Scan(Target.of(object), Opaque.ofCursor(from), limit),
+        CrdtApi.Scan.of(Target.of(object), Opaque.ofCursor(from), limit),
         Duration.ZERO,
         page -> page(page.entries().stream().map(EntryInfo::item).toList(), page.next()));
   }
 
   @Override
   public CompletableFuture<Long> size(ObjectId object) {
-    var scan = new CrdtApi.Scan(Target.of(object), null, 1);
+    var scan = CrdtApi.Scan.of(Target.of(object), null, 1);
     return call(CrdtApi.ENTRIES, scan, Duration.ZERO, CrdtApi.EntryPage::size);
   }
 

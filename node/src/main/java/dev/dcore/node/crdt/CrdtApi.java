@@ -1,5 +1,6 @@
 package dev.dcore.node.crdt;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Limits;
@@ -18,6 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The operations on replicated data types. Values are passed on as they come.
+///
+/// A cursor of entries and a context are declared as bytes, because they can be longer than a text
+/// parameter may be.
 @SuppressWarnings("ArrayRecordComponent") // Values are only passed on.
 public final class CrdtApi {
   /// A batch whose every byte JSON escapes with six.
@@ -128,7 +132,7 @@ public final class CrdtApi {
   public record Put(
       Target target,
       @Param(KEY) @Nullable String key,
-      @Param(REPLACES) @Nullable String replaces,
+      @Param(REPLACES) byte @Nullable [] replaces,
       Level level,
       @Param(body = Limits.VALUE_BYTES_MAX) byte[] value) {}
 
@@ -176,8 +180,12 @@ public final class CrdtApi {
 
   public record Scan(
       Target target,
-      @Param(FROM) @Nullable String from,
-      @Param(min = 1, max = ReplicatedObject.PAGE_ITEMS, orElse = "1000") int limit) {}
+      @Param(FROM) byte @Nullable [] from,
+      @Param(min = 1, max = ReplicatedObject.PAGE_ITEMS, orElse = "1000") int limit) {
+    public static Scan of(Target target, @Nullable String from, int limit) {
+      return new Scan(target, from == null ? null : Bytes.utf8(from), limit);
+    }
+  }
 
   public record EntryPage(
       String agent,

@@ -14,7 +14,7 @@ import dev.dcore.node.messaging.Payloads;
 
 /// A node's replica of the replicated data types.
 public final class CrdtFeature implements Feature, Served {
-  /// The store may take a third of the heap, and waiting messages an eighth.
+  /// The store may take two fifths of the heap, and waiting messages an eighth.
   private static final int HEAP_PART = 4;
 
   private final String name;

@@ -60,7 +60,7 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
   }
 
   private Written put(CrdtApi.Put put) throws RequestRefused, DcoreException {
-    Edit edit = new Edit(put.key(), put.value(), put.replaces());
+    Edit edit = new Edit(put.key(), put.value(), text(put.replaces()));
     return write(put.target(), List.of(edit), put.level());
   }
 
@@ -112,6 +112,10 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
     return key;
   }
 
+  private static @Nullable String text(byte @Nullable [] parameter) {
+    return parameter == null ? null : Texts.of(parameter);
+  }
+
   private static void require(boolean holds, String otherwise) {
     if (!holds) {
       throw new IllegalArgumentException(otherwise);
@@ -134,7 +138,7 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
   private EntryPage entries(CrdtApi.Scan scan, Request request)
       throws RequestRefused, InterruptedException {
     ObjectId object = scan.target().id();
-    byte[] from = Opaque.cursor(scan.from());
+    byte[] from = Opaque.cursor(text(scan.from()));
     request.expectAnswer(ANSWER_BYTES);
     Page<Item> page = await(replica.scan(object, from, scan.limit()));
     List<EntryInfo> entries = new ArrayList<>();

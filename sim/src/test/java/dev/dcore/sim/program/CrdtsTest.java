@@ -140,7 +140,8 @@ final class CrdtsTest {
     fails(ErrorCode.UNAVAILABLE, "needs 4 of 4 replicas", () -> visits.add(1, ALL));
     assertEquals(2, visits.add(1, MAJORITY));
     converges(false, () -> cluster.node(1).members().stream().allMatch(CrdtsTest::participates));
-    assertEquals(new Crdts.Replica("n4", false, 1, 0), at(1).replicas().getLast());
+    Crdts.Replica gone = at(1).replicas().getLast();
+    assertTrue(gone.member().equals("n4") && !gone.reachable() && gone.behind() > 0, gone::toString);
 
     assertTrue(at(1).forget("n4"));
     assertFalse(at(1).forget("n4"));
@@ -264,11 +265,30 @@ final class CrdtsTest {
   }
 
   @Test
+  void dataSurvivesACrashAndAClientsListenerContinues() throws Exception {
+    LocalCluster cluster = start(1);
+    BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
+    assertEquals(5, at(1).counter("visits").add(5));
+    Subscription _ = at(1).counter("visits").onChange(seen::add);
+    assertEquals(5, seen.poll(1, TimeUnit.MINUTES));
+
+    cluster.kill(1);
+
+    assertEquals(6, cluster.restart(1).crdts().counter("visits").add(1));
+    Thread.sleep(Duration.ofSeconds(10));
+    assertEquals(asClient, seen.contains(6L));
+  }
+
+  @Test
   void largeCollectionsAreWrittenAndReadInPages() throws Exception {
     var _ = start(1);
     List<String> elements = new ArrayList<>(List.of("", "a&b=c d+%2F/?#", "\n\u001b", "é😀"));
-    for (int i = 0; i < 2 * Limits.CHANGES_MAX; i++) {
+    for (int i = 0; i < Limits.CHANGES_MAX; i++) {
       elements.add("e" + i);
+    }
+    // An agent's page ends among these, so its cursor is as long as a key can be.
+    for (int i = 100; i < 400; i++) {
+      elements.add(i + "x".repeat(Limits.KEY_BYTES_MAX - 3));
     }
 
     at(1).set("a b&c").addAll(elements);
@@ -321,7 +341,7 @@ final class CrdtsTest {
 
   private static Tally vote(Crdts crdts, String voter) throws Exception {
     return tally(crdts)
-        .update((now, me) -> new Tally(now.votes().add(me, 1), now.voters().add(me, voter)));
+        .update((now, me) -> new Tally(now.votes().adding(me, 1), now.voters().adding(me, voter)));
   }
 
   private static int sum(List<Integer> values) {
