@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// A replicated map in which the last of several concurrent writes to a key wins, as in a
 /// [CrdtRegister]. An update costs the same whatever the size of the map. See [Crdts].
@@ -42,7 +41,7 @@ public final class CrdtMap<V> {
 
   /// Like [#put(String, Object, Consistency)], but returns at once. A node applies such calls in
   /// order; a client's can overtake each other.
-  public CompletableFuture<@Nullable Void> putAsync(String key, V value, Consistency level) {
+  public CompletableFuture<Void> putAsync(String key, V value, Consistency level) {
     return object.put(key, value, level);
   }
 
@@ -58,7 +57,7 @@ public final class CrdtMap<V> {
 
   /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
   /// a client's can overtake each other.
-  public CompletableFuture<@Nullable Void> removeAsync(String key, Consistency level) {
+  public CompletableFuture<Void> removeAsync(String key, Consistency level) {
     return object.remove(key, level);
   }
 

@@ -12,7 +12,6 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// A replicated map that keeps concurrent writes to a key side by side, as a [CrdtMultiRegister]
 /// does. An update costs the same whatever the size of the map. See [Crdts].
@@ -41,7 +40,7 @@ public final class CrdtMultiMap<V> {
 
   /// Like [#put(String, Object, Consistency)], but returns at once. A node applies such calls in
   /// order; a client's can overtake each other.
-  public CompletableFuture<@Nullable Void> putAsync(String key, V value, Consistency level) {
+  public CompletableFuture<Void> putAsync(String key, V value, Consistency level) {
     return object.put(key, value, level);
   }
 
@@ -57,7 +56,7 @@ public final class CrdtMultiMap<V> {
 
   /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
   /// a client's can overtake each other.
-  public CompletableFuture<@Nullable Void> removeAsync(String key, Consistency level) {
+  public CompletableFuture<Void> removeAsync(String key, Consistency level) {
     return object.remove(key, level);
   }
 

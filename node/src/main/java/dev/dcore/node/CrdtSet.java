@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A replicated set of strings. If one member adds an element while another removes it, the element
 /// stays. An update costs the same whatever the size of the set. See [Crdts].
@@ -39,7 +38,7 @@ public final class CrdtSet {
 
   /// Like [#add(String, Consistency)], but returns at once. A node applies such calls in order; a
   /// client's can overtake each other.
-  public CompletableFuture<@Nullable Void> addAsync(String element, Consistency level) {
+  public CompletableFuture<Void> addAsync(String element, Consistency level) {
     return object.put(element, PRESENT, level);
   }
 
@@ -71,7 +70,7 @@ public final class CrdtSet {
 
   /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
   /// a client's can overtake each other.
-  public CompletableFuture<@Nullable Void> removeAsync(String element, Consistency level) {
+  public CompletableFuture<Void> removeAsync(String element, Consistency level) {
     return object.remove(element, level);
   }
 

@@ -27,7 +27,8 @@ final class LevelOptions {
 
   Level level() throws CommandFailed {
     if (!timeout.isPositive() || timeout.compareTo(TIMEOUT_MAX) > 0) {
-      throw CommandFailed.usage("--timeout takes a time from 1ms to " + TIMEOUT_MAX.toSeconds() + "s");
+      throw CommandFailed.usage(
+          "--timeout takes a time from 1ms to " + TIMEOUT_MAX.toSeconds() + "s");
     }
     return new Level(consistency().toString(), StoreAgents.roundedUp(timeout));
   }

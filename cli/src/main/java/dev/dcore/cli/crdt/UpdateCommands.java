@@ -49,7 +49,9 @@ final class UpdateCommands {
       byte[] bytes = bytes(value);
       if (bytes.length > Limits.VALUE_BYTES_MAX) {
         throw CommandFailed.usage(
-            "the value has more than " + (Limits.VALUE_BYTES_MAX >> 10) + " KiB; nothing was stored");
+            "the value has more than "
+                + (Limits.VALUE_BYTES_MAX >> 10)
+                + " KiB; nothing was stored");
       }
       return put(find(type, possible).orElse(target(possible.getFirst())), key, bytes, "stored");
     }

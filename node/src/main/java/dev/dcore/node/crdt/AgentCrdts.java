@@ -33,8 +33,7 @@ public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPo
 
   @Override
   @SuppressWarnings("NullAway") // Null is the only value of Void.
-  public CompletableFuture<@Nullable Void> write(
-      ObjectId object, List<Change> changes, Quorum quorum) {
+  public CompletableFuture<Void> write(ObjectId object, List<Change> changes, Quorum quorum) {
     var edits = new CrdtApi.Edits(changes.stream().map(AgentCrdts::edit).toList());
     var update = new CrdtApi.Update(Target.of(object), level(quorum), edits);
     return call(CrdtApi.UPDATE, update, quorum.timeout(), _ -> null);

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Values are only passed on.
 public final class CrdtApi {
   /// A batch whose every byte JSON escapes with six.
-  private static final int BATCH_BYTES_MAX = 8 * ReplicatedObject.BATCH_BYTES_MAX;
+  static final int BATCH_BYTES_MAX = 8 * ReplicatedObject.BATCH_BYTES_MAX;
 
-  private static final String KEY = "A map's key or a set's element. Omit it for the other types.";
-  private static final String FROM = "The `next` value of the previous page.";
-  private static final String NEXT = "Pass this as `from` for the next page. Absent on the last.";
-  private static final String REPLACES =
+  static final String KEY = "A map's key or a set's element. Omit it for the other types.";
+  static final String FROM = "The `next` value of the previous page.";
+  static final String NEXT = "Pass this as `from` for the next page. Absent on the last.";
+  static final String REPLACES =
       "The `context` of an earlier read. The write then replaces only the values of that read.";
 
   public static final Endpoint<Add, Counted> ADD =

@@ -34,9 +34,7 @@ public final class CrdtFeature implements Feature, Served {
   /// @param replicasMin quorums count at least this many replicas
   public static Service.Factory service(int replicasMin) {
     LeaderlessConfig config =
-        LeaderlessConfig.DEFAULT
-            .withReplicasMin(replicasMin)
-            .withBytesMax(bytesMax());
+        LeaderlessConfig.DEFAULT.withReplicasMin(replicasMin).withBytesMax(bytesMax());
     return host -> new Leaderless(host, config);
   }
 

@@ -33,7 +33,7 @@ public interface CrdtPort {
   CompletableFuture<Long> add(String counter, long amount, Quorum quorum);
 
   /// @param changes none of which adds to a counter
-  CompletableFuture<@Nullable Void> write(ObjectId object, List<Change> changes, Quorum quorum);
+  CompletableFuture<Void> write(ObjectId object, List<Change> changes, Quorum quorum);
 
   CompletableFuture<Item> read(ObjectId object, String key, Quorum quorum);
 

@@ -82,7 +82,7 @@ final class ItemWatch implements Watch<Notice> {
   }
 
   private static long bytes(Entry entry) {
-    long bytes = Limits.ROW_OVERHEAD_BYTES + entry.key().length;
+    long bytes = (long) Limits.ROW_OVERHEAD_BYTES + entry.key().length;
     for (Sibling each : entry.siblings()) {
       bytes += each.value().length;
     }
@@ -106,8 +106,11 @@ final class ItemWatch implements Watch<Notice> {
         }
       } else if (!context.scheduler().await(this, timeout.toNanos(), this::hasNews)) {
         return null;
-      } else if (takeChange() instanceof Entry entry) {
-        return new Notice(object, Item.of(object.kind(), entry));
+      } else {
+        Entry entry = takeChange();
+        if (entry != null) {
+          return new Notice(object, Item.of(object.kind(), entry));
+        }
       }
     }
     return null;

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// The node's own replica.
 final class LocalCrdts implements CrdtPort {
@@ -48,8 +47,7 @@ final class LocalCrdts implements CrdtPort {
 
   @Override
   @SuppressWarnings("NullAway") // Null is the only value of Void.
-  public CompletableFuture<@Nullable Void> write(
-      ObjectId object, List<Change> changes, Quorum quorum) {
+  public CompletableFuture<Void> write(ObjectId object, List<Change> changes, Quorum quorum) {
     return update(object, changes, quorum, _ -> null);
   }
 

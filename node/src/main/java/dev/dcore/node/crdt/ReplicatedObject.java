@@ -48,7 +48,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return session.replica().add(id.name(), amount, quorum(level));
   }
 
-  public CompletableFuture<@Nullable Void> put(String key, Object value, Consistency level) {
+  public CompletableFuture<Void> put(String key, Object value, Consistency level) {
     try {
       return write(List.of(putting(key, value)), level);
     } catch (DcoreException e) {
@@ -56,7 +56,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     }
   }
 
-  public CompletableFuture<@Nullable Void> remove(String key, Consistency level) {
+  public CompletableFuture<Void> remove(String key, Consistency level) {
     try {
       return write(List.of(new Change.Delete(key(key))), level);
     } catch (DcoreException e) {
@@ -147,7 +147,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return await(session.merges().submit(id, key, quorum(level), step)).clone();
   }
 
-  CompletableFuture<@Nullable Void> write(List<Change> changes, Consistency level) {
+  CompletableFuture<Void> write(List<Change> changes, Consistency level) {
     return session.replica().write(id, changes, quorum(level));
   }
 

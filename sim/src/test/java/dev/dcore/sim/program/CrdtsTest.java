@@ -141,7 +141,8 @@ final class CrdtsTest {
     assertEquals(2, visits.add(1, MAJORITY));
     converges(false, () -> cluster.node(1).members().stream().allMatch(CrdtsTest::participates));
     Crdts.Replica gone = at(1).replicas().getLast();
-    assertTrue(gone.member().equals("n4") && !gone.reachable() && gone.behind() > 0, gone::toString);
+    assertTrue(
+        gone.member().equals("n4") && !gone.reachable() && gone.behind() > 0, gone::toString);
 
     assertTrue(at(1).forget("n4"));
     assertFalse(at(1).forget("n4"));
