@@ -180,6 +180,20 @@
       </exclusions>
     </dependency>
 
+    <!-- The peer of the replicated data types. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-distributed-data_2.13</artifactId>
+      <version>${pekko.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-actor-tests_2.13</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-kernel</artifactId>

@@ -1,6 +1,7 @@
 package dev.dcore.bench;
 
 import dev.dcore.bench.coordination.Coordination;
+import dev.dcore.bench.crdt.Crdt;
 import dev.dcore.bench.dashboard.Dashboard;
 import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Extent;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the figures of docs/benchmarks.md, in about half an hour.",
+      "all: the figures of docs/benchmarks.md, in about 40 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
@@ -45,6 +46,7 @@ import picocli.CommandLine.Parameters;
           + " against etcd; its queues, against beanstalkd and NATS JetStream.",
       "messaging: messages between two nodes, against Netty, gRPC, JGroups and Artery.",
       "coordination: locks, elections and watches, against etcd, ZooKeeper and their clients.",
+      "crdt: the replicated data types, against Pekko Distributed Data.",
       "resources: placement of many resources, and requests during a rolling replacement.",
       "redis: the Redis example, against redis-server.",
       "dashboard: how fast the page shows a change, and its longest tasks.",
@@ -60,6 +62,7 @@ public final class BenchCommand implements Callable<Integer> {
           "kv",
           "messaging",
           "coordination",
+          "crdt",
           "resources",
           "redis",
           "dashboard");
@@ -69,8 +72,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "NAME",
       description =
-          "The benchmark: all, ground, membership, wal, kv, messaging, coordination, resources,"
-              + " redis or dashboard.")
+          "The benchmark: all, ground, membership, wal, kv, messaging, coordination, crdt,"
+              + " resources, redis or dashboard.")
   private String name = "";
 
   @Option(
@@ -91,7 +94,7 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measures only this part; repeatable. all: store, etcd, failover, membership, locks, "
-              + "queues, messaging, log, simulator, detection, redis. "
+              + "queues, messaging, log, simulator, detection, redis, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "
@@ -99,6 +102,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "client, etcd, queues, failures, state, monitoring. "
               + "messaging: requests, messages. "
               + "coordination: load, failover, handovers. "
+              + "crdt: updates, join, large, simulated. "
               + "resources: plans, restarts. redis: load. dashboard: death, tasks.")
   private List<String> parts = new ArrayList<>();
 
@@ -162,6 +166,7 @@ public final class BenchCommand implements Callable<Integer> {
       case "kv" -> Kv.benchmark(dcore, peers, BenchCommand::progress);
       case "messaging" -> Messaging.benchmark(dcore, BenchCommand::progress);
       case "coordination" -> Coordination.benchmark(dcore, BenchCommand::progress);
+      case "crdt" -> Crdt.benchmark(dcore, BenchCommand::progress);
       case "resources" -> Resources.benchmark(dcore, BenchCommand::progress);
       case "redis" -> Redis.benchmark(dcore, BenchCommand::progress);
       case "dashboard" -> Dashboard.benchmark(dcore);

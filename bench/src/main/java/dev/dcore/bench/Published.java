@@ -1,6 +1,7 @@
 package dev.dcore.bench;
 
 import dev.dcore.bench.coordination.Coordination;
+import dev.dcore.bench.crdt.Crdt;
 import dev.dcore.bench.figures.Benchmark;
 import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
@@ -66,7 +67,8 @@ final class Published {
           new Part("log", 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
           new Part("simulator", 150, Ground::published),
           new Part("detection", 70, (_, extent, _) -> Membership.detection(extent)),
-          new Part("redis", 90, Redis::published));
+          new Part("redis", 90, Redis::published),
+          new Part("crdt", 360, Crdt::published));
 
   private Published() {}
 

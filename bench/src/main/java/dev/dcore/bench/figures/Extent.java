@@ -19,6 +19,11 @@ public enum Extent {
     return this == FULL ? full : Math.max(QUICK_NODES_MIN, full / QUICK_DIVISOR);
   }
 
+  /// A tenth of the data.
+  public int size(int full) {
+    return this == FULL ? full : full / QUICK_DIVISOR;
+  }
+
   public Duration time(Duration full) {
     return this == FULL ? full : full.dividedBy(QUICK_DIVISOR);
   }

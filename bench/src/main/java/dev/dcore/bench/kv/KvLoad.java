@@ -61,7 +61,14 @@ public final class KvLoad {
   public static KvMeasured run(
       KvClient client, KvRecords records, Kind kind, int outstanding, long nanos)
       throws InterruptedException {
-    KvLoad load = new KvLoad(client, records, kind, KvRecords.VALUE_BYTES, nanos);
+    return run(client, records, kind, outstanding, KvRecords.VALUE_BYTES, nanos);
+  }
+
+  /// The same, with values of another size.
+  public static KvMeasured run(
+      KvClient client, KvRecords records, Kind kind, int outstanding, int valueBytes, long nanos)
+      throws InterruptedException {
+    KvLoad load = new KvLoad(client, records, kind, valueBytes, nanos);
     SplittableRandom keys = new SplittableRandom(load.begun);
     load.loop(
         outstanding,

@@ -2,7 +2,6 @@ package dev.dcore.bench.kv;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
@@ -18,6 +17,7 @@ public final class KvRecords {
   /// Of every key.
   static final String PREFIX = "key-";
 
+  private static final int KEY_DIGITS = 8;
   private static final int NOISE_BYTES = 1 << 16;
 
   private final String[] keys =
@@ -30,16 +30,23 @@ public final class KvRecords {
     new SplittableRandom(1).nextBytes(noise);
   }
 
-  String key(int number) {
+  public String key(int number) {
     return number < KEYS ? keys[number] : name(number);
   }
 
+  /// The inverse of [#key].
+  public static int number(String key) {
+    return Integer.parseInt(key, PREFIX.length(), key.length(), 10);
+  }
+
+  /// Without `String.format`, which would cost as much as a fast write.
   private static String name(int number) {
-    return String.format(Locale.ROOT, "%s%08d", PREFIX, number);
+    String digits = Integer.toString(number);
+    return PREFIX + "0".repeat(Math.max(0, KEY_DIGITS - digits.length())) + digits;
   }
 
   /// @param bytes at least as long as the key and a space
-  byte[] value(String key, int bytes, SplittableRandom random) {
+  public byte[] value(String key, int bytes, SplittableRandom random) {
     byte[] begin = begin(key);
     byte[] value = new byte[bytes];
     System.arraycopy(noise, random.nextInt(NOISE_BYTES - bytes), value, 0, bytes);

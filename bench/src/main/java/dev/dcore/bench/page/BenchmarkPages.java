@@ -34,6 +34,7 @@ public final class BenchmarkPages {
         files.put(image, Plot.of(each.measurements(), results));
       }
     }
+    Contents.SCALES.forEach(each -> parts.put(each.name(), tables.scale(each)));
     parts.put("simulator", tables.simulator());
     parts.put("runs", tables.runs());
     parts.put("peers", tables.peers());

@@ -40,6 +40,7 @@ final class Contents {
                   store("Linearizable reads, 256 in flight", "reads, 256", ZOOKEEPER_READS),
                   store("Linearizable reads, 1 in flight", "reads, 1", ZOOKEEPER_READS))),
           new Section("etcd", false, jetcd()),
+          new Section("crdt", false, crdt()),
           new Section("failover", false, List.of(FAILOVER)),
           new Section("locks", true, List.of(locks())),
           new Section("queues", true, List.of(queues())),
@@ -77,7 +78,45 @@ final class Contents {
               "virtual seconds per second",
               "simulator, 1000 nodes, quiet"));
 
+  /// A table of figures that have no peer, with a column for each size.
+  ///
+  /// @param name in its marks
+  /// @param columns titles; without commas, they also begin the names of the rows in the results
+  record Scale(String name, List<String> columns, List<Line> lines) {}
+
+  /// @param figure the rest of the names of its rows in the results
+  record Line(String label, String figure) {}
+
+  static final List<Scale> SCALES =
+      List.of(
+          new Scale(
+              "crdt-large",
+              List.of("10,000 entries", "1,000,000 entries"),
+              List.of(
+                  new Line(
+                      "Write all, until three members have them (s)", "written and replicated"),
+                  new Line("Heap for each entry (bytes)", "heap for each entry"),
+                  new Line("A new member has all (s)", "a new member has all"),
+                  new Line("A killed member restarts (s)", "a killed member restarts"),
+                  new Line("Repair of 100 differences: time (s)", "time to repair 100"),
+                  new Line("Repair of 100 differences: traffic (kB)", "bytes to repair 100"),
+                  new Line("Repair of 100 differences: messages", "messages to repair 100"))),
+          new Scale(
+              "crdt-simulated",
+              List.of("25 nodes", "500 nodes"),
+              Stream.of("1 update a second", "1,000 updates a second")
+                  .flatMap(Contents::spread)
+                  .toList()));
+
   private Contents() {}
+
+  private static Stream<Line> spread(String pace) {
+    String figure = pace.replace(",", "") + ", ";
+    return Stream.of(
+        new Line(pace + ": messages for each", figure + "messages an update"),
+        new Line(pace + ": traffic for each (kB)", figure + "bytes an update"),
+        new Line(pace + ": time until all nodes have it (ms)", figure + "time to converge"));
+  }
 
   private static Measurement headline(String label, Measurement of) {
     return new Measurement(
@@ -115,6 +154,32 @@ final class Contents {
         rate("Linearizable reads, 1 in flight", "ops/s", "jetcd, reads, 1 in flight", etcd),
         new Measurement(
             "A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, etcd)));
+  }
+
+  private static List<Measurement> crdt() {
+    String pekko = "Pekko Distributed Data";
+    Subject registers = new Subject(pekko, "Pekko, registers", "a register for each key");
+    Subject maps = new Subject(pekko, "Pekko, maps of 100", "maps of 100 keys");
+    Subject counter = new Subject(pekko, registers.figure(), "a `PNCounter`");
+    String unit = "updates/s";
+    return List.of(
+        rate("Puts at `ONE`, 256 in flight", unit, "puts at ONE, 256 in flight", registers, maps),
+        rate("Puts at `ONE`, 1 in flight", unit, "puts at ONE, 1 in flight", registers),
+        rate(
+            "Puts at `MAJORITY`, 256 in flight",
+            unit,
+            "puts at MAJORITY, 256 in flight",
+            registers),
+        rate(
+            "Increments of a counter, 256 in flight",
+            unit,
+            "increments at ONE, 256 in flight",
+            counter),
+        seconds(
+            "A new member has 100,000 entries",
+            "a new member has 100000 entries",
+            registers,
+            maps));
   }
 
   private static Measurement locks() {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The generated parts of the pages, in Markdown.
 record Tables(Results results) {
@@ -54,6 +55,20 @@ record Tables(Results results) {
     for (Contents.Speed each : Contents.SIMULATOR) {
       String speed = results.value(each.figure()).map(Value::withRange).orElse(MISSING);
       rows.add(List.of(each.label(), speed, each.unit()));
+    }
+    return table(rows);
+  }
+
+  String scale(Contents.Scale scale) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(Stream.concat(Stream.of("Measurement"), scale.columns().stream()).toList());
+    for (Contents.Line line : scale.lines()) {
+      List<String> cells = new ArrayList<>(List.of(line.label()));
+      for (String column : scale.columns()) {
+        String figure = column.replace(",", "") + ", " + line.figure();
+        cells.add(results.value(figure).map(Value::withRange).orElse(MISSING));
+      }
+      rows.add(cells);
     }
     return table(rows);
   }

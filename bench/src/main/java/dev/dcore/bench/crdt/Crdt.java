@@ -1,0 +1,135 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.figures.Benchmark;
+import dev.dcore.bench.figures.Extent;
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Table;
+import dev.dcore.bench.kv.KvRecords;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// `dcore bench crdt`: the replicated data types, beside Pekko Distributed Data.
+public final class Crdt {
+  private static final String HEAD =
+      """
+      # Replicated data types, measured
+
+      Written by `./dcore bench crdt --report DIRECTORY`; do not edit. `docs/benchmarks.md` describes the method.
+
+      - Each system has three processes on one host. The first also runs the load. Values have 64 bytes.
+      - Both systems sync an update before they acknowledge it: on one member at ONE, and on two at MAJORITY.
+      - Pekko holds the map in two layouts: a top-level register for each key, or top-level maps of 100 keys.
+      """;
+
+  private static final Table TABLE = Table.of("figure|value|min|max|unit|runs|target|met");
+
+  /// How many times Pekko's throughput, and its speed of joining, ours should reach.
+  private static final double GOAL = 5;
+
+  private static final int TURNS = 5;
+  private static final Duration TURN = Duration.ofSeconds(1);
+
+  /// For the compiler. The first load warms up most of the code that the others run.
+  private static final Duration FIRST_WARM_UP = Duration.ofSeconds(8);
+
+  private static final Duration WARM_UP = Duration.ofSeconds(2);
+
+  /// The most top-level entries that Pekko's manual recommends.
+  private static final int JOIN_ENTRIES = 100_000;
+
+  private static final int JOINS = 3;
+
+  private final Dcore dcore;
+  private final Extent extent;
+  private final Consumer<String> progress;
+
+  private Crdt(Dcore dcore, Extent extent, Consumer<String> progress) {
+    this.dcore = dcore;
+    this.extent = extent;
+    this.progress = progress;
+  }
+
+  /// @param progress told in a few words what is measured next
+  public static Benchmark benchmark(Dcore dcore, Consumer<String> progress) {
+    Crdt quick = new Crdt(dcore, Extent.QUICK, progress);
+    return new Benchmark(
+        "crdt",
+        "crdt-bench",
+        HEAD,
+        TABLE,
+        new Crdt(dcore, Extent.FULL, progress).parts(),
+        () -> quick.updates(List.of(Contender.OURS, Contender.PEKKO_REGISTERS)),
+        List.of("Pekko's maps", "new members", "1,000,000 entries", "repair", "the simulator"));
+  }
+
+  /// Published figures: all parts.
+  public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    List<Row> rows = new ArrayList<>();
+    for (Benchmark.Part part : new Crdt(dcore, extent, progress).parts()) {
+      rows.addAll(part.measurement().measure());
+    }
+    return rows;
+  }
+
+  private List<Benchmark.Part> parts() {
+    return List.of(
+        new Benchmark.Part("updates", () -> updates(List.of(Contender.values()))),
+        new Benchmark.Part("join", this::joins),
+        new Benchmark.Part("large", () -> LargeState.measure(dcore, extent, progress)),
+        new Benchmark.Part("simulated", () -> SimulatedSpread.measure(extent, progress)));
+  }
+
+  private List<Row> updates(List<Contender> contenders) throws InterruptedException {
+    Race race =
+        Race.run(dcore, contenders, who -> progress.accept("updates: " + who), this::update);
+    List<Row> rows = new ArrayList<>();
+    for (Load load : Load.values()) {
+      // With one in flight, both systems mostly wait for the disk.
+      double goal = load.inFlight() == 1 ? Figure.NONE : GOAL;
+      rows.addAll(race.rows(load.title(), "updates/s", false, goal));
+    }
+    return rows;
+  }
+
+  private void update(Contender contender, Members members, Race.Results results)
+      throws TestbedFailed, InterruptedException {
+    members.found(true);
+    var _ = members.fill(KvRecords.KEYS);
+    // Maps are the slower layout for updates, and one load is enough to show by how much.
+    for (Load load :
+        contender == Contender.PEKKO_MAPS ? EnumSet.of(Load.PUTS) : EnumSet.allOf(Load.class)) {
+      var _ = members.first().turn(load, extent.time(load == Load.PUTS ? FIRST_WARM_UP : WARM_UP));
+      for (int turn = 0; turn < extent.rounds(TURNS); turn++) {
+        results.add(load.title(), members.first().turn(load, TURN).perSecond());
+      }
+    }
+    members.awaitAgreement(KvRecords.KEYS);
+  }
+
+  private List<Row> joins() throws InterruptedException {
+    int entries = extent.size(JOIN_ENTRIES);
+    String figure = "a new member has " + entries + " entries";
+    Race.Course course =
+        (contender, members, results) -> {
+          // The founders only serve their data, so they need not be slow to fill.
+          members.found(false);
+          var _ = members.fill(entries);
+          // Gossiping registers takes so long that one trial must do.
+          int joins = contender == Contender.PEKKO_REGISTERS ? 1 : extent.rounds(JOINS);
+          for (int join = 0; join < joins; join++) {
+            results.add(figure, members.add(true).join(members.first(), entries));
+          }
+          members.awaitAgreement(entries);
+        };
+    return Race.run(
+            dcore, List.of(Contender.values()), who -> progress.accept("join: " + who), course)
+        .rows(figure, "s", true, GOAL);
+  }
+}

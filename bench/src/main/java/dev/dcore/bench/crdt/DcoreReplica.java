@@ -1,0 +1,113 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.io.runtime.Traffic;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.node.CrdtCounter;
+import dev.dcore.node.CrdtMap;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/// Ours: an embedded node with its default settings, used through its public handles.
+final class DcoreReplica implements Replica {
+  /// What a member has exchanged with the others since its process started.
+  ///
+  /// @param messages sent and received on streams, which excludes the failure detector's probes
+  /// @param bytes of those messages
+  /// @param repairedRows the rows that it got by anti-entropy
+  record Exchange(long messages, long bytes, long repairedRows) {
+    String line() {
+      return messages + " " + bytes + " " + repairedRows;
+    }
+
+    static Exchange parse(String line) {
+      String[] words = line.split(" ", -1);
+      return new Exchange(
+          Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2]));
+    }
+  }
+
+  private final int port;
+  private final Node node;
+  private final CrdtMap<byte[]> map;
+  private final CrdtCounter counter;
+
+  DcoreReplica(String name, Path data, int port) throws NodeFailed, InterruptedException {
+    this.port = port;
+    this.node =
+        Node.builder()
+            .name(name)
+            .bind(ReplicaProcess.HOST + ":" + port)
+            .dataDirectory(data)
+            .crdtReplicas(Members.FOUNDERS)
+            .start();
+    this.map = node.crdts().map("map", byte[].class);
+    this.counter = node.crdts().counter("counter");
+  }
+
+  @Override
+  public void join(int other) throws IOException {
+    if (other != port) {
+      var _ = node.join(ReplicaProcess.HOST + ":" + other);
+    }
+  }
+
+  @Override
+  public int members() {
+    return (int) node.members().stream().filter(Member::alive).count();
+  }
+
+  @Override
+  public CompletableFuture<?> put(String key, byte[] value, boolean majority) {
+    return map.putAsync(key, value, majority ? Consistency.MAJORITY : Consistency.ONE);
+  }
+
+  @Override
+  public void forEach(BiConsumer<String, byte[]> visitor) throws IOException, InterruptedException {
+    try {
+      map.forEach(visitor);
+    } catch (DcoreException e) {
+      throw new IOException(e);
+    }
+  }
+
+  @Override
+  public long size() throws IOException, InterruptedException {
+    try {
+      return map.size();
+    } catch (DcoreException e) {
+      throw new IOException(e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<?> increment() {
+    return counter.addAsync(1, Consistency.ONE);
+  }
+
+  @Override
+  public long counter() throws IOException, InterruptedException {
+    try {
+      return counter.get();
+    } catch (DcoreException e) {
+      throw new IOException(e);
+    }
+  }
+
+  Exchange exchange() {
+    Traffic traffic = node.traffic();
+    Status status = Objects.requireNonNull(node.ask(new Questions.AskStatus()).join().value());
+    return new Exchange(
+        traffic.framesSent().messages() + traffic.framesReceived().messages(),
+        traffic.framesSent().bytes() + traffic.framesReceived().bytes(),
+        status.counts().repairedRows());
+  }
+}

@@ -1,0 +1,101 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.crdt.DcoreReplica.Exchange;
+import dev.dcore.bench.figures.Extent;
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Ours alone, with ten times the entries that Pekko's manual allows: what they cost, and whether
+/// repair costs what differs rather than what is stored.
+final class LargeState {
+  private static final int SMALL = 10_000;
+  private static final int LARGE = 1_000_000;
+  private static final int DIFFERENCES = Workload.BATCH;
+  private static final int REPAIRS = 5;
+
+  /// "About the same": a tree of digests grows by a few levels for a hundred times the entries.
+  private static final double GROWTH_MAX = 2;
+
+  private static final String FILL = "written and replicated";
+  private static final String HEAP = "heap for each entry";
+  private static final String JOIN = "a new member has all";
+  private static final String RESTART = "a killed member restarts";
+  private static final String REPAIR_TIME = "time to repair 100";
+  private static final String REPAIR_BYTES = "bytes to repair 100";
+  private static final String REPAIR_MESSAGES = "messages to repair 100";
+
+  private static final List<Figure> FIGURES =
+      List.of(
+          Figure.atMost(FILL, "s", Figure.NONE),
+          Figure.atMost(HEAP, "bytes", Figure.NONE),
+          Figure.atMost(JOIN, "s", Figure.NONE),
+          Figure.atMost(RESTART, "s", Figure.NONE),
+          Figure.atMost(REPAIR_TIME, "s", Figure.NONE),
+          Figure.atMost(REPAIR_BYTES, "kB", Figure.NONE),
+          Figure.atMost(REPAIR_MESSAGES, "messages", Figure.NONE));
+
+  private LargeState() {}
+
+  static List<Row> measure(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    List<Row> rows = new ArrayList<>();
+    List<Samples> bytes = new ArrayList<>();
+    for (int entries : List.of(SMALL, extent.size(LARGE))) {
+      Race race =
+          Race.run(
+              dcore,
+              List.of(Contender.OURS),
+              _ -> progress.accept(entries + " entries"),
+              (_, members, results) -> run(members, entries, extent.rounds(REPAIRS), results));
+      for (Figure each : FIGURES) {
+        Figure named =
+            Figure.atMost(entries + " entries, " + each.name(), each.unit(), Figure.NONE);
+        rows.add(Row.of(named, race.ours(each.name())));
+      }
+      bytes.add(race.ours(REPAIR_BYTES));
+    }
+    Figure growth = Figure.atMost(REPAIR_BYTES + ", large by small", "×", GROWTH_MAX);
+    rows.add(Row.of(growth, Race.ratio(bytes.getLast(), bytes.getFirst())));
+    return rows;
+  }
+
+  private static void run(Members members, int entries, int repairs, Race.Results results)
+      throws TestbedFailed, InterruptedException {
+    members.found(true);
+    ReplicaProcess reader = members.all().getLast();
+    long empty = reader.heapBytes();
+    results.add(FILL, members.fill(entries));
+    results.add(HEAP, (double) (reader.heapBytes() - empty) / entries);
+    int size = entries;
+    for (int repair = 0; repair < repairs; repair++, size += DIFFERENCES) {
+      repair(members, size, results);
+    }
+    results.add(JOIN, members.add(true).join(members.first(), size));
+    members.awaitAgreement(size);
+  }
+
+  /// The last member misses some writes while it is down, and finds them by anti-entropy.
+  private static void repair(Members members, int size, Race.Results results)
+      throws TestbedFailed, InterruptedException {
+    members.all().getLast().close();
+    var _ = members.first().fill(size, size + DIFFERENCES);
+    long began = System.nanoTime();
+    ReplicaProcess back = members.restartLast();
+    var _ = back.await(size);
+    results.add(RESTART, (System.nanoTime() - began) / 1e9);
+    results.add(REPAIR_TIME, back.join(members.first(), size + DIFFERENCES));
+    Exchange exchange = back.exchange();
+    if (exchange.repairedRows() != DIFFERENCES) {
+      throw new TestbedFailed(
+          "anti-entropy repaired " + exchange.repairedRows() + " rows, not " + DIFFERENCES);
+    }
+    results.add(REPAIR_BYTES, exchange.bytes() / 1e3);
+    results.add(REPAIR_MESSAGES, (double) exchange.messages());
+  }
+}

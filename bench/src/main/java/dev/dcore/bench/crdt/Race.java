@@ -1,0 +1,104 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Measures the contenders one after the other, and compares ours with each of the others.
+///
+/// They do not take turns, as in other benchmarks: Pekko gossips and syncs for seconds after its
+/// last update, which would slow the next contender.
+final class Race {
+  /// What is measured on one cluster.
+  @FunctionalInterface
+  interface Course {
+    /// @param results gets each sample as it is taken
+    void run(Contender contender, Members members, Results results)
+        throws TestbedFailed, InterruptedException;
+  }
+
+  /// The samples of one contender.
+  static final class Results {
+    private final Map<String, List<Double>> samples = new LinkedHashMap<>();
+    private @Nullable String version;
+    private @Nullable String error;
+
+    void add(String figure, double sample) {
+      samples.computeIfAbsent(figure, _ -> new ArrayList<>()).add(sample);
+    }
+
+    /// A failure spoils all figures, since the members were not seen to agree.
+    Samples of(String figure) {
+      return new Samples(samples.getOrDefault(figure, List.of())).withErrors(error);
+    }
+  }
+
+  private final Map<Contender, Results> results = new EnumMap<>(Contender.class);
+
+  private Race() {}
+
+  static Race run(Dcore dcore, List<Contender> contenders, Consumer<String> progress, Course course)
+      throws InterruptedException {
+    Race race = new Race();
+    for (Contender contender : contenders) {
+      progress.accept(contender.title());
+      Results own = new Results();
+      race.results.put(contender, own);
+      try (Members members = new Members(dcore, contender)) {
+        own.version = contender.version(dcore);
+        course.run(contender, members, own);
+      } catch (TestbedFailed e) {
+        own.error = e.sentence();
+      }
+    }
+    return race;
+  }
+
+  Samples ours(String figure) {
+    return results.getOrDefault(Contender.OURS, new Results()).of(figure);
+  }
+
+  /// A row for each contender that measured the figure or failed, then one for each ratio.
+  ///
+  /// @param goal how many times better than a peer ours should be
+  List<Row> rows(String figure, String unit, boolean lowerIsBetter, double goal) {
+    List<Row> rows = new ArrayList<>();
+    List<Row> ratios = new ArrayList<>();
+    results.forEach(
+        (contender, own) -> {
+          Samples samples = own.of(figure);
+          if (samples.isEmpty() && own.error == null) {
+            return;
+          }
+          String name = figure + ": " + contender.title();
+          Figure named =
+              lowerIsBetter
+                  ? Figure.atMost(name, unit, Figure.NONE)
+                  : Figure.atLeast(name, unit, Figure.NONE);
+          rows.add(Row.of(named, samples).with("version", own.version));
+          if (contender != Contender.OURS) {
+            ratios.add(
+                Row.of(
+                    Figure.atLeast(figure + ": times better than " + contender.title(), "×", goal),
+                    lowerIsBetter ? ratio(samples, ours(figure)) : ratio(ours(figure), samples)));
+          }
+        });
+    rows.addAll(ratios);
+    return rows;
+  }
+
+  /// The ratio of the medians, or only the errors if there are any.
+  static Samples ratio(Samples these, Samples those) {
+    Samples errors = Samples.NONE.withErrors(these.error(), those.error());
+    return errors.error() == null ? Samples.of(these.median() / those.median()) : errors;
+  }
+}

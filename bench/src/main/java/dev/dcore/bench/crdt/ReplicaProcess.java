@@ -1,0 +1,161 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.kv.KvMeasured;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The process of one [Replica], whose main is here. Each method sends it one line, and [#answer]
+/// is the other side. Used by one thread.
+final class ReplicaProcess implements AutoCloseable {
+  static final String HOST = "127.0.0.1";
+
+  /// The same for all systems. LMDB needs access to the JDK's buffers.
+  private static final List<String> JVM =
+      List.of(
+          "-Xms1g",
+          "-Xmx2g",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          "--add-opens=java.base/java.nio=ALL-UNNAMED",
+          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+
+  /// For any one request. Several times what the slowest takes on two idle cores.
+  static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  private final Child child;
+  private final int port;
+
+  private ReplicaProcess(Child child, int port) {
+    this.child = child;
+    this.port = port;
+  }
+
+  /// Returns at once. A process that is started again with the same name finds its data.
+  ///
+  /// @param synced see [Contender#start]
+  static ReplicaProcess start(
+      Dcore dcore, Contender contender, String name, int port, boolean synced)
+      throws TestbedFailed {
+    Path data = dcore.scratch().resolve(name);
+    List<String> arguments =
+        List.of(
+            contender.name(), name, data.toString(), String.valueOf(port), String.valueOf(synced));
+    List<String> command =
+        dcore.jvm(JVM, contender.classPath(dcore), ReplicaProcess.class.getName(), arguments);
+    Path said = dcore.scratch().resolve(name + ".out");
+    return new ReplicaProcess(Child.start(contender.title() + ", " + name, command, said), port);
+  }
+
+  /// @param arguments the contender, then the parameters of [Contender#start]
+  public static void main(String[] arguments) throws Exception {
+    Replica replica =
+        Contender.valueOf(arguments[0])
+            .start(
+                arguments[1],
+                Path.of(arguments[2]),
+                Integer.parseInt(arguments[3]),
+                Boolean.parseBoolean(arguments[4]));
+    Workload workload = new Workload(replica);
+    Child.serve(line -> String.valueOf(answer(replica, workload, line.split(" ", -1))));
+  }
+
+  private static Object answer(Replica replica, Workload workload, String[] words)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    return switch (words[0]) {
+      case "members" -> replica.members();
+      case "join" -> {
+        replica.join(Integer.parseInt(words[1]));
+        workload.awaitSize(Integer.parseInt(words[2]));
+        yield (System.nanoTime() - began) / 1e9;
+      }
+      case "fill" -> {
+        workload.fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+        yield (System.nanoTime() - began) / 1e9;
+      }
+      case "await" -> {
+        workload.awaitSize(Integer.parseInt(words[1]));
+        yield (System.nanoTime() - began) / 1e9;
+      }
+      case "turn" -> workload.turn(Load.valueOf(words[1]), Duration.parse(words[2])).line();
+      case "checksum" -> workload.checksum(Integer.parseInt(words[1]));
+      case "heap" -> {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        memory.gc();
+        yield memory.getHeapMemoryUsage().getUsed();
+      }
+      case "exchange" -> ((DcoreReplica) replica).exchange().line();
+      default -> throw new IOException("unknown request " + words[0]);
+    };
+  }
+
+  int members() throws TestbedFailed, InterruptedException {
+    return Integer.parseInt(ask("members"));
+  }
+
+  /// Joins the other's cluster, or founds one if the other is this process.
+  ///
+  /// @return seconds until it has this many entries, without the start of the process
+  double join(ReplicaProcess other, int entries) throws TestbedFailed, InterruptedException {
+    return Double.parseDouble(ask("join " + other.port + " " + entries));
+  }
+
+  /// See [Workload#fill].
+  ///
+  /// @return seconds that it took
+  double fill(int from, int to) throws TestbedFailed, InterruptedException {
+    return Double.parseDouble(ask("fill " + from + " " + to));
+  }
+
+  /// @return seconds until it has this many entries
+  double await(int entries) throws TestbedFailed, InterruptedException {
+    return Double.parseDouble(ask("await " + entries));
+  }
+
+  /// @throws TestbedFailed also if an update failed
+  KvMeasured turn(Load load, Duration time) throws TestbedFailed, InterruptedException {
+    KvMeasured measured = KvMeasured.parse(ask("turn " + load + " " + time));
+    measured.requireAll();
+    return measured;
+  }
+
+  /// See [Workload#checksum].
+  String checksum(int entries) throws TestbedFailed, InterruptedException {
+    return ask("checksum " + entries);
+  }
+
+  /// What remains after a full garbage collection.
+  long heapBytes() throws TestbedFailed, InterruptedException {
+    return Long.parseLong(ask("heap"));
+  }
+
+  /// Only ours can tell.
+  DcoreReplica.Exchange exchange() throws TestbedFailed, InterruptedException {
+    return DcoreReplica.Exchange.parse(ask("exchange"));
+  }
+
+  private String ask(String line) throws TestbedFailed, InterruptedException {
+    return child.ask(line, PATIENCE);
+  }
+
+  Child child() {
+    return child;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /// Kills the process.
+  @Override
+  public void close() {
+    child.close();
+  }
+}

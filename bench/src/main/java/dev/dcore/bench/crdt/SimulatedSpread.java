@@ -1,0 +1,49 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.figures.Extent;
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.sim.leaderless.CrdtSpread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// How updates spread in clusters that are too large for one machine, in virtual time.
+final class SimulatedSpread {
+  private static final List<Integer> NODES = List.of(25, 500);
+  private static final long SEED = 1;
+
+  private record Pace(String name, int updates, Duration interval) {}
+
+  /// Updates that travel alone, and updates that can share messages.
+  private static final List<Pace> PACES =
+      List.of(
+          new Pace("1 update a second", 10, Duration.ofSeconds(1)),
+          new Pace("1000 updates a second", 200, Duration.ofMillis(1)));
+
+  private SimulatedSpread() {}
+
+  static List<Row> measure(Extent extent, Consumer<String> progress) {
+    List<Row> rows = new ArrayList<>();
+    for (int full : NODES) {
+      int nodes = extent.nodes(full);
+      progress.accept(nodes + " simulated nodes");
+      CrdtSpread cluster = new CrdtSpread(nodes, SEED);
+      for (Pace pace : PACES) {
+        CrdtSpread.Result result = cluster.measure(pace.updates, pace.interval);
+        String name = nodes + " nodes, " + pace.name + ", ";
+        List<Double> millis = result.secondsToConverge().stream().map(s -> s * 1e3).toList();
+        rows.add(row(name + "messages an update", "messages", List.of(result.messagesPerUpdate())));
+        rows.add(row(name + "bytes an update", "kB", List.of(result.bytesPerUpdate() / 1e3)));
+        rows.add(row(name + "time to converge", "ms", millis));
+      }
+    }
+    return rows;
+  }
+
+  private static Row row(String name, String unit, List<Double> samples) {
+    return Row.of(Figure.atMost(name, unit, Figure.NONE), new Samples(samples));
+  }
+}

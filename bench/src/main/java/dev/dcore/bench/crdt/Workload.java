@@ -1,0 +1,116 @@
+package dev.dcore.bench.crdt;
+
+import dev.dcore.bench.kv.KvClient;
+import dev.dcore.bench.kv.KvLoad;
+import dev.dcore.bench.kv.KvMeasured;
+import dev.dcore.bench.kv.KvRecords;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+
+/// What the benchmark does with a replica, in the replica's process. It is the same for all
+/// systems. Used by one thread.
+final class Workload {
+  static final int VALUE_BYTES = 64;
+
+  /// The number of keys that are filled in together.
+  static final int BATCH = 100;
+
+  /// Keeps a few hundred writes in flight, as the timed loads do.
+  private static final int BATCHES_IN_FLIGHT = 4;
+
+  private static final Duration POLL_MIN = Duration.ofMillis(10);
+
+  /// After a poll, the replica rests this many times as long as the poll took. Counting is costly
+  /// for Pekko, and must not slow the transfer that is timed.
+  private static final int REST_FACTOR = 10;
+
+  /// A poll also waits behind the replica's other work. This limits the error that the rest adds.
+  private static final int REST_SHARE_MAX = 50;
+
+  private final Replica replica;
+  private final KvRecords records = new KvRecords();
+
+  Workload(Replica replica) {
+    this.replica = replica;
+  }
+
+  /// Writes the keys from the first number up to the second. Both are multiples of [#BATCH].
+  void fill(int from, int to) {
+    SplittableRandom random = new SplittableRandom(from);
+    Queue<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+    for (int first = from; first < to; first += BATCH) {
+      Map<String, byte[]> batch = new LinkedHashMap<>();
+      for (int number = first; number < first + BATCH; number++) {
+        String key = records.key(number);
+        batch.put(key, records.value(key, VALUE_BYTES, random));
+      }
+      inFlight.add(replica.putAll(batch));
+      if (inFlight.size() == BATCHES_IN_FLIGHT) {
+        inFlight.remove().join();
+      }
+    }
+    inFlight.forEach(CompletableFuture::join);
+  }
+
+  /// @throws IOException if the counter lacks increments that were acknowledged
+  KvMeasured turn(Load load, Duration time) throws IOException, InterruptedException {
+    long before = replica.counter();
+    KvMeasured measured =
+        KvLoad.run(
+            client(load), records, KvLoad.Kind.WRITE, load.inFlight(), VALUE_BYTES, time.toNanos());
+    long grown = replica.counter() - before;
+    if (load == Load.INCREMENTS && grown < measured.operations()) {
+      throw new IOException(measured.operations() + " increments added only " + grown);
+    }
+    return measured;
+  }
+
+  /// Returns when the map has this many entries. The caller's deadline ends a wait in vain.
+  void awaitSize(int entries) throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    for (long asked = began; replica.size() < entries; asked = System.nanoTime()) {
+      long now = System.nanoTime();
+      long rest = Math.min(REST_FACTOR * (now - asked), (now - began) / REST_SHARE_MAX);
+      Thread.sleep(Duration.ofNanos(Math.max(POLL_MIN.toNanos(), rest)));
+    }
+  }
+
+  /// Reads all data back, so that agreement does not rest on the system's own digests.
+  ///
+  /// @return text that is equal on two members if they hold the same data
+  /// @throws IOException if the map does not have this many entries
+  String checksum(int entries) throws IOException, InterruptedException {
+    LongSummaryStatistics hashes = new LongSummaryStatistics();
+    replica.forEach(
+        (key, value) -> hashes.accept((2L * key.hashCode() + 1) * Arrays.hashCode(value)));
+    if (hashes.getCount() != entries) {
+      throw new IOException("it has " + hashes.getCount() + " entries instead of " + entries);
+    }
+    return Long.toHexString(hashes.getSum()) + " with the counter at " + replica.counter();
+  }
+
+  private KvClient client(Load load) {
+    return new KvClient() {
+      @Override
+      public CompletableFuture<?> put(String key, byte[] value) {
+        return load.update(replica, key, value);
+      }
+
+      @Override
+      public CompletableFuture<byte[]> get(String key) {
+        throw new UnsupportedOperationException("these loads only write");
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+}
