@@ -46,7 +46,11 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
 
   /// Returns whether this vector covers everything that the other one covers. If neither covers the
   /// other, they are concurrent.
+  @SuppressWarnings("ReferenceEquality") // Only a shortcut: joins often return an operand.
   public boolean covers(VersionVector other) {
+    if (other == this || other.size() == 0) {
+      return true;
+    }
     for (Floor floor : other.floors) {
       if (floor.epoch() > floor(floor.lineage())) {
         return false;
@@ -94,11 +98,11 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
   /// Returns the union.
   @Override
   public VersionVector join(VersionVector other) {
-    if (covers(other)) {
-      return this;
-    }
     if (other.covers(this)) {
       return other;
+    }
+    if (covers(other)) {
+      return this;
     }
     TreeMap<Long, Floor> highest = new TreeMap<>();
     floors.forEach(floor -> highest.put(floor.lineage(), floor));

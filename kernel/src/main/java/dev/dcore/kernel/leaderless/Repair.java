@@ -12,6 +12,7 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -238,8 +239,11 @@ final class Repair {
 
   /// @return false if the rows are too large for one message
   private boolean list(Range range, List<Row> rows) {
+    // In the order of the storage, both sides search it faster.
+    List<Key> keys = replica.tree().keys(range);
+    keys.sort((a, b) -> Arrays.compareUnsigned(a.bytes(), b.bytes()));
     int bytes = 0;
-    for (Key key : replica.tree().keys(range)) {
+    for (Key key : keys) {
       if (bytes >= Message.ROWS_BYTES && range.divisible()) {
         return false;
       }

@@ -18,6 +18,7 @@ final class Residuals {
     final long id;
     final VersionVector context;
     int rows;
+    boolean deleted;
 
     /// Rows without siblings. They stand in for tombstones until the vector covers the deletion.
     final SequencedSet<Key> emptyRows = new LinkedHashSet<>();
@@ -61,7 +62,7 @@ final class Residuals {
     if (context.size() == 0) {
       return 0;
     }
-    if (!byId.containsKey(recent.id) || !recent.context.equals(context)) {
+    if (recent.deleted || !recent.context.covers(context) || !context.covers(recent.context)) {
       recent = new Residual(recent.id + 1, context);
       byId.put(recent.id, recent);
       storage.put(Formats.residualKey(recent.id), Formats.VECTOR.encode(context));
@@ -119,7 +120,9 @@ final class Residuals {
   }
 
   private void delete(Residual residual) {
-    if (byId.remove(residual.id) != null) {
+    if (!residual.deleted) {
+      residual.deleted = true;
+      byId.remove(residual.id);
       storage.put(Formats.residualKey(residual.id), null);
     }
   }

@@ -54,7 +54,7 @@ record Row(Key key, List<Sibling> siblings, VersionVector residual) {
       return false;
     }
     for (int i = 0; i < others.size(); i++) {
-      if (!siblings.get(i).dot().equals(others.get(i).dot())) {
+      if (siblings.get(i).dot().compareTo(others.get(i).dot()) != 0) {
         return false;
       }
     }
