@@ -17,8 +17,8 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
   /// Covers every dot of the lineage's writers whose epoch is lower than this one.
   public record Floor(long lineage, long epoch) {
     public Floor {
-      if (epoch < 0) {
-        throw new IllegalArgumentException("a floor's epoch must not be negative");
+      if (epoch < 1) {
+        throw new IllegalArgumentException("a floor's epoch must be positive");
       }
     }
   }
@@ -135,6 +135,9 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
   /// Retire writers only when they have stopped and you have received all their updates. In a type
   /// without tombstones, an update that is covered but absent counts as deleted.
   public VersionVector retire(long lineage, long epoch) {
+    if (epoch <= floor(lineage)) {
+      return this;
+    }
     return join(new VersionVector(List.of(), List.of(new Floor(lineage, epoch))));
   }
 
