@@ -20,10 +20,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore crdt` and its routes, on agents that share no store.
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CrdtCommandsTest {
   private static final Level ONE = new Level("one", Duration.ofSeconds(5));
 
@@ -137,6 +141,21 @@ class CrdtCommandsTest {
     var refused = assertThrows(AdminClient.Refused.class, () -> agent.call(CrdtApi.PUT, put));
     assertEquals(400, refused.status());
     assertTrue(String.valueOf(refused.getMessage()).contains(said), refused::getMessage);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void forgettingAMemberSaysThatQuorumsStillCountTheLeastNumber() throws Exception {
+    var _ = out("add last" + ALL);
+    Dcore.await("n2 enrols", Duration.ofMinutes(1), () -> out("status --agent=n1").contains("n2 "));
+    run("forget n2 --agent=n1").is(1, "still running");
+    agents.node("n2").close();
+    Dcore.await(
+        "n2 has left",
+        Duration.ofMinutes(1),
+        () -> !agents.node("n1").members().getLast().state().participates());
+
+    assertTrue(out("forget n2 --agent=n1").startsWith("forgot n2; quorums still count 2 replicas"));
   }
 
   @Test

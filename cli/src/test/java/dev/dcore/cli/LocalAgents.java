@@ -68,6 +68,7 @@ final class LocalAgents implements AutoCloseable {
             .bind(node.address())
             .seeds(seeds)
             .stopTimeout(TIMEOUT)
+            .crdtReplicas(cluster.nodes().size())
             .insecure(true);
     List<String> options = cluster.arguments(Node.findVoters(home));
     if (options.contains("--voters")) {

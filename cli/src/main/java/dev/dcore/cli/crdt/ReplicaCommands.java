@@ -7,11 +7,14 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.api.Caller;
 import dev.dcore.node.api.None;
 import dev.dcore.node.crdt.CrdtApi;
 import dev.dcore.node.crdt.CrdtApi.Forgotten;
 import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
 import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,14 +83,28 @@ final class ReplicaCommands {
 
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      Forgotten answer =
-          AgentOptions.callStore(agents.any(member), CrdtApi.FORGET, new CrdtApi.Forget(member));
+      AdminClient agent = agents.any(member);
+      Forgotten answer = AgentOptions.callStore(agent, CrdtApi.FORGET, new CrdtApi.Forget(member));
       if (!answer.forgotten()) {
         throw new CommandFailed(
             ErrorCode.NOT_FOUND,
             "\"" + member + "\" is not a replica; `dcore crdt status` lists those that are");
       }
-      return output.line(answer, _ -> "forgot " + ShownText.of(member));
+      return output.line(answer, _ -> "forgot " + ShownText.of(member) + leastCounted(agent));
+    }
+
+    /// An operator expects `all` to work again, and has to learn if it does not.
+    private String leastCounted(AdminClient agent) {
+      try {
+        ReplicaStatus status = Caller.of(agent).call(CrdtApi.STATUS);
+        return status.agent().equals(member) || status.configured() <= status.replicas().size()
+            ? ""
+            : "; quorums still count "
+                + Output.count(status.configured(), "replica")
+                + " until a new agent joins, or the agents restart with a lower --crdt-replicas";
+      } catch (IOException _) {
+        return ""; // The member is forgotten all the same.
+      }
     }
   }
 }
