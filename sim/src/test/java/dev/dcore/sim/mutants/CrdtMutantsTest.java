@@ -1,0 +1,98 @@
+package dev.dcore.sim.mutants;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Known mistakes in replication without a leader, each of which a run under faults has to find.
+@Tag("slow")
+@Tag("soak")
+class CrdtMutantsTest {
+  private static final String PACKAGE = "kernel/src/main/java/dev/dcore/kernel/leaderless/";
+
+  private static final List<Mutant> MUTANTS =
+      List.of(
+          new Mutant(
+              "takes-back-a-deleted-value",
+              PACKAGE + "Replica.java",
+              "dot -> hasSeen(seen, local, dot, remote),",
+              "dot -> !local.siblings().isEmpty() && hasSeen(seen, local, dot, remote),",
+              1),
+          new Mutant(
+              "forgets-a-deletion-that-overtakes-its-value",
+              PACKAGE + "Replica.java",
+              "if (!same || (withContext && !local.residual().covers(residual))) {",
+              "if (!same) {",
+              1),
+          new Mutant(
+              "acknowledges-before-it-has-saved",
+              PACKAGE + "Operations.java",
+              "return () -> storage.whenSaved(() -> answer.accept(Answer.of(value)));",
+              "return () -> answer.accept(Answer.of(value));",
+              1),
+          new Mutant(
+              "resumes-its-dots-from-the-disk",
+              PACKAGE + "Author.java",
+              "writer = new Writer(lineage, epoch, unique());",
+              "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
+              1),
+          new Mutant(
+              "advances-its-vector-over-a-lost-delta",
+              PACKAGE + "Deltas.java",
+              "if (replica.seen().counter(writer) >= interval.after() || replica.seen().retired(writer)) {",
+              "if (true) {",
+              1),
+          new Mutant(
+              "advances-its-vector-before-a-repair-is-complete",
+              PACKAGE + "Repair.java",
+              "boolean more = askNext();",
+              "boolean more = askNext(); replica.merge(theirs, rows, false); replica.advance(start);",
+              1),
+          new Mutant(
+              "retires-writers-without-collecting-their-updates",
+              PACKAGE + "Retirement.java",
+              "survey(() -> collect(0));",
+              "survey(this::raise);",
+              1),
+          new Mutant(
+              "counts-a-concurrent-fold-twice",
+              PACKAGE + "Shares.java",
+              "folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);",
+              "folds.put(folds.containsKey(lineage(each)) ? -lineage(each) : lineage(each), each);",
+              1),
+          new Mutant(
+              "counts-only-the-living-in-a-quorum",
+              PACKAGE + "Quorums.java",
+              "return Math.max(replicas(), enrolled);",
+              "return 1 + peers.live().size();",
+              1),
+          new Mutant(
+              "reads-a-quorum-without-repairing-it",
+              PACKAGE + "Operations.java",
+              "fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),",
+              "fetched -> answering(answer, replica.get(key).entry()).run(),",
+              1),
+          new Mutant(
+              "keeps-the-rows-of-deleted-keys",
+              PACKAGE + "Residuals.java",
+              "if (seen.covers(residual.context)) {",
+              "if (seen.covers(residual.context) && residual.emptyRows.isEmpty()) {",
+              1));
+
+  static List<Mutant> tried() {
+    return Zoo.share(MUTANTS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("tried")
+  void isFound(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, CrdtRun.class));
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    MUTANTS.forEach(MutantCompiler::mutatedSource);
+  }
+}
