@@ -1,19 +1,19 @@
 package dev.dcore.sim.persistence;
 
 import dev.dcore.kernel.base.Invariant;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// The bytes of a file. What lies beyond the last byte that was written is zeros and takes no
-/// memory, so that a reserved file costs nothing.
+/// The bytes of a file, in pages. Zeros at the end of a page take no memory, so a reserved file
+/// costs nothing, even if it is written at both ends.
 final class SimBytes {
-  /// A file that fits one page grows to just what is needed: there are thousands of such disks in a
-  /// run.
-  private static final int SMALL_BYTES = 4_096;
+  private static final int PAGE_BYTES = 4_096;
+  private static final byte[] ZEROS = new byte[PAGE_BYTES];
+  private static final byte[] BLANK = {};
 
-  private byte[] stored = {};
-
-  /// Beyond this offset there are only zeros.
-  private int used;
+  /// A page is never modified, so copies share it. It is only as long as it needs to be, because a
+  /// run can have thousands of disks with tiny files.
+  private byte[][] pages = {};
 
   private long length;
 
@@ -23,41 +23,43 @@ final class SimBytes {
 
   byte[] read(long offset, int count) {
     byte[] bytes = new byte[count];
-    int there = (int) Math.clamp(used - offset, 0L, count);
-    if (there > 0) {
-      System.arraycopy(stored, (int) offset, bytes, 0, there);
-    }
+    read(offset, count, ByteBuffer.wrap(bytes));
     return bytes;
+  }
+
+  /// Appends the bytes to the buffer.
+  void read(long offset, int count, ByteBuffer target) {
+    for (int done = 0, part; done < count; done += part) {
+      byte[] page = page((offset + done) / PAGE_BYTES);
+      int start = (int) ((offset + done) % PAGE_BYTES);
+      part = Math.min(count - done, PAGE_BYTES - start);
+      int stored = Math.clamp(page.length - (long) start, 0, part);
+      target.put(page, Math.min(start, page.length), stored).put(ZEROS, 0, part - stored);
+    }
   }
 
   /// Makes the file longer where that takes it.
   void write(long offset, byte[] source, int from, int count) {
-    if (count == 0) {
-      return;
+    for (int done = 0, part; done < count; done += part) {
+      part = Math.min(count - done, PAGE_BYTES - (int) ((offset + done) % PAGE_BYTES));
+      writePage(offset + done, source, from + done, part);
+      length = Math.max(length, offset + done + part);
     }
-    int start = Math.toIntExact(offset);
-    int end = Math.addExact(start, count);
-    grow(end);
-    System.arraycopy(source, from, stored, start, count);
-    used = Math.max(used, end);
-    length = Math.max(length, end);
   }
 
   /// Does not change the length.
   void zero(long offset, long count) {
-    long end = Math.min(used, offset + count);
-    if (offset < end) {
-      Arrays.fill(stored, (int) offset, (int) end, (byte) 0);
+    long end = Math.min((long) pages.length * PAGE_BYTES, offset + count);
+    for (long at = offset, part; at < end; at += part) {
+      part = Math.min(end - at, PAGE_BYTES - at % PAGE_BYTES);
+      writePage(at, ZEROS, 0, (int) part);
     }
   }
 
   /// Cuts it, or makes it longer with zeros.
   void resize(long bytes) {
     Invariant.check(bytes >= 0, "a file's length");
-    if (bytes < used) {
-      zero(bytes, used - bytes);
-      used = (int) bytes;
-    }
+    zero(bytes, length - bytes);
     length = bytes;
   }
 
@@ -74,15 +76,28 @@ final class SimBytes {
   }
 
   void become(SimBytes other) {
-    stored = Arrays.copyOf(other.stored, other.used);
-    used = other.used;
+    pages = other.pages.clone();
     length = other.length;
   }
 
-  private void grow(int end) {
-    if (end > stored.length) {
-      int wanted = end <= SMALL_BYTES ? end : Math.max(end, stored.length + (stored.length >> 1));
-      stored = Arrays.copyOf(stored, wanted);
+  private byte[] page(long index) {
+    return index < pages.length ? pages[(int) index] : BLANK;
+  }
+
+  /// Writes within one page.
+  private void writePage(long offset, byte[] source, int from, int count) {
+    int index = Math.toIntExact(offset / PAGE_BYTES);
+    int start = (int) (offset % PAGE_BYTES);
+    byte[] old = page(index);
+    if (start >= old.length && Arrays.equals(source, from, from + count, ZEROS, 0, count)) {
+      return;
     }
+    if (index >= pages.length) {
+      int before = pages.length;
+      pages = Arrays.copyOf(pages, Math.max(index + 1, 2 * before));
+      Arrays.fill(pages, before, pages.length, BLANK);
+    }
+    pages[index] = Arrays.copyOf(old, Math.max(old.length, start + count));
+    System.arraycopy(source, from, pages[index], start, count);
   }
 }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.persistence;
 
 import dev.dcore.kernel.base.Choice;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -48,6 +49,10 @@ final class SimFile {
 
   byte[] read(long offset, int count) {
     return cached.read(offset, count);
+  }
+
+  void read(long offset, int count, ByteBuffer target) {
+    cached.read(offset, count, target);
   }
 
   void write(long ordinal, long offset, byte[] bytes) {

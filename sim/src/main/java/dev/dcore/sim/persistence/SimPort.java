@@ -86,7 +86,7 @@ final class SimPort implements Disk {
             return failed(ticket, name, "input/output error");
           }
           if (file != null) {
-            target.put(file.read(offset, count));
+            file.read(offset, count, target);
           }
           return new DiskEvent.Filled(ticket, count);
         });
