@@ -18,7 +18,8 @@ sealed interface Message {
   /// @param seen the sender's vector, which is the context of all rows in the message
   /// @param epochMin see [Retirement]
   /// @param enrolled the size of the sender's roster
-  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message) {}
+  /// @param caller the run of the node that sent the request; a reply repeats it
+  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message, long caller) {}
 
   /// Rows that the sender has just updated; answered by [Rows] without any.
   ///

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -252,6 +253,25 @@ class LeaderlessTest {
     trio.await(
         "n4 takes the place of n3",
         () -> Fleet.roster(trio.status(trio.n1)).equals(List.of("n1", "n2", "n4")));
+  }
+
+  @Test
+  void aRestoredMemberIgnoresRepliesToItsEarlierRun() {
+    Trio trio = Trio.enrolled(HASTY);
+    var backup = trio.n3.disk().image();
+    trio.n2.pause();
+    for (String key : List.of("earlier", "later")) {
+      trio.n3.losePower();
+      trio.n3.disk().load(backup);
+      trio.start(trio.n3);
+      trio.n3.ask(new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS), _ -> {});
+      trio.cluster.runFor(Duration.ofMillis(50));
+    }
+    trio.n2.resume();
+    trio.cluster.runFor(Duration.ofMillis(200));
+    assertEquals(
+        List.of(),
+        trio.cluster.lately().stream().filter(line -> line.contains("message-dropped")).toList());
   }
 
   @Test
