@@ -89,7 +89,7 @@ final class Aftermath {
     long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
     members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
     if (!await(
-        "old writers are retired", () -> isAtRest(status -> status.writers() <= members.size()))) {
+        "old writers are retired", () -> isAtRest(status -> status.writers() <= members.size() || fleet.mayLackLineage(status)))) {
       return false;
     }
     Replica last = members.getLast();
@@ -105,11 +105,14 @@ final class Aftermath {
 
   private boolean isMinimal(Status status) {
     int counters = Data.COUNTERS.size();
+    int writersMax = status.roster().size() + 1;
+    boolean retired =
+        status.writers() <= writersMax
+            && status.residualRows() == 0
+            && status.siblings() <= (long) counters * (writersMax + status.lineages());
     return status.entries() == counters
-        && status.residualRows() == 0
-        && status.lineages() <= fleet.disks()
-        && status.writers() <= status.roster().size() + 1
-        && status.siblings() <= (long) counters * (status.roster().size() + 1 + status.lineages());
+        && status.lineages() <= fleet.lineagesMax()
+        && (retired || fleet.mayLackLineage(status));
   }
 
   /// All of it is on every disk.

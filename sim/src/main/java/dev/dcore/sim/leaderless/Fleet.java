@@ -38,7 +38,8 @@ final class Fleet implements Observer {
   private final int founders;
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Integer> happened = new LinkedHashMap<>();
-  private int disksLost;
+  private final List<Replica> selfEnrolled = new ArrayList<>();
+  private boolean founderLost;
   private boolean grown;
   private int anomalies;
 
@@ -71,9 +72,15 @@ final class Fleet implements Observer {
     return founders;
   }
 
-  /// Returns the most disks on which a replica can have begun without knowing of another.
-  int disks() {
-    return all.size() + disksLost;
+  /// Returns an upper bound of the lineages: a member that founds one enrols itself.
+  int lineagesMax() {
+    return selfEnrolled.size();
+  }
+
+  /// Returns whether a lineage may have been lost with its founder's disk. Its writers can then
+  /// never be retired.
+  boolean mayLackLineage(Status status) {
+    return founderLost && status.lineages() < lineagesMax();
   }
 
   /// Returns whether every member's saved roster lists exactly the members.
@@ -102,7 +109,7 @@ final class Fleet implements Observer {
 
   /// @param mark see [Promises#mark]
   void onDiskLost(Replica replica, int mark) {
-    disksLost++;
+    founderLost |= selfEnrolled.contains(replica);
     discards.onDiskLost(replica);
     promises.onDataLost(replica, mark);
   }
@@ -137,7 +144,12 @@ final class Fleet implements Observer {
 
   private void onTrace(Replica replica, LeaderlessTrace trace) {
     switch (trace) {
-      case LeaderlessTrace.ReplicaEnrolled _ -> onRosterChanged();
+      case LeaderlessTrace.ReplicaEnrolled(String member) -> {
+        if (member.equals(replica.name())) {
+          selfEnrolled.add(replica);
+        }
+        onRosterChanged();
+      }
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
         discards.onForgotten(member);

@@ -93,7 +93,7 @@ final class Replica {
           heard.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
           listener.read(key).returned(values);
         };
-    process.ask(new Questions.Subscribe(object, onChange), _ -> {});
+    send(new Questions.Subscribe(object, onChange), _ -> {});
   }
 
   /// Reads all entries, in both sessions. The answer never comes if the replica stops or refuses.
@@ -159,13 +159,20 @@ final class Replica {
 
   /// Asks a question, and ignores a refusal.
   <T> void ask(Question<Answer<T>> question, Consumer<T> then) {
-    process.ask(
+    send(
         question,
         answer -> {
           if (answer.ok()) {
             then.accept(answer.get());
           }
         });
+  }
+
+  /// A buggify point can crash the node during any question, so the next one may find it down.
+  private <A> void send(Question<A> question, Consumer<A> answer) {
+    if (process.running()) {
+      process.ask(question, answer);
+    }
   }
 
   /// Runs an action after the node's current step, unless the process ends first.

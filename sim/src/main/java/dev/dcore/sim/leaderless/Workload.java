@@ -224,6 +224,10 @@ final class Workload {
       List<Update<Long>> updates,
       Consistency level,
       Runnable then) {
+    if (!replica.process.running()) {
+      updates.forEach(Update::rejected);
+      return;
+    }
     var outcome = promises.begin(replica, level.required(fleet.config.replicasMin()), updates);
     replica.process.ask(
         new Questions.Update(object, changes, level, TIMEOUT_NANOS),
