@@ -259,9 +259,13 @@ class LeaderlessTest {
   void aRestoredMemberIgnoresRepliesToItsEarlierRun() {
     Trio trio = Trio.enrolled(HASTY);
     var backup = trio.n3.disk().image();
+    trio.n3.kill();
+    trio.cluster.runFor(Duration.ofMillis(50)); // n2 must reply on a new stream
     trio.n2.pause();
     for (String key : List.of("earlier", "later")) {
-      trio.n3.losePower();
+      if (trio.n3.running()) {
+        trio.n3.losePower();
+      }
       trio.n3.disk().load(backup);
       trio.start(trio.n3);
       trio.n3.ask(new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS), _ -> {});
