@@ -74,7 +74,7 @@ final class Messages {
                       Formats.bounded(in.number(2)),
                       in.integer(3),
                       in.oneOf(4, TABLE),
- in.number(5)));
+                      in.number(5)));
 
   private Messages() {}
 

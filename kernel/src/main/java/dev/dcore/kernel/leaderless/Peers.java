@@ -285,7 +285,8 @@ final class Peers {
   }
 
   private byte[] encode(Message message, long caller) {
-    var envelope = new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message, caller);
+    var envelope =
+        new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message, caller);
     return Messages.ENVELOPE.encode(envelope);
   }
 

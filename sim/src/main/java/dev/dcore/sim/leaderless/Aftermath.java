@@ -89,7 +89,10 @@ final class Aftermath {
     long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
     members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
     if (!await(
-        "old writers are retired", () -> isAtRest(status -> status.writers() <= members.size() || fleet.mayLackLineage(status)))) {
+        "old writers are retired",
+        () ->
+            isAtRest(
+                status -> status.writers() <= members.size() || fleet.mayLackLineage(status)))) {
       return false;
     }
     Replica last = members.getLast();

@@ -69,7 +69,10 @@ final class Operator {
     this.faults = faults;
     this.workload = workload;
     Choice included = simulation.choices("operator").choice("included");
-    this.actions = Stream.of(Action.values()).filter(_ -> !swarm || included.chance(0.5)).toList();
+    // Most actions end the sessions of quorums, so some runs have few actions or none.
+    double share = swarm ? included.below(4) * 0.2 : 1;
+    this.actions =
+        Stream.of(Action.values()).filter(_ -> !swarm || included.chance(share)).toList();
     Stream.of(Action.values()).forEach(action -> done.put(action.label(), 0));
     fleet.all().stream().filter(each -> !each.member).forEach(this::keepDown);
   }

@@ -95,13 +95,13 @@ final class Workload {
     } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
       add(replica, counter, level);
     } else if (draw.chance(deleteShare)) {
-      delete(replica, List.of(key), level, () -> {});
+      delete(replica, List.of(key), level, () -> followUp(key, level));
     } else if (draw.chance(0.1)) {
       readAndReplace(replica, key);
     } else if (burstsLeft > 0 && draw.chance(0.03)) {
       burst(replica, level);
     } else {
-      put(replica, List.of(key), 0, level, () -> {});
+      put(replica, List.of(key), 0, level, () -> followUp(key, level));
     }
   }
 
@@ -131,7 +131,17 @@ final class Workload {
         (Entry entry) -> {
           own.returned(Data.values(key.object(), entry));
           afterAll.returned(Data.values(key.object(), entry));
+          followUp(key, level);
         });
+  }
+
+  /// Often reads the key through another majority at once, before deltas and repair can hide a
+  /// quorum's mistake.
+  private void followUp(Row key, Consistency level) {
+    if (level.equals(Consistency.MAJORITY) && draw.chance(0.7)) {
+      Replica reader = fleet.all().get(draw.below(fleet.all().size()));
+      reader.after(0, () -> read(reader, key, level));
+    }
   }
 
   private void burst(Replica replica, Consistency level) {

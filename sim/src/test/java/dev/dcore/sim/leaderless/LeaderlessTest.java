@@ -268,7 +268,8 @@ class LeaderlessTest {
       }
       trio.n3.disk().load(backup);
       trio.start(trio.n3);
-      trio.n3.ask(new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS), _ -> {});
+      trio.n3.ask(
+          new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS), _ -> {});
       trio.cluster.runFor(Duration.ofMillis(50));
     }
     trio.n2.resume();

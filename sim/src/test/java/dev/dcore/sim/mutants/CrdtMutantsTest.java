@@ -51,10 +51,12 @@ class CrdtMutantsTest {
               "boolean more = askNext(); replica.merge(theirs, rows, false); replica.advance(start);",
               1),
           new Mutant(
-              "retires-writers-without-collecting-their-updates",
+              "retires-writers-by-their-age-alone",
               PACKAGE + "Retirement.java",
-              "survey(() -> collect(0));",
-              "survey(this::raise);",
+              "if (pause > 0) {",
+              "if (worthwhile(host.wallMillis() - ageMillis)) { replica.seen().floors().forEach("
+                  + "each -> replica.retire(each.lineage(), host.wallMillis() - ageMillis));"
+                  + " } else if (pause > 0) {",
               1),
           new Mutant(
               "counts-a-concurrent-fold-twice",
