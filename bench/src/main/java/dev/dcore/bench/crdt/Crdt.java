@@ -10,7 +10,6 @@ import dev.dcore.bench.process.Dcore;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -64,8 +63,14 @@ public final class Crdt {
         HEAD,
         TABLE,
         new Crdt(dcore, Extent.FULL, progress).parts(),
-        () -> quick.updates(List.of(Contender.OURS, Contender.PEKKO_REGISTERS)),
-        List.of("Pekko's maps", "new members", "1,000,000 entries", "repair", "the simulator"));
+        () -> quick.updates(List.of(Contender.OURS, Contender.PEKKO_REGISTERS), List.of(Load.PUTS)),
+        List.of(
+            "the other loads",
+            "Pekko's maps",
+            "new members",
+            "1,000,000 entries",
+            "repair",
+            "the simulator"));
   }
 
   /// Published figures: all parts.
@@ -80,17 +85,28 @@ public final class Crdt {
 
   private List<Benchmark.Part> parts() {
     return List.of(
-        new Benchmark.Part("updates", () -> updates(List.of(Contender.values()))),
+        new Benchmark.Part(
+            "updates", () -> updates(List.of(Contender.values()), List.of(Load.values()))),
         new Benchmark.Part("join", this::joins),
         new Benchmark.Part("large", () -> LargeState.measure(dcore, extent, progress)),
         new Benchmark.Part("simulated", () -> SimulatedSpread.measure(extent, progress)));
   }
 
-  private List<Row> updates(List<Contender> contenders) throws InterruptedException {
-    Race race =
-        Race.run(dcore, contenders, who -> progress.accept("updates: " + who), this::update);
+  /// @param loads begin with [Load#PUTS]
+  private List<Row> updates(List<Contender> contenders, List<Load> loads)
+      throws InterruptedException {
+    Race.Course course =
+        (contender, members, results) -> {
+          members.found(true);
+          var _ = members.fill(KvRecords.KEYS);
+          // Maps are the slower layout for updates, and one load is enough to show by how much.
+          for (Load load : contender == Contender.PEKKO_MAPS ? List.of(Load.PUTS) : loads) {
+            takeTurns(members, load, results);
+          }
+        };
+    Race race = Race.run(dcore, contenders, who -> progress.accept("updates: " + who), course);
     List<Row> rows = new ArrayList<>();
-    for (Load load : Load.values()) {
+    for (Load load : loads) {
       // With one in flight, both systems mostly wait for the disk.
       double goal = load.inFlight() == 1 ? Figure.NONE : GOAL;
       rows.addAll(race.rows(load.title(), "updates/s", false, goal));
@@ -98,17 +114,12 @@ public final class Crdt {
     return rows;
   }
 
-  private void update(Contender contender, Members members, Race.Results results)
+  /// Ends with agreement, so that the next load does not pay for the replication of this one.
+  private void takeTurns(Members members, Load load, Race.Results results)
       throws TestbedFailed, InterruptedException {
-    members.found(true);
-    var _ = members.fill(KvRecords.KEYS);
-    // Maps are the slower layout for updates, and one load is enough to show by how much.
-    for (Load load :
-        contender == Contender.PEKKO_MAPS ? EnumSet.of(Load.PUTS) : EnumSet.allOf(Load.class)) {
-      var _ = members.first().turn(load, extent.time(load == Load.PUTS ? FIRST_WARM_UP : WARM_UP));
-      for (int turn = 0; turn < extent.rounds(TURNS); turn++) {
-        results.add(load.title(), members.first().turn(load, TURN).perSecond());
-      }
+    var _ = members.first().turn(load, extent.time(load == Load.PUTS ? FIRST_WARM_UP : WARM_UP));
+    for (int turn = 0; turn < extent.rounds(TURNS); turn++) {
+      results.add(load.title(), members.first().turn(load, TURN).perSecond());
     }
     members.awaitAgreement(KvRecords.KEYS);
   }
