@@ -75,6 +75,15 @@ public interface Host {
   /// @throws IllegalArgumentException if the name is in use or contains other characters
   DurableValue value(String name);
 
+  /// Creates a value like [#value(String)] that holds a record. Its components have the types that
+  /// [#channel(Class, Carrier, Receiver)] allows. To read older data, add new components last.
+  ///
+  /// @param initial the value until the first save
+  /// @throws IllegalArgumentException if a component has any other type
+  default <R extends Record> DurableRecord<R> value(String name, R initial) {
+    return new DurableRecord<>(value(name), initial);
+  }
+
   /// Creates a key-value store that survives restarts. Call it in the service's constructor.
   ///
   /// @param name names the files; lower-case letters, digits and dashes, unique among the node's

@@ -1,0 +1,59 @@
+package dev.dcore.kernel.service;
+
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.util.Arrays;
+
+/// A [DurableValue] that holds a record instead of bytes. Created by [Host#value(String, Record)].
+///
+/// @param <R> the type of the record
+public final class DurableRecord<R extends Record> {
+  private static final ClassValue<RecordCodec<?>> CODECS =
+      new ClassValue<>() {
+        @Override
+        protected RecordCodec<?> computeValue(Class<?> type) {
+          return RecordCodec.plain(type.getSimpleName(), type);
+        }
+      };
+
+  /// Follows the fields. A record of zeros has an empty encoding, which would read as never saved.
+  private static final int END_BYTES = 1;
+
+  private final DurableValue value;
+  private final R initial;
+
+  DurableRecord(DurableValue value, R initial) {
+    this.value = value;
+    this.initial = initial;
+    RecordCodec<R> _ = codec(); // refuses an unsupported component now, not at the first save
+  }
+
+  /// Returns the record last passed to [#save], which may not be durable yet, or the initial record
+  /// if none was ever saved. Available from [Service#start] on.
+  ///
+  /// @throws IllegalStateException if the node's directory holds a value of another type
+  public R get() {
+    byte[] bytes = value.get();
+    try {
+      return bytes.length == 0
+          ? initial
+          : codec().decode(Arrays.copyOf(bytes, bytes.length - END_BYTES));
+    } catch (MalformedFrame e) {
+      throw new IllegalStateException(
+          "the saved value is not a " + initial.getClass().getSimpleName(), e);
+    }
+  }
+
+  /// Replaces the record, like [DurableValue#save].
+  ///
+  /// @param saved runs once this record or a later one is durable
+  public void save(R record, Runnable saved) {
+    byte[] bytes = codec().encode(record);
+    value.save(Arrays.copyOf(bytes, bytes.length + END_BYTES), saved);
+  }
+
+  @SuppressWarnings("unchecked") // A record's class is final, so it is the class of every R.
+  private RecordCodec<R> codec() {
+    return (RecordCodec<R>) CODECS.get(initial.getClass());
+  }
+}
