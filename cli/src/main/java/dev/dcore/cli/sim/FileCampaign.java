@@ -141,6 +141,13 @@ record FileCampaign(
     return Counts.sum(runs.stream().map(FileRun::faults));
   }
 
+  /// The situations of `sometimes` that no run reached.
+  private List<String> unreached() {
+    Map<String, Boolean> reached = new LinkedHashMap<>();
+    runs.forEach(run -> run.reached().forEach((k, v) -> reached.merge(k, v, Boolean::logicalOr)));
+    return reached.keySet().stream().filter(each -> !reached.getOrDefault(each, false)).toList();
+  }
+
   /// The run that `--report` draws and `--shrink` reduces: the first one shown that ends.
   Optional<ShownRun> chosen() {
     return shown.stream().filter(each -> !each.run().endless()).findFirst();
@@ -179,6 +186,7 @@ record FileCampaign(
         .with("faults", words(faults()))
         .with("restarts", Restarts.of(runs).stream().map(Restarts::json).toList())
         .with("differs", differs)
+        .with("unreached", unreached())
         .with("failed", failures)
         .with("events", shown.stream().flatMap(each -> each.lines(messages).stream()).toList());
   }
@@ -200,6 +208,9 @@ record FileCampaign(
     text.append(String.format(Locale.ROOT, ", in %.1f s%n", wallSeconds));
     text.append("  faults: ").append(counts(faults())).append('\n');
     text.append(Restarts.text(runs));
+    if (failed() == 0) { // a run that fails ends early
+      unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+    }
     Map<String, List<FileRun>> reasons = byReason(runs);
     for (ShownRun each : shown) {
       text.append('\n').append(each.run().passed() ? "" : each.run().why() + "\n");

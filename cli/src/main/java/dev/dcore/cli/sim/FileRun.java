@@ -13,6 +13,7 @@ import java.util.Map;
 /// @param faults that happened, by kind
 /// @param applicationFailures each exception for which a node restarted an application, in words
 /// @param lately the last events, one a line
+/// @param reached each situation of `sometimes`, and whether this run reached it
 record FileRun(
     long seed,
     String why,
@@ -22,7 +23,8 @@ record FileRun(
     long nanos,
     Map<FaultKind, Integer> faults,
     List<String> applicationFailures,
-    List<String> lately) {
+    List<String> lately,
+    Map<String, Boolean> reached) {
   boolean passed() {
     return why.isEmpty();
   }
@@ -33,7 +35,16 @@ record FileRun(
 
   FileRun stopped(String reason) {
     return new FileRun(
-        seed, reason, details, true, traceHash, nanos, faults, applicationFailures, lately);
+        seed,
+        reason,
+        details,
+        true,
+        traceHash,
+        nanos,
+        faults,
+        applicationFailures,
+        lately,
+        reached);
   }
 
   /// Whether it went as another run of the same seed.

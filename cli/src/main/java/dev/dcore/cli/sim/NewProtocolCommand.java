@@ -4,24 +4,22 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import javax.lang.model.SourceVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `dcore sim new`.
 @Command(
     name = "new",
     description = {
-      "Creates a Java source file with a small starter protocol.",
+      "Creates a Java source file with a complete protocol to start from.",
       "Run it with `dcore sim run FILE`."
     })
 final class NewProtocolCommand implements Callable<Integer> {
@@ -31,6 +29,14 @@ final class NewProtocolCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "FILE", description = "The file to create, such as Lease.java.")
   private Path file = Path.of("");
+
+  @Option(
+      names = "--from",
+      paramLabel = "PROTOCOL",
+      description =
+          "The protocol to start from: lease (default), two-phase-commit, paxos, abd, chain or "
+              + "broadcast.")
+  private String from = "lease";
 
   @Override
   public Integer call() throws CommandFailed {
@@ -42,10 +48,9 @@ final class NewProtocolCommand implements Callable<Integer> {
           "\"" + name + "\" cannot name a Java class: use letters and digits, such as Lease.java");
     }
     Path made = file.resolveSibling(name + ENDING);
-    try (InputStream in =
-        Objects.requireNonNull(NewProtocolCommand.class.getResourceAsStream("Lease.java.txt"))) {
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      Files.writeString(made, text.replaceAll("\\bLease\\b", name), StandardOpenOption.CREATE_NEW);
+    String source = Starter.named(from).source(name);
+    try {
+      Files.writeString(made, source, StandardOpenOption.CREATE_NEW);
     } catch (FileAlreadyExistsException e) {
       throw new CommandFailed(made + " exists already: choose another name", e);
     } catch (IOException e) {

@@ -16,6 +16,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -126,7 +127,8 @@ record ProgramFile(CompiledSource source, Class<?> type, Method main) implements
             outcome.nanos(),
             outcome.faults(),
             List.copyOf(applicationFailures),
-            outcome.lately());
+            outcome.lately(),
+            Map.of());
       } finally {
         over = true;
       }

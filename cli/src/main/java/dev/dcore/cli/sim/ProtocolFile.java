@@ -132,7 +132,8 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
           0,
           Map.of(),
           List.of(),
-          List.of());
+          List.of(),
+          Map.of());
     }
     return new FileRun(
         trial.seed(),
@@ -143,7 +144,8 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
         cluster.nowNanos(),
         cluster.faults(),
         List.of(),
-        cluster.lately());
+        cluster.lately(),
+        cluster.reached());
   }
 
   private String why(Throwable thrown) {

@@ -69,9 +69,6 @@ public final class SimulatedCluster {
   /// Time for which a node looks for the leader.
   private static final long CALL_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Time between two checks of the invariants.
-  private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
-
   /// Small, so that replicas begin with checkpoints and snapshots as well as with a log.
   private static final long CHECKPOINT_BYTES = 16 << 10;
 
@@ -84,6 +81,7 @@ public final class SimulatedCluster {
   private final Trial trial;
   private final @Nullable Supplier<? extends StateMachine> machine;
   private final Story story;
+  private final SampledProperties properties;
   private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
   private volatile boolean judging;
@@ -95,6 +93,7 @@ public final class SimulatedCluster {
     this.trial = trial;
     this.machine = machine;
     this.story = new Story(simulation);
+    this.properties = new SampledProperties(simulation.queue(), why -> failure(why, null));
     simulation.observe(story);
     trial.watch().accept(simulation);
   }
@@ -249,19 +248,26 @@ public final class SimulatedCluster {
     return simulation;
   }
 
-  /// Checks an invariant every 20 virtual milliseconds from now on. Use [#askAll] and [#queryAll]
-  /// to read the nodes' state.
+  /// Checks an invariant after every step from now on, and at least every 20 virtual milliseconds.
+  /// Use [#services], [#askAll] and [#queryAll] to read the nodes' state.
   ///
   /// @param invariant a description for the failure message
   public void always(String invariant, BooleanSupplier holds) {
-    Runnable look =
-        () -> {
-          if (!holds.getAsBoolean()) {
-            throw failure("it does not hold that " + invariant, null);
-          }
-          always(invariant, holds);
-        };
-    simulation.queue().in(LOOK_NANOS, look);
+    properties.always(invariant, holds);
+  }
+
+  /// Names a situation that some run should reach, to show that the invariants do not hold
+  /// vacuously. It is evaluated like [#always]. No single run fails because of it, but `dcore sim
+  /// run` and `dcore sim check` report a situation that none of their runs reaches.
+  ///
+  /// @param situation a description for the report
+  public void sometimes(String situation, BooleanSupplier holds) {
+    properties.sometimes(situation, holds);
+  }
+
+  /// Returns each situation of [#sometimes], and whether this run has reached it.
+  public Map<String, Boolean> reached() {
+    return properties.reached();
   }
 
   /// Advances virtual time until the condition holds, and fails the run if it does not hold within
@@ -274,7 +280,7 @@ public final class SimulatedCluster {
       if (nowNanos() >= end) {
         throw failure("in " + within.toSeconds() + " s it did not come to hold that " + goal, null);
       }
-      simulation.runFor(LOOK_NANOS);
+      simulation.runFor(SampledProperties.LOOK_NANOS);
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.dcore.sim.time;
 
 import dev.dcore.kernel.base.Invariant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,8 @@ public final class EventQueue {
   /// Events that are too far ahead for the calendar stay here until their time. They are few:
   /// faults to come.
   private final PriorityQueue<Event> far = new PriorityQueue<>(ORDER);
+
+  private final List<Runnable> afterEachEvent = new ArrayList<>();
 
   private long nowNanos;
   private long scheduled;
@@ -82,6 +86,11 @@ public final class EventQueue {
     event.place = Event.Place.NOWHERE;
   }
 
+  /// Runs the action after every event from now on, to check what must hold between events.
+  public void afterEachEvent(Runnable action) {
+    afterEachEvent.add(action);
+  }
+
   /// Runs the next event if it is due by `untilNanos`.
   ///
   /// @throws Invariant.Violation if events keep scheduling each other without time advancing
@@ -101,6 +110,9 @@ public final class EventQueue {
     Invariant.check(
         executed - momentBegan <= MOMENT_EVENTS_MAX, "virtual time passes, whatever happens");
     next.run();
+    for (int i = 0; i < afterEachEvent.size(); i++) {
+      afterEachEvent.get(i).run();
+    }
     return true;
   }
 

@@ -1,0 +1,60 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.cli.command.CommandFailed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A protocol that `dcore sim new` writes.
+///
+/// @param word as it is typed after `--from`
+/// @param type the name of its class and of its resource
+record Starter(String word, String type) {
+  static final List<Starter> ALL =
+      List.of(
+          new Starter("lease", "Lease"),
+          new Starter("two-phase-commit", "TwoPhaseCommit"),
+          new Starter("paxos", "Paxos"),
+          new Starter("abd", "Abd"),
+          new Starter("chain", "Chain"),
+          new Starter("broadcast", "Broadcast"));
+
+  static Starter named(String word) throws CommandFailed {
+    for (Starter each : ALL) {
+      if (each.word.equalsIgnoreCase(word)) {
+        return each;
+      }
+    }
+    throw CommandFailed.unknown("protocol", word, ALL.stream().map(Starter::word).toList());
+  }
+
+  String source() {
+    try (InputStream in = Starter.class.getResourceAsStream("protocols/" + type + ".java.txt")) {
+      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(type + " can be read", e);
+    }
+  }
+
+  /// The source with its class renamed. Comments stay, since they cite papers by their titles.
+  ///
+  /// @throws CommandFailed if the code already uses the name for another type
+  String source(String name) throws CommandFailed {
+    String source = source();
+    boolean namesType = Character.isUpperCase(name.charAt(0));
+    PlanOptions.require(
+        name.equals(type) || !namesType || !inCode(name).matcher(source).find(),
+        "the protocol already uses the name " + name + ": choose another, such as My" + name);
+    return inCode(type).matcher(source).replaceAll(Matcher.quoteReplacement(name));
+  }
+
+  /// Matches a whole word that no `//` precedes on its line.
+  private static Pattern inCode(String word) {
+    return Pattern.compile("\\b" + Pattern.quote(word) + "\\b(?<!//.{0,200})");
+  }
+}

@@ -1,0 +1,80 @@
+package dev.dcore.sim.service;
+
+import dev.dcore.sim.time.EventQueue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/// The `always` and `sometimes` properties of one simulated run, evaluated after every event.
+final class SampledProperties {
+  /// The longest time between two evaluations: a condition on a clock changes without any event.
+  static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
+
+  private record Property(String words, BooleanSupplier holds) {}
+
+  private final EventQueue queue;
+  private final Function<String, RunFailed> failure;
+  private final List<Property> invariants = new ArrayList<>();
+  private final List<Property> awaited = new ArrayList<>();
+  private final Map<String, Boolean> reached = new LinkedHashMap<>();
+  private boolean watching;
+  private boolean looking;
+
+  /// @param failure makes the error for a reason
+  SampledProperties(EventQueue queue, Function<String, RunFailed> failure) {
+    this.queue = queue;
+    this.failure = failure;
+  }
+
+  void always(String invariant, BooleanSupplier holds) {
+    invariants.add(new Property(invariant, holds));
+    watch();
+  }
+
+  void sometimes(String situation, BooleanSupplier holds) {
+    awaited.add(new Property(situation, holds));
+    reached.putIfAbsent(situation, false);
+    watch();
+  }
+
+  Map<String, Boolean> reached() {
+    return new LinkedHashMap<>(reached);
+  }
+
+  private void watch() {
+    if (!watching) {
+      watching = true;
+      queue.afterEachEvent(this::look);
+      tick();
+    }
+  }
+
+  private void tick() {
+    queue.in(LOOK_NANOS, this::tick);
+  }
+
+  private void look() {
+    if (looking) {
+      return; // a condition is advancing time
+    }
+    looking = true;
+    try {
+      for (Property invariant : invariants) {
+        if (!invariant.holds().getAsBoolean()) {
+          throw failure.apply("it does not hold that " + invariant.words());
+        }
+      }
+      awaited.removeIf(this::reaches);
+    } finally {
+      looking = false;
+    }
+  }
+
+  private boolean reaches(Property situation) {
+    return reached.merge(situation.words(), situation.holds().getAsBoolean(), Boolean::logicalOr);
+  }
+}
