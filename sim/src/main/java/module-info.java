@@ -24,6 +24,7 @@ module dev.dcore.sim {
   exports dev.dcore.sim.crash;
   exports dev.dcore.sim.monitoring;
   exports dev.dcore.sim.chaos;
+  exports dev.dcore.sim.check;
   exports dev.dcore.sim.cluster;
   exports dev.dcore.sim.consensus;
   exports dev.dcore.sim.coordinators;

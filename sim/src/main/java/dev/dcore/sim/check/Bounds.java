@@ -1,0 +1,253 @@
+package dev.dcore.sim.check;
+
+import java.util.Locale;
+
+/// Defines the runs that a search tries. Within the bounds, messages are delayed for any time, and
+/// datagrams arrive in any order.
+///
+/// @param nodes the number of nodes
+/// @param crashes the crashes in a run, or [#AUTO]. Each save in flight may or may not survive, and
+///   the node may restart at any later step
+/// @param losses the lost messages in a run, or [#AUTO]. A datagram may also be delayed forever, so
+///   an invariant that holds does so for any number of lost datagrams
+/// @param duplicates the duplicated datagrams in a run, or [#AUTO]
+/// @param suspicions how often in a run one node declares another dead, rightly or not. It may see
+///   that node revive at any later step
+/// @param pauses how often in a run an hour passes in which no timer fires. This applies only to a
+///   service that reads its clock
+/// @param timers the timers that fire on each node. Timers without a delay are not counted
+/// @param operations the operations of all clients together
+/// @param draws the values that are tried for a random draw. A wider range is sampled evenly,
+///   including both ends
+/// @param depth the steps in a run, or [#UNLIMITED]
+/// @param time how clocks and timers behave
+public record Bounds(
+    int nodes,
+    int crashes,
+    int losses,
+    int duplicates,
+    int suspicions,
+    int pauses,
+    int timers,
+    int operations,
+    int draws,
+    int depth,
+    Time time) {
+  /// One fault if the protocol claims to survive that kind, and otherwise none.
+  public static final int AUTO = -1;
+
+  /// No bound on the depth.
+  public static final int UNLIMITED = Integer.MAX_VALUE;
+
+  /// No search of more nodes ends, and a set of nodes must fit in a few bits.
+  public static final int NODES_MAX = 9;
+
+  /// Bounds within which a small protocol is searched in seconds.
+  public static final Bounds DEFAULT =
+      new Bounds(3, AUTO, AUTO, AUTO, 0, 1, 2, 3, 4, UNLIMITED, Time.AUTO);
+
+  /// A model of time. In each, a clock advances only to the deadline of a timer that fires, by a
+  /// pause, or by a millisecond at a restart.
+  public enum Time {
+    /// [#FREE] if the protocol claims to survive a suspended machine, and otherwise [#SHARED].
+    AUTO,
+    /// Each node has its own clock, and timers fire in any order.
+    FREE,
+    /// All nodes share one clock. A timer never fires early, but may be late by any time.
+    SHARED,
+    /// All nodes share one clock, and timers fire in the order of their deadlines.
+    PUNCTUAL;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// @throws IllegalArgumentException if a bound is out of range
+  public Bounds {
+    if (nodes < 1 || nodes > NODES_MAX) {
+      throw new IllegalArgumentException("nodes must be between 1 and " + NODES_MAX);
+    }
+    atLeast(0, crashes == AUTO ? 0 : crashes, "crashes");
+    atLeast(0, losses == AUTO ? 0 : losses, "losses");
+    atLeast(0, duplicates == AUTO ? 0 : duplicates, "duplicates");
+    atLeast(0, suspicions, "suspicions");
+    atLeast(0, pauses, "pauses");
+    atLeast(0, timers, "timers");
+    atLeast(0, operations, "operations");
+    atLeast(2, draws, "draws");
+    atLeast(1, depth, "depth");
+  }
+
+  private static void atLeast(int least, int value, String name) {
+    if (value < least) {
+      throw new IllegalArgumentException(name + " must be at least " + least);
+    }
+  }
+
+  public Bounds withNodes(int nodes) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withCrashes(int crashes) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withLosses(int losses) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withDuplicates(int duplicates) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withSuspicions(int suspicions) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withPauses(int pauses) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withTimers(int timers) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withOperations(int operations) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withDraws(int draws) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withDepth(int depth) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+
+  public Bounds withTime(Time time) {
+    return new Bounds(
+        nodes,
+        crashes,
+        losses,
+        duplicates,
+        suspicions,
+        pauses,
+        timers,
+        operations,
+        draws,
+        depth,
+        time);
+  }
+}

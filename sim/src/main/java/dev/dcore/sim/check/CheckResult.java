@@ -1,0 +1,80 @@
+package dev.dcore.sim.check;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The result of a search.
+///
+/// @param bounds the bounds that applied, with every `AUTO` resolved
+/// @param within those bounds and the model's assumptions, as phrases such as `1 crash`
+/// @param progress the final counts
+/// @param symmetric the groups of nodes that proved interchangeable, such as `[[2, 3]]`
+/// @param reached the `sometimes` properties that held in some state
+/// @param unreached the other `sometimes` properties. Only a [Verdict.Exhausted] search shows that
+///   no run within the bounds reaches them
+public record CheckResult(
+    Verdict verdict,
+    Bounds bounds,
+    List<String> within,
+    SearchProgress progress,
+    List<List<Integer>> symmetric,
+    List<String> reached,
+    List<String> unreached) {
+  /// How a search ended.
+  public sealed interface Verdict {
+    /// Every run within the bounds was tried, and none violates a property.
+    record Exhausted() implements Verdict {}
+
+    /// A run violates a property.
+    ///
+    /// @param why a sentence such as `it does not hold that one node at most leads`
+    /// @param run a shortest such run, beginning with the start of each node
+    /// @param thrown what a service or a property threw, if that is the violation
+    record Violated(String why, List<Step> run, @Nullable Throwable thrown) implements Verdict {}
+
+    /// The search stopped early, so runs within the bounds may still violate a property.
+    ///
+    /// @param why such as `the time is up`
+    record CutShort(String why) implements Verdict {}
+  }
+
+  /// Returns whether the search was complete, found no violation, and reached every `sometimes`.
+  public boolean passed() {
+    return verdict instanceof Verdict.Exhausted && unreached.isEmpty();
+  }
+
+  /// Fails a test unless the search [#passed].
+  ///
+  /// @throws AssertionError with the verdict and the failing run
+  public void assertPassed() {
+    if (!passed()) {
+      throw new AssertionError(
+          this.toString(), verdict instanceof Verdict.Violated it ? it.thrown() : null);
+    }
+  }
+
+  /// Returns the verdict in words, with its bounds or its run.
+  @Override
+  public String toString() {
+    String states = String.format(Locale.ROOT, "%,d states", progress.states());
+    StringBuilder text = new StringBuilder();
+    switch (verdict) {
+      case Verdict.Exhausted _ -> {
+        text.append("no violation in ").append(states).append(", within these bounds: ");
+        text.append(String.join("; ", within));
+        unreached.forEach(goal -> text.append("\nbut in no run does it hold that ").append(goal));
+      }
+      case Verdict.CutShort(String why) ->
+          text.append("no verdict: the search was cut short after " + states + " and ")
+              .append(progress.depth() + " steps, because " + why);
+      case Verdict.Violated(String why, List<Step> run, var _) -> {
+        text.append(why).append("\na shortest run, found among ").append(states).append(':');
+        for (int i = 0; i < run.size(); i++) {
+          text.append(String.format(Locale.ROOT, "\n%4d. %s", i + 1, run.get(i)));
+        }
+      }
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.dcore.sim.check;
+
+import java.time.Duration;
+
+/// The resources and reductions that a search uses. They decide whether it ends, but never change
+/// its verdict.
+///
+/// @param threads the threads that explore states
+/// @param memoryBytes the search is cut short when its tables exceed this size, or two thirds of
+///   the heap
+/// @param time the search is cut short after this time
+/// @param symmetry whether states that differ only by a renaming of nodes are explored once. The
+///   search verifies which nodes are interchangeable
+/// @param independence whether the search skips redundant orders of independent steps, and steps
+///   that have no effect
+public record Effort(
+    int threads, long memoryBytes, Duration time, boolean symmetry, boolean independence) {
+  /// All cores, all reductions, and a year.
+  public static final Effort DEFAULT =
+      new Effort(
+          Runtime.getRuntime().availableProcessors(),
+          Long.MAX_VALUE,
+          Duration.ofDays(365),
+          true,
+          true);
+
+  /// @throws IllegalArgumentException if a resource is not positive
+  public Effort {
+    if (threads < 1 || memoryBytes < 1 || !time.isPositive()) {
+      throw new IllegalArgumentException("threads, memory and time must be positive");
+    }
+  }
+
+  public Effort withThreads(int threads) {
+    return new Effort(threads, memoryBytes, time, symmetry, independence);
+  }
+
+  public Effort withMemoryBytes(long memoryBytes) {
+    return new Effort(threads, memoryBytes, time, symmetry, independence);
+  }
+
+  public Effort withTime(Duration time) {
+    return new Effort(threads, memoryBytes, time, symmetry, independence);
+  }
+
+  public Effort withSymmetry(boolean symmetry) {
+    return new Effort(threads, memoryBytes, time, symmetry, independence);
+  }
+
+  public Effort withIndependence(boolean independence) {
+    return new Effort(threads, memoryBytes, time, symmetry, independence);
+  }
+}

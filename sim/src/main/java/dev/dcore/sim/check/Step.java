@@ -1,0 +1,83 @@
+package dev.dcore.sim.check;
+
+import java.util.List;
+
+/// One step of a run. Nodes are numbered from 1, as in their names.
+///
+/// @param node the node that takes the step; for a lost message, its receiver
+/// @param peer the sender of the message, or the member that dies or revives; otherwise 0
+/// @param what the message, the timer or the saved value's name, or what a crash loses; may be
+///   empty
+/// @param sent the messages that the node sends to other nodes in this step
+/// @param notes the step's trace events, draws, answers and messages to the node itself
+/// @param clockNanos the node's clock since the run began; always 0 if no service reads the clock
+public record Step(
+    Kind kind,
+    int node,
+    int peer,
+    String what,
+    List<Sent> sent,
+    List<String> notes,
+    long clockNanos) {
+  /// What causes a step.
+  public enum Kind {
+    START,
+    DELIVERY,
+    /// A datagram is delivered, and a copy of it stays in the network.
+    DUPLICATE,
+    LOSS,
+    TIMER,
+    SAVE,
+    /// A client asks the node.
+    QUESTION,
+    CRASH,
+    RESTART,
+    /// The node declares its peer dead.
+    SUSPICION,
+    /// The node sees its peer alive again.
+    REVIVAL,
+    /// An hour passes on the node's clock.
+    PAUSE
+  }
+
+  /// A message that is sent. The step that delivers or loses it has the same text as its `what`.
+  public record Sent(int to, String message) {}
+
+  public Step {
+    sent = List.copyOf(sent);
+    notes = List.copyOf(notes);
+  }
+
+  /// Returns the cause of the step in words, such as `n2 receives Vote[term=1] from n1`.
+  public String cause() {
+    String name = "n" + node;
+    return switch (kind) {
+      case START -> name + " starts";
+      case DELIVERY -> name + " receives " + what + " from n" + peer;
+      case DUPLICATE -> name + " receives a copy of " + what + " from n" + peer;
+      case LOSS -> what + " from n" + peer + " to " + name + " is lost";
+      case TIMER -> name + "'s timer " + what + " fires";
+      case SAVE -> name + " has saved " + what;
+      case QUESTION -> "a client asks " + name + " " + what;
+      case CRASH -> name + " crashes" + (what.isEmpty() ? "" : ", and " + what);
+      case RESTART -> name + " restarts";
+      case SUSPICION -> name + " declares n" + peer + " dead";
+      case REVIVAL -> name + " sees n" + peer + " alive again";
+      case PAUSE -> "an hour passes on the clock of " + name;
+    };
+  }
+
+  /// Returns the cause and the effects in one line.
+  @Override
+  public String toString() {
+    StringBuilder line = new StringBuilder(cause());
+    notes.forEach(note -> line.append("; ").append(note));
+    String last = null;
+    for (Sent each : sent) {
+      line.append(each.message.equals(last) ? ", n" : "; sends " + each.message + " to n");
+      line.append(each.to);
+      last = each.message;
+    }
+    return line.toString();
+  }
+}

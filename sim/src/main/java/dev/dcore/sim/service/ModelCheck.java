@@ -1,0 +1,38 @@
+package dev.dcore.sim.service;
+
+import dev.dcore.sim.check.Bounds;
+import dev.dcore.sim.check.CheckResult;
+import dev.dcore.sim.check.Effort;
+import dev.dcore.sim.check.NotCheckable;
+import dev.dcore.sim.check.SearchProgress;
+import java.util.function.Consumer;
+
+/// Tries every run of a protocol within bounds, where a simulation samples some.
+///
+/// ```java
+/// @Test
+/// void oneValueIsChosen() {
+///   ModelCheck.run(Bounds.DEFAULT.withCrashes(2), Paxos::simulate).assertPassed();
+/// }
+/// ```
+///
+/// The search calls `simulate` once, to learn the services, the properties, the faults and the
+/// clients. No time passes in that call, so it may read the cluster only inside a property.
+public final class ModelCheck {
+  private ModelCheck() {}
+
+  /// Searches with [Effort#DEFAULT].
+  public static CheckResult run(Bounds bounds, Consumer<Trial> simulate) {
+    return run(bounds, Effort.DEFAULT, _ -> {}, simulate);
+  }
+
+  /// Searches until it has a verdict or is cut short. An interrupt also cuts it short.
+  ///
+  /// @param progress called on the caller's thread a few times per second
+  /// @throws NotCheckable if the protocol does something that the search cannot follow
+  @SuppressWarnings("DoNotCallSuggester")
+  public static CheckResult run(
+      Bounds bounds, Effort effort, Consumer<SearchProgress> progress, Consumer<Trial> simulate) {
+    throw new NotCheckable("the search is not built yet");
+  }
+}
