@@ -3,6 +3,7 @@ package dev.dcore.kernel.consensus;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Effects;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -305,6 +306,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   ///   may, and those that the disk does not have yet
   public long carriedOut(long through) {
     RaftLog log = replica.log;
+    Invariant.check(through <= replica.commit(), "only what is committed is applied");
+    Invariant.check(through >= log.carried(), "the applied position never goes back");
     log.carriedOut(through);
     long most = replica.config.keptBytesMax();
     // Entries in memory are work for the garbage collector, and only one that lags needs many.

@@ -183,6 +183,7 @@ final class Replica {
 
   /// Is a follower of that term, of a leader if one is known.
   void follow(long term, NodeId whom) {
+    Invariant.check(term >= ballot.term(), "a node follows no leader of an earlier term");
     if (term > ballot.term()) {
       adopt(term, NodeId.NONE);
     }
@@ -190,6 +191,9 @@ final class Replica {
   }
 
   void become(Role next, NodeId whom) {
+    Invariant.check(
+        next != Role.LEADER || (role == Role.CANDIDATE && log.lastTerm() < term()),
+        "only a candidate is elected, in a term that has no entries yet");
     boolean lost = leads() && next != Role.LEADER;
     boolean told = next != role || !whom.equals(leader);
     role = next;
@@ -254,6 +258,7 @@ final class Replica {
   }
 
   void append(Entry entry) {
+    Invariant.check(entry.term() <= term(), "no entry is of a later term than its node");
     log.append(entry);
     effects.add(new RaftEffect.Append(entry));
     trace(new RaftTrace.Appended(entry));
@@ -261,6 +266,7 @@ final class Replica {
 
   void truncateFrom(long index) {
     Invariant.check(index > commit, "what is committed is never truncated");
+    Invariant.check(!leads(), "a leader never truncates its log");
     log.truncateFrom(index);
     durable = Math.min(durable, index - 1);
     effects.add(new RaftEffect.TruncateFrom(index));
@@ -277,6 +283,7 @@ final class Replica {
   /// Also before it is on this node's own disk: a majority has it, and one slow disk delays no
   /// write.
   void commitTo(long index) {
+    Invariant.check(index <= log.lastIndex(), "what is committed is in the log");
     if (index > commit) {
       commit = index;
       trace(new RaftTrace.Committed(index, term()));
@@ -285,6 +292,8 @@ final class Replica {
   }
 
   void installed(Boundary boundary) {
+    Invariant.check(boundary.index() >= commit, "a snapshot takes back nothing that is committed");
+    Invariant.check(boundary.term() <= term(), "no snapshot is of a later term than its node");
     log.reset(boundary);
     commit = boundary.index();
     durable = boundary.index();

@@ -3,6 +3,7 @@ package dev.dcore.kernel.consensus;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
@@ -146,6 +147,7 @@ final class Replication {
 
   /// Appends what [#replicate] is to send.
   Entry append(Entry.Kind kind, byte[] data) {
+    Invariant.check(replica.leads(), "only the leader of a term creates its entries");
     busy =
         replica.commit() < replica.log.lastIndex()
             || replica.now() - committedNanos < BUSY_NOTICES * replica.config.noticeNanos();

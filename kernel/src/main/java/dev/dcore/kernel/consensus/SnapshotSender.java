@@ -1,5 +1,6 @@
 package dev.dcore.kernel.consensus;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,9 @@ final class SnapshotSender {
       replica.add(new RaftEffect.ReleaseSnapshot());
       return;
     }
+    Invariant.check(
+        index >= replica.log.boundary() && index <= replica.commit(),
+        "a snapshot ends at a committed entry whose term is known");
     taking = false;
     taken = new Boundary(index, replica.log.term(index), replica.log.configuration(index));
     waiting.forEach(this::send);

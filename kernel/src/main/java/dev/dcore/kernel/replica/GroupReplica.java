@@ -629,6 +629,7 @@ public final class GroupReplica {
       case RaftEffect.SetTimer(RaftTimer timer, long deadline) -> timers.set(timer, deadline);
       case RaftEffect.CancelTimer(RaftTimer timer) -> timers.cancel(timer);
       case RaftEffect.Committed(long through) -> {
+        Invariant.check(through > committed, "the commit index only rises");
         // Entries that an earlier step left are applied by the next one, which is on its way. While
         // another state takes the place of this one, none are applied.
         boolean behind = appliesMore();

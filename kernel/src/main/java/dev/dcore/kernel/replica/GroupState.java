@@ -237,6 +237,7 @@ final class GroupState {
   /// @return null when this version cannot apply it; [#failure] says why
   @Nullable Applied apply(Entry entry) {
     long index = entry.index();
+    Invariant.check(index == position() + 1, "entries are applied in order, without gaps");
     switch (entry.kind()) {
       case COMMAND -> {
         try {

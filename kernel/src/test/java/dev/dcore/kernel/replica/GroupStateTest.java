@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.QuorumPolicy;
@@ -43,6 +44,14 @@ class GroupStateTest {
     assertFalse(further.failure().isEmpty());
     assertEquals(1, state.position());
     assertEquals("", state.failure());
+  }
+
+  @Test
+  void noEntryIsSkipped() {
+    GroupState state = state(new MemoryBytes());
+    Entry second = new Entry(2, 1, Entry.Kind.NOOP, new byte[0]);
+
+    assertThrows(Invariant.Violation.class, () -> state.apply(second));
   }
 
   @Test

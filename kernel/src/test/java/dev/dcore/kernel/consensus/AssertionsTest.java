@@ -1,0 +1,77 @@
+package dev.dcore.kernel.consensus;
+
+import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
+import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
+import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
+import static dev.dcore.kernel.consensus.DrivenRaft.entry;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.identity.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// A replica stops before its term, its commit index or its applied position becomes impossible.
+final class AssertionsTest {
+  /// A follower with three entries, of which two are applied.
+  private final Replica replica =
+      new Replica(SELF, Abilities.UNKNOWN, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+
+  AssertionsTest() {
+    List<Entry> log = List.of(entry(1, 1), entry(2, 1), entry(3, TERM));
+    Ballot ballot = new Ballot(TERM, NodeId.NONE);
+    replica.begin(0, _ -> {});
+    replica.start(new RaftInput.Start(ballot, new Boundary(0, 0, VOTERS), log, 2, false, null));
+  }
+
+  @Test
+  void nothingBelongsToAnImpossibleTerm() {
+    stops("no leader of an earlier term", () -> replica.follow(TERM - 1, OTHER));
+    stops("no entry is of a later term", () -> replica.append(entry(4, TERM + 1)));
+    stops("no snapshot is of a later", () -> replica.installed(new Boundary(9, TERM + 1, VOTERS)));
+  }
+
+  @Test
+  void onlyACandidateOfANewTermLeads() {
+    replica.become(Role.CANDIDATE, NodeId.NONE);
+    stops("only a candidate is elected", () -> replica.become(Role.LEADER, SELF));
+
+    replica.follow(TERM + 1, NodeId.NONE);
+    stops("only a candidate is elected", () -> replica.become(Role.LEADER, SELF));
+  }
+
+  @Test
+  void aLeaderKeepsItsLog() {
+    replica.adopt(TERM + 1, SELF);
+    replica.become(Role.CANDIDATE, NodeId.NONE);
+    replica.become(Role.LEADER, SELF);
+
+    stops("a leader never truncates", () -> replica.truncateFrom(3));
+  }
+
+  @Test
+  void theCommitIndexStaysInTheLogAndNeverFalls() {
+    stops("what is committed is in the log", () -> replica.commitTo(4));
+    stops("never truncated", () -> replica.truncateFrom(2));
+    stops("takes back nothing", () -> replica.installed(new Boundary(1, 1, VOTERS)));
+  }
+
+  @Test
+  void theAppliedPositionFollowsTheCommitIndex() {
+    Raft raft = new DrivenRaft().lead().raft;
+    stops("only what is committed is applied", () -> raft.carriedOut(2));
+
+    raft.carriedOut(1);
+    stops("never goes back", () -> raft.carriedOut(0));
+  }
+
+  private static void stops(String reason, Executable step) {
+    String message = assertThrows(Invariant.Violation.class, step).getMessage();
+    assertTrue(message.contains(reason), message);
+  }
+}

@@ -1,0 +1,81 @@
+package dev.dcore.kernel.consensus;
+
+import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.identity.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One of three voters, whose inputs a test writes by hand.
+final class DrivenRaft {
+  static final NodeId SELF = new NodeId(1, 1);
+  static final NodeId OTHER = new NodeId(1, 2);
+  static final NodeId THIRD = new NodeId(1, 3);
+  static final Configuration VOTERS = Configuration.of(List.of(SELF, OTHER, THIRD));
+  static final long TERM = 4;
+
+  final List<RaftEffect> effects = new ArrayList<>();
+  final Raft raft;
+  long nowNanos;
+
+  DrivenRaft() {
+    this(RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+  }
+
+  DrivenRaft(RaftConfig config, Choices choices) {
+    raft = new Raft(SELF, Abilities.UNKNOWN, config, choices);
+  }
+
+  static Entry entry(long index, long term) {
+    return new Entry(index, term, Entry.Kind.NOOP, new byte[0]);
+  }
+
+  /// Starts with these durable entries, none of them applied.
+  DrivenRaft start(long term, Entry... entries) {
+    Ballot ballot = new Ballot(term, NodeId.NONE);
+    step(new RaftInput.Start(ballot, new Boundary(0, 0, VOTERS), List.of(entries), 0, false, null));
+    return this;
+  }
+
+  /// Starts, and hears [#OTHER] lead in [#TERM].
+  DrivenRaft follow(Entry... entries) {
+    start(TERM, entries);
+    receive(OTHER, new RaftMessage.Heartbeat(TERM, 0, 1));
+    return this;
+  }
+
+  /// Starts, is elected in [#TERM], and commits its first entry with [#OTHER].
+  DrivenRaft lead() {
+    start(TERM - 1);
+    step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    receive(OTHER, new RaftMessage.PreVoted(TERM, true));
+    step(new RaftInput.BallotSaved(new Ballot(TERM, SELF)));
+    receive(OTHER, new RaftMessage.Voted(TERM, true));
+    step(new RaftInput.LogDurable(1, TERM));
+    receive(OTHER, new RaftMessage.Appended(TERM, 1));
+    return this;
+  }
+
+  /// Afterwards [#effects] holds the effects of this step.
+  void step(RaftInput input) {
+    effects.clear();
+    raft.step(nowNanos, input, effects::add);
+  }
+
+  void receive(NodeId from, RaftMessage message) {
+    step(new RaftInput.Received(from, message));
+  }
+
+  /// The effects of this type in the last step.
+  <E> List<E> effects(Class<E> type) {
+    return effects.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  /// The messages of the last step to that node.
+  List<RaftMessage> sentTo(NodeId node) {
+    return effects(RaftEffect.Send.class).stream()
+        .filter(send -> send.to().equals(node))
+        .map(RaftEffect.Send::message)
+        .toList();
+  }
+}
