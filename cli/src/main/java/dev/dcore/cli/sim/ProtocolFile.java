@@ -1,9 +1,16 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.check.Bounds;
+import dev.dcore.sim.check.CheckResult;
+import dev.dcore.sim.check.Effort;
+import dev.dcore.sim.check.NotCheckable;
+import dev.dcore.sim.check.SearchProgress;
+import dev.dcore.sim.service.ModelCheck;
 import dev.dcore.sim.service.RunFailed;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -11,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// A Java source with a protocol and a method `static void simulate(Trial trial)`.
 record ProtocolFile(CompiledSource source, Method simulate) implements SourceFile {
   static final String SIGNATURE = "static void simulate(Trial trial)";
+
+  private static final String BOUNDS = "BOUNDS";
 
   /// @return null when no class has the method
   /// @throws CommandFailed when several have
@@ -52,6 +62,59 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
   private static void stopIfInterrupted() {
     if (Thread.currentThread().isInterrupted()) {
       throw new LoopGuard.Stopped();
+    }
+  }
+
+  /// The bounds that the file declares for a search, or else the default ones.
+  Bounds bounds() throws CommandFailed {
+    try {
+      Field field = simulate.getDeclaringClass().getDeclaredField(BOUNDS);
+      field.setAccessible(true);
+      if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof Bounds own) {
+        return own;
+      }
+      throw new CommandFailed(
+          source.name() + " must declare " + BOUNDS + " as `static final Bounds " + BOUNDS + "`");
+    } catch (NoSuchFieldException _) {
+      return Bounds.DEFAULT;
+    } catch (ExceptionInInitializerError e) {
+      throw new CommandFailed(why(e), e);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /// Tries every run within the bounds.
+  ///
+  /// @throws CommandFailed when `simulate` throws, or does what a search cannot follow
+  CheckResult check(Bounds bounds, Effort effort, Consumer<SearchProgress> progress)
+      throws CommandFailed {
+    try {
+      return ModelCheck.run(bounds, effort, progress, this::simulate);
+    } catch (NotCheckable e) {
+      String line = source.line(e.getStackTrace());
+      throw new CommandFailed((line.isEmpty() ? source.name() : line) + ": " + e.getMessage(), e);
+    } catch (SimulateThrew e) {
+      throw new CommandFailed(why(e), e);
+    }
+  }
+
+  private void simulate(Trial trial) {
+    try {
+      simulate.invoke(null, trial);
+    } catch (InvocationTargetException e) {
+      throw e.getCause() instanceof NotCheckable refused ? refused : new SimulateThrew(e);
+    } catch (IllegalAccessException | ExceptionInInitializerError e) {
+      throw new SimulateThrew(e);
+    }
+  }
+
+  /// Carries what the file threw through the search, to tell it from a failure of the search.
+  private static final class SimulateThrew extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    SimulateThrew(Throwable cause) {
+      super(cause);
     }
   }
 

@@ -129,7 +129,7 @@ final class RunCommand implements Callable<Integer> {
     ShowCommand.requireDirectory(report);
     shrinking.check(surprises.only());
     require(!watch || !shrinking.writes(), "use --watch or --junit, not both");
-    Path source = source();
+    Path source = SourceFile.find(file);
     FaultChoice choice = faults.choice();
     if (!watch) {
       return run(source, choice);
@@ -207,22 +207,5 @@ final class RunCommand implements Callable<Integer> {
     } catch (IOException _) {
       return new byte[0];
     }
-  }
-
-  /// The file, whose ending may be left out.
-  private Path source() throws CommandFailed {
-    Path longer = file.resolveSibling(file.getFileName() + ".java");
-    Path found = Files.exists(file) || !Files.exists(longer) ? file : longer;
-    if (Files.isDirectory(found)) {
-      throw new CommandFailed(found + " is a directory: name one Java source");
-    }
-    if (!Files.exists(found)) {
-      throw new CommandFailed(
-          "there is no file " + found + "; `dcore sim new " + found + "` makes one to start from");
-    }
-    if (!found.toString().endsWith(".java")) {
-      throw new CommandFailed(found + " is no Java source: name a file like Lease.java");
-    }
-    return found;
   }
 }

@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       RunCommand.class,
+      CheckCommand.class,
       NewProtocolCommand.class,
       ShowCommand.class,
       ScriptCommand.class,

@@ -2,6 +2,7 @@ package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.sim.service.Trial;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
@@ -20,6 +21,23 @@ sealed interface SourceFile permits ProtocolFile, ProgramFile {
 
     /// The thread that does the work.
     Thread worker();
+  }
+
+  /// The file, whose ending may be left out.
+  static Path find(Path file) throws CommandFailed {
+    Path longer = file.resolveSibling(file.getFileName() + ".java");
+    Path found = Files.exists(file) || !Files.exists(longer) ? file : longer;
+    if (Files.isDirectory(found)) {
+      throw new CommandFailed(found + " is a directory: name one Java source");
+    }
+    if (!Files.exists(found)) {
+      throw new CommandFailed(
+          "there is no file " + found + "; `dcore sim new " + found + "` makes one to start from");
+    }
+    if (!found.toString().endsWith(".java")) {
+      throw new CommandFailed(found + " is no Java source: name a file like Lease.java");
+    }
+    return found;
   }
 
   /// @throws CommandFailed when it does not compile, or has nothing to run

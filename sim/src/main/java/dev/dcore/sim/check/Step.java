@@ -1,5 +1,6 @@
 package dev.dcore.sim.check;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// One step of a run. Nodes are numbered from 1, as in their names.
@@ -67,17 +68,24 @@ public record Step(
     };
   }
 
+  /// Returns the notes, and then the messages in words, such as `sends Ask[term=1] to n2, n3`.
+  public List<String> effects() {
+    List<String> effects = new ArrayList<>(notes);
+    String last = null;
+    for (Sent each : sent) {
+      String before =
+          each.message.equals(last) ? effects.removeLast() + "," : "sends " + each.message + " to";
+      effects.add(before + " n" + each.to);
+      last = each.message;
+    }
+    return effects;
+  }
+
   /// Returns the cause and the effects in one line.
   @Override
   public String toString() {
     StringBuilder line = new StringBuilder(cause());
-    notes.forEach(note -> line.append("; ").append(note));
-    String last = null;
-    for (Sent each : sent) {
-      line.append(each.message.equals(last) ? ", n" : "; sends " + each.message + " to n");
-      line.append(each.to);
-      last = each.message;
-    }
+    effects().forEach(effect -> line.append("; ").append(effect));
     return line.toString();
   }
 }

@@ -2,6 +2,7 @@ package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.check.Step;
 import dev.dcore.sim.picture.Moment.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// title TAB command TAB microseconds of the run TAB number of moments left out TAB protocol to show
+///     TAB unit of the time axis                                           on the same line
 /// names of the nodes, each with a TAB before it
 /// kind TAB node TAB peer TAB from TAB duration TAB protocol TAB text      for each moment
 /// ```
@@ -33,10 +37,43 @@ public final class RunPage {
   private static final int TEXT_MAX = 2_000;
   private static final long MICRO = 1_000;
 
-  private final Recording recording;
+  /// What a page shows.
+  ///
+  /// @param own the protocol that is selected at first, or empty
+  /// @param unit of the time axis: `s` or `step`
+  private record Content(
+      List<String> nodes,
+      List<Moment> moments,
+      long endNanos,
+      long dropped,
+      String own,
+      String unit) {}
+
+  private final Supplier<Content> content;
 
   public RunPage(Recording recording) {
-    this.recording = recording;
+    this.content =
+        () ->
+            new Content(
+                recording.nodes(),
+                recording.moments(),
+                recording.now(),
+                recording.dropped(),
+                recording.ownProtocol(),
+                "s");
+  }
+
+  private RunPage(Content content) {
+    this.content = () -> content;
+  }
+
+  /// Returns the page of a run that the model checker found. Its axis counts steps.
+  ///
+  /// @param violation what does not hold after the last step
+  public static RunPage ofSteps(int nodes, List<Step> run, String violation) {
+    List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
+    long end = (run.size() + 1) * StepMoments.STEP_NANOS;
+    return new RunPage(new Content(names, StepMoments.of(run, violation), end, 0, "", "step"));
   }
 
   /// @param title of the run
@@ -58,16 +95,17 @@ public final class RunPage {
   }
 
   private String data(String title, String command) {
-    List<Moment> all = recording.moments();
+    Content run = content.get();
+    List<Moment> all = run.moments();
     List<Moment> shown = nearest(all);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (Writer lines =
         new OutputStreamWriter(new GZIPOutputStream(bytes), StandardCharsets.UTF_8)) {
-      long leftOut = recording.dropped() + all.size() - shown.size();
+      long leftOut = run.dropped() + all.size() - shown.size();
       lines.write(text(title) + '\t' + text(command) + '\t');
-      lines.write(recording.now() / MICRO + "\t" + leftOut + '\t');
-      lines.write(recording.ownProtocol() + '\n');
-      for (String node : recording.nodes()) {
+      lines.write(run.endNanos() / MICRO + "\t" + leftOut + '\t');
+      lines.write(run.own() + '\t' + run.unit() + '\n');
+      for (String node : run.nodes()) {
         lines.write('\t' + text(node));
       }
       long before = 0;

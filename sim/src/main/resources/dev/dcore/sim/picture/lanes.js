@@ -280,7 +280,7 @@ class Lanes {
     for (const i of messages) {
       const [x, y, toX, toY] = this.ends(i);
       this.pen.fillStyle = this.colours[this.run.kind[i] === LOST ? 'bad' : 'soft'];
-      this.write(this.run.text[i].split(' ', 1)[0], (x + toX) / 2 + 5, y + (toY - y) * 0.45);
+      this.write(this.run.text[i].split(/[ []/, 1)[0], (x + toX) / 2 + 5, y + (toY - y) * 0.45);
     }
   }
 
@@ -386,7 +386,7 @@ class Lanes {
     pen.fillRect(0, 0, this.box.clientWidth, Lanes.AXIS);
     pen.fillStyle = line;
     pen.fillRect(0, Lanes.AXIS - 1, this.box.clientWidth, 1);
-    const rough = (this.to - this.from) / Math.max(2, this.width / 75);
+    const rough = Math.max(this.run.steps ? 1e6 : 0, (this.to - this.from) / Math.max(2, this.width / 75));
     const power = 10 ** Math.floor(Math.log10(rough));
     const step = [1, 2, 5, 10].map(times => times * power).find(each => each >= rough);
     const digits = Math.max(0, Math.min(6, 6 - Math.floor(Math.log10(step))));
@@ -395,7 +395,7 @@ class Lanes {
       pen.fillStyle = line;
       pen.fillRect(x, Lanes.AXIS - 6, 1, 6);
       pen.fillStyle = soft;
-      pen.fillText(`${seconds(time, digits)} s`, x + 4, Lanes.AXIS / 2);
+      pen.fillText(this.run.when(time, digits), x + 4, Lanes.AXIS / 2);
     }
   }
 

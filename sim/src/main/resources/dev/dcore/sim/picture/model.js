@@ -15,8 +15,10 @@ class Run {
   }
 
   constructor(lines) {
-    const [title, command, end, leftOut, own] = lines[0].split('\t');
+    const [title, command, end, leftOut, own, unit] = lines[0].split('\t');
     Object.assign(this, { title, command, end: Math.max(1, Number(end)), leftOut: Number(leftOut), own });
+    // A run of the model checker has steps instead of times, one for each second.
+    this.steps = unit === 'step';
     this.nodes = lines[1].split('\t').slice(1);
     const size = this.size = lines.length - 2;
     this.kind = new Uint8Array(size);
@@ -66,6 +68,11 @@ class Run {
       }
     }
     return low;
+  }
+
+  /** A time with its unit. */
+  when(micros, digits) {
+    return this.steps ? `step ${seconds(micros, 0)}` : `${seconds(micros, digits)} s`;
   }
 
   name(node) {

@@ -13,7 +13,7 @@ function element(name, text, attributes = {}) {
 
 /** What a moment is, in one line. */
 function words(i) {
-  const span = run.kind[i] >= DOWN && run.to[i] > run.from[i] ? ` for ${took(run.to[i] - run.from[i])}` : '';
+  const span = !run.steps && run.kind[i] >= DOWN && run.to[i] > run.from[i] ? ` for ${took(run.to[i] - run.from[i])}` : '';
   const lost = run.kind[i] === LOST ? 'lost: ' : '';
   return (run.peer[i] >= 0 ? `→ ${run.name(run.peer[i])}  ${lost}` : '') + run.text[i] + span;
 }
@@ -28,7 +28,7 @@ function drawRows() {
     row.style.top = `${(first + at) * ROW}px`;
     row.role = 'option';
     row.ariaSelected = String(i === chosen);
-    row.append(element('time', seconds(run.from[i])), element('b', run.name(run.node[i])), element('span', words(i)));
+    row.append(element('time', seconds(run.from[i], run.steps ? 0 : 3)), element('b', run.name(run.node[i])), element('span', words(i)));
     row.onclick = () => choose(i);
     return row;
   }));
@@ -76,13 +76,13 @@ function showDetails(i) {
   const list = document.createElement('dl');
   const row = (name, value) => value && list.append(element('dt', name), element('dd', value));
   const lasts = to[i] > from[i];
-  row(peer[i] >= 0 ? 'sent' : 'at', `${seconds(from[i], 6)} s`);
+  row(peer[i] >= 0 ? 'sent' : 'at', run.when(from[i], 6));
   row('node', peer[i] >= 0 ? `${run.name(node[i])} → ${run.name(peer[i])}` : run.name(node[i]));
-  row(peer[i] >= 0 ? 'arrives' : 'ends', lasts && `${seconds(to[i], 6)} s, after ${took(to[i] - from[i])}`);
+  row(peer[i] >= 0 ? 'arrives' : 'ends', lasts && run.when(to[i], 6) + (run.steps ? '' : `, after ${took(to[i] - from[i])}`));
   row('arrives', kind[i] === LOST && 'never');
   row('protocol', protocol[i]);
   // An event is its name and fields like `term=7`; all else is a sentence.
-  const parts = kind[i] < DOWN && ![OUTPUT, 'NodeLog'].includes(protocol[i]) ? text[i].match(/^\S+|[\w-]+=(?:"(?:\\.|[^"\\])*"|\([^]*?\)+(?= |$)|.*?(?= [\w-]+=|$))/g) ?? [] : [text[i]];
+  const parts = !run.steps && kind[i] < DOWN && ![OUTPUT, 'NodeLog'].includes(protocol[i]) ? text[i].match(/^\S+|[\w-]+=(?:"(?:\\.|[^"\\])*"|\([^]*?\)+(?= |$)|.*?(?= [\w-]+=|$))/g) ?? [] : [text[i]];
   for (const field of parts.slice(1)) {
     row(field.slice(0, field.indexOf('=')), field.slice(field.indexOf('=') + 1));
   }
@@ -183,7 +183,7 @@ function listenToPointer(box) {
     if (before === undefined) {
       const i = lanes.hit(now.x, now.y);
       box.style.cursor = i < 0 ? '' : 'pointer';
-      showHint(i < 0 ? null : `${seconds(run.from[i])} ${run.name(run.node[i])} ${words(i)}`);
+      showHint(i < 0 ? null : `${seconds(run.from[i], run.steps ? 0 : 3)} ${run.name(run.node[i])} ${words(i)}`);
       return;
     }
     fingers.set(event.pointerId, now);
@@ -277,10 +277,11 @@ function showHead() {
   $('title').textContent = run.title;
   const failures = run.applicationFailures;
   const restarts = failures === 0 ? '' : `, with ${failures} application ${failures === 1 ? 'failure' : 'failures'}`;
-  $('verdict').textContent = `${run.broken.length > 0 ? 'failed' : 'passed'}, ${seconds(run.end, 1)} s${restarts}. Again with: ${run.command}`;
+  const length = run.steps ? `${run.end / 1e6 - 1} steps` : run.when(run.end, 1);
+  $('verdict').textContent = `${run.broken.length > 0 ? 'failed' : 'passed'}, ${length}${restarts}. Again with: ${run.command}`;
   $('broken').append(...run.broken.map(i => {
     const item = document.createElement('li');
-    item.append(element('button', `${seconds(run.from[i])} s: ${run.text[i]}`, { onclick: () => goTo(i) }));
+    item.append(element('button', `${run.when(run.from[i])}: ${run.text[i]}`, { onclick: () => goTo(i) }));
     return item;
   }));
   run.nodes.forEach((name, node) => $('node').append(element('option', name, { value: node })));
@@ -327,7 +328,9 @@ async function open() {
   $('protocol').value = run.own;
   filter();
   lanes.paint();
-  if (run.broken.length > 0) {
+  if (run.steps) {
+    lanes.show(0, run.end);
+  } else if (run.broken.length > 0) {
     goTo(run.broken[0]);
   }
   document.body.dataset.ready = 'yes';

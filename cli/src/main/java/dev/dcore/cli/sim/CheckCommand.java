@@ -1,0 +1,124 @@
+package dev.dcore.cli.sim;
+
+import static dev.dcore.cli.sim.PlanOptions.require;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.MemorySize;
+import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.check.CheckResult;
+import dev.dcore.sim.check.Effort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `dcore sim check`.
+@Command(
+    name = "check",
+    description = {
+      "Model-checks a protocol: tries every run within bounds, and prints a shortest one that "
+          + "violates a property.",
+      "Takes the same file as `dcore sim run`. A field `static final Bounds BOUNDS` in the file "
+          + "replaces the default bounds, and options override both.",
+      "Exits 0 if all runs pass, 1 if a property fails, and 3 if the search is cut short."
+    })
+final class CheckCommand implements Callable<Integer> {
+  /// Far more than any machine has cores.
+  private static final int THREADS_MAX = 1_024;
+
+  @Mixin private Output output = new Output();
+
+  @Parameters(paramLabel = "FILE", description = "The protocol, such as Paxos.java.")
+  private Path file = Path.of("");
+
+  @Mixin private BoundOptions bounds = new BoundOptions();
+
+  @Option(
+      names = "--report",
+      paramLabel = "FILE.html",
+      description = "Writes the failing run as an HTML page with a diagram of its messages.")
+  private @Nullable Path report;
+
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      description = "Cuts the search short after this time (default: no limit).")
+  private Duration time = Effort.DEFAULT.time();
+
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      converter = MemorySize.BytesConverter.class,
+      description =
+          "Cuts the search short when its states take this much, such as 512m (default and "
+              + "maximum: two thirds of the heap).")
+  private long memoryBytes = Effort.DEFAULT.memoryBytes();
+
+  @Option(names = "--threads", paramLabel = "N", description = "Threads (default: all cores).")
+  private int threads = Effort.DEFAULT.threads();
+
+  @Option(
+      names = "--no-symmetry",
+      description = "Also explores states that differ only by a renaming of nodes.")
+  private boolean noSymmetry;
+
+  @Option(
+      names = "--no-independence",
+      description = "Also explores redundant orders of independent steps.")
+  private boolean noIndependence;
+
+  @Override
+  public Integer call() throws CommandFailed {
+    require(threads >= 1 && threads <= THREADS_MAX, "--threads takes 1 to " + THREADS_MAX);
+    require(time.isPositive(), "--for must be positive");
+    require(memoryBytes > 0, "--memory must be positive");
+    ShowCommand.requireDirectory(report);
+    Path source = SourceFile.find(file);
+    if (!(SourceFile.load(source) instanceof ProtocolFile protocol)) {
+      throw new CommandFailed(
+          source
+              + " is a program, and only a protocol with `"
+              + ProtocolFile.SIGNATURE
+              + "` can be model-checked: use `dcore sim run`");
+    }
+    Effort effort = new Effort(threads, memoryBytes, time, !noSymmetry, !noIndependence);
+    Progress progress = new Progress();
+    CheckResult result;
+    try {
+      result =
+          protocol.check(
+              bounds.over(protocol.bounds()), effort, now -> progress.at(CheckReport.words(now)));
+    } finally {
+      progress.over();
+    }
+    CheckReport checked = new CheckReport(protocol.source(), result, again(source));
+    int _ = output.lines(checked.json(), _ -> ShownText.lines(checked.text()));
+    if (report != null) {
+      write(report, checked.page());
+    }
+    return checked.exitCode();
+  }
+
+  private String again(Path source) {
+    List<String> words = new ArrayList<>(List.of("./dcore", "sim", "check"));
+    words.add(Output.quoted(source.toString()));
+    words.addAll(bounds.words());
+    return String.join(" ", words);
+  }
+
+  private static void write(Path report, @Nullable String page) throws CommandFailed {
+    if (page == null) {
+      System.err.println("dcore: " + report + " is not written: no run failed");
+    } else {
+      ShowCommand.write(report, page);
+      System.err.println("dcore: the run is in " + report);
+    }
+  }
+}
