@@ -57,7 +57,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     follower = new Follower(replica, lossRecovery);
     snapshotSender = new SnapshotSender(replica);
     replication = new Replication(replica, snapshotSender, choices, tagsOf, this::onCommit);
-    reads = new Reads(replica, replication);
+    reads = new Reads(replica, replication, choices);
     reconfiguration = new Reconfiguration(replica, replication);
     transfer = new Transfer(replica, replication);
     filter = new MessageFilter(replica, replication);

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.consensus;
 
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,11 +29,15 @@ final class Reads {
   private final List<Waiting> early = new ArrayList<>();
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
   private NodeId askedLeader = NodeId.NONE;
+
+  /// Begins at random, because a leader may still answer a question of this node's earlier life.
+  /// That index misses what was committed since, and must not pass for the answer to a new read.
   private long lastId;
 
-  Reads(Replica replica, Replication replication) {
+  Reads(Replica replica, Replication replication, Choices choices) {
     this.replica = replica;
     this.replication = replication;
+    this.lastId = choices.choice("read-ids").between(0, RaftMessage.NUMBERS_END / 2);
   }
 
   void onRead(Object ticket) {
