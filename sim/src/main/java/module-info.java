@@ -40,6 +40,8 @@ module dev.dcore.sim {
   exports dev.dcore.sim.shrink;
   exports dev.dcore.sim.base to
       dev.dcore.cli;
+  exports dev.dcore.sim.guided to
+      dev.dcore.cli;
   exports dev.dcore.sim.leaderless to
       dev.dcore.cli;
   exports dev.dcore.sim.story to

@@ -27,11 +27,11 @@ final class CompiledSource {
   private final Map<String, byte[]> classes;
   private final Map<String, byte[]> guarded = new TreeMap<>();
 
-  private CompiledSource(String name, String text, Map<String, byte[]> classes) {
+  private CompiledSource(String name, String text, Map<String, byte[]> classes, boolean probed) {
     this.name = name;
     this.text = text;
     this.classes = classes;
-    classes.keySet().forEach(each -> guarded.put(each, LoopGuard.guarded(classes, each)));
+    classes.keySet().forEach(each -> guarded.put(each, LoopGuard.guarded(classes, each, probed)));
   }
 
   /// @throws CommandFailed when it does not compile
@@ -41,7 +41,7 @@ final class CompiledSource {
       try {
         SourceCompiler.compileProgram(source, classes);
         String text = TypedText.decode(Files.readAllBytes(source));
-        return new CompiledSource(String.valueOf(source.getFileName()), text, read(classes));
+        return new CompiledSource(String.valueOf(source.getFileName()), text, read(classes), false);
       } finally {
         PrivateFiles.deleteTree(classes);
       }
@@ -59,6 +59,11 @@ final class CompiledSource {
       }
     }
     return all;
+  }
+
+  /// The same classes with [BranchProbes].
+  CompiledSource probed() {
+    return new CompiledSource(name, text, classes, true);
   }
 
   /// The file's name, without its directory.

@@ -3,6 +3,7 @@ package dev.dcore.cli.sim;
 import dev.dcore.cli.command.Output;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
@@ -18,11 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// @param source as its user typed it
 /// @param nodes of a protocol; [#NODES_OWN] for a program
 /// @param only the surprises that are left, see [Surprises]; null for all
-record FilePlan(String source, int nodes, FaultChoice faults, @Nullable List<String> only) {
+/// @param forks at which the run leaves the draws of its seed
+record FilePlan(
+    String source, int nodes, FaultChoice faults, @Nullable List<String> only, Forks forks) {
   static final int NODES_USUAL = 5;
 
   /// A program starts its nodes itself.
   static final int NODES_OWN = 0;
+
+  /// Without forks.
+  FilePlan(String source, int nodes, FaultChoice faults, @Nullable List<String> only) {
+    this(source, nodes, faults, only, Forks.NONE);
+  }
 
   /// What runs, as `Lease.java, 5 nodes`.
   String subject(String name) {
@@ -43,12 +51,16 @@ record FilePlan(String source, int nodes, FaultChoice faults, @Nullable List<Str
   }
 
   Trial trial(long seed, RunChoices choices, Consumer<Simulation> watch) {
-    return new Trial(seed, nodes, faults, choices, watch);
+    return new Trial(seed, nodes, faults, choices.forked(forks), watch);
   }
 
   /// The same run with these surprises alone.
   FilePlan withOnly(List<String> surprises) {
-    return new FilePlan(source, nodes, faults, surprises);
+    return new FilePlan(source, nodes, faults, surprises, forks);
+  }
+
+  FilePlan withForks(Forks next) {
+    return new FilePlan(source, nodes, faults, only, next);
   }
 
   /// The one command that runs this seed again.
@@ -67,7 +79,7 @@ record FilePlan(String source, int nodes, FaultChoice faults, @Nullable List<Str
       case LIGHT, HEAVY -> words.addAll(List.of("--strength", faults.strength().toString()));
     }
     words.addAll(List.of("--seed", String.valueOf(seed)));
-    words.addAll(Surprises.option(only));
+    words.addAll(Surprises.options(forks, only));
     return String.join(" ", words);
   }
 

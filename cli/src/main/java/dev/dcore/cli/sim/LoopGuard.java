@@ -1,5 +1,6 @@
 package dev.dcore.cli.sim;
 
+import dev.dcore.kernel.base.Mix;
 import java.io.ByteArrayInputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassFile.ClassHierarchyResolverOption;
@@ -17,6 +18,8 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 
 /// Makes code that can be stopped: each method and each turn of a loop first runs the check of its
 /// [Loader]. A thread in an endless loop would end only with the process otherwise.
@@ -45,6 +48,9 @@ public final class LoopGuard implements CodeTransform {
     private final Map<String, byte[]> classes;
     private final Runnable check;
 
+    /// Hears of the blocks that its classes enter, if they have [BranchProbes].
+    final IntConsumer blocks = BranchProbes.listener();
+
     /// @param check throws [Stopped] to stop the code that calls it
     Loader(Map<String, byte[]> classes, Runnable check) {
       super(LoopGuard.class.getClassLoader());
@@ -72,11 +78,12 @@ public final class LoopGuard implements CodeTransform {
 
   /// @param classes those of one program, by name
   /// @param name of the one to guard
-  static byte[] guarded(Map<String, byte[]> classes, String name) {
+  /// @param probed whether it also gets [BranchProbes]
+  static byte[] guarded(Map<String, byte[]> classes, String name, boolean probed) {
     ClassHierarchyResolver own =
         ClassHierarchyResolver.ofResourceParsing(
-            type -> {
-              byte[] bytes = classes.get(name(type));
+            wanted -> {
+              byte[] bytes = classes.get(name(wanted));
               return bytes == null ? null : new ByteArrayInputStream(bytes);
             });
     ClassHierarchyResolver others =
@@ -85,10 +92,14 @@ public final class LoopGuard implements CodeTransform {
         ClassFile.of(
             ClassHierarchyResolverOption.of(
                 own.orElse(others).orElse(ClassHierarchyResolver.defaultResolver())));
+    ClassDesc type = ClassDesc.of(name);
+    AtomicInteger places = new AtomicInteger((int) Mix.combine(0, name));
+    CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
+    CodeTransform probes =
+        CodeTransform.ofStateful(() -> new BranchProbes(type, places::incrementAndGet));
     return file.transformClass(
         file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(
-            CodeTransform.ofStateful(() -> new LoopGuard(ClassDesc.of(name)))));
+        ClassTransform.transformingMethodBodies(probed ? probes.andThen(guard) : guard));
   }
 
   private static String name(ClassDesc type) {

@@ -77,7 +77,8 @@ final class PlanOptions {
         Duration.ofSeconds(seconds),
         swarm == null ? many && faulty : swarm,
         settled,
-        surprises.only());
+        surprises.only(),
+        surprises.forks());
   }
 
   /// One run of a file, for which most of these options say nothing.

@@ -1,5 +1,6 @@
 package dev.dcore.cli.sim;
 
+import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.stream.Collectors;
 
@@ -9,7 +10,8 @@ import java.util.stream.Collectors;
 /// @param title of the run
 /// @param replay the command that repeats it
 /// @param body statements that fail as long as the mistake is there, with the draws `choices`
-record ReplayTest(String inPackage, String title, String replay, Attempt run, String body) {
+record ReplayTest(
+    String inPackage, String title, String replay, Forks forks, Attempt run, String body) {
   String source(String name) {
     return """
     %s%simport dev.dcore.sim.runtime.RunChoices;
@@ -29,7 +31,7 @@ record ReplayTest(String inPackage, String title, String replay, Attempt run, St
 
       @Test
       void thisRunPasses() {
-        RunChoices choices = RunChoices.only(SURPRISES);
+        RunChoices choices = RunChoices.only(SURPRISES)%s;
         %s
       }
     }
@@ -46,6 +48,9 @@ record ReplayTest(String inPackage, String title, String replay, Attempt run, St
             run.surprises().stream()
                 .map(each -> "\n          \"" + each + '"')
                 .collect(Collectors.joining(",")),
+            forks.isEmpty()
+                ? ""
+                : "\n        .forked(" + Forks.class.getName() + ".parse(\"" + forks + "\"))",
             body);
   }
 

@@ -5,7 +5,9 @@ import static dev.dcore.cli.sim.PlanOptions.require;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,6 +98,7 @@ final class RunCommand implements Callable<Integer> {
               + "program, reports the first difference.")
   private boolean verify;
 
+  @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private Surprises surprises = new Surprises();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
@@ -128,6 +131,8 @@ final class RunCommand implements Callable<Integer> {
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ShowCommand.requireDirectory(report);
     shrinking.check(surprises.only());
+    guided.check(surprises.given());
+    require(!guided.wanted() || !verify, "use --guided or --verify, not both");
     require(!watch || !shrinking.writes(), "use --watch or --junit, not both");
     Path source = SourceFile.find(file);
     FaultChoice choice = faults.choice();
@@ -151,13 +156,52 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private int run(Path source, FaultChoice choice) throws CommandFailed {
+    SourceFile loaded = SourceFile.load(source);
+    FilePlan plan =
+        new FilePlan(source.toString(), nodes(loaded), choice, surprises.only(), surprises.forks());
+    return guided.wanted() ? search(loaded, plan) : sample(loaded, plan);
+  }
+
+  private int search(SourceFile loaded, FilePlan plan) throws CommandFailed {
+    GuidedReport search;
+    List<String> unreached;
+    try (RunLimit limited = new RunLimit(SourceFile.of(loaded.source().probed()), limit)) {
+      GuidedFile each = new GuidedFile(plan, limited);
+      search = guided.search(seed == null ? 1 : seed, runs, each);
+      unreached = each.unreached();
+    }
+    String name = loaded.source().name();
+    StringBuilder text = new StringBuilder(search.text(plan.subject(name)));
+    Variant found = search.status().failure().orElse(null);
+    if (found == null) {
+      unreached.forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+      JsonObject json = new JsonObject().with("file", name).with("unreached", unreached);
+      shrinking.print(output, search.json(json), text.toString(), null, "no run failed");
+      if (report != null) {
+        System.err.println("dcore: " + report + " is not written: no run failed");
+      }
+      return 0;
+    }
+    FilePlan forked = plan.withForks(found.forks());
+    int shown = messages == null ? 0 : messages;
+    FileCampaign again =
+        FileCampaign.run(loaded, forked, List.of(found.seed()), limit, shown, false, _ -> {});
+    text.append('\n').append(again.text());
+    if (again.passed()) {
+      text.append("\nThe run that failed does not fail again. ");
+      text.append(loaded.difference(() -> forked.trial(found.seed()))).append('\n');
+    }
+    text.append("  again: ").append(forked.replay(found.seed())).append('\n');
+    print(loaded, again, search.json(again.json()), text.toString());
+    return 1;
+  }
+
+  private int sample(SourceFile loaded, FilePlan plan) throws CommandFailed {
     boolean one = seed != null && runs == null;
     int count = one ? 1 : runs == null ? RUNS : runs;
     int shown = messages != null ? messages : one ? MESSAGES : 0;
     List<Long> seeds = ParallelSeeds.range(seed == null ? 1 : seed, count);
     Progress progress = new Progress();
-    SourceFile loaded = SourceFile.load(source);
-    FilePlan plan = new FilePlan(source.toString(), nodes(loaded), choice, surprises.only());
     FileCampaign campaign =
         FileCampaign.run(
             loaded,
@@ -168,12 +212,20 @@ final class RunCommand implements Callable<Integer> {
             verify,
             ended -> progress.ended(ended, count, "runs"));
     progress.over();
-    ShrunkFile shrunk = shrinking.wanted() ? ShrunkFile.of(loaded, plan, campaign, limit) : null;
+    print(loaded, campaign, campaign.json(), campaign.text());
+    return campaign.passed() ? 0 : 1;
+  }
+
+  /// Prints the result, with the shrunk run and the report if they are asked for.
+  private void print(SourceFile loaded, FileCampaign campaign, JsonObject json, String text)
+      throws CommandFailed {
+    ShrunkFile shrunk =
+        shrinking.wanted() ? ShrunkFile.of(loaded, campaign.plan(), campaign, limit) : null;
     String none =
         campaign.passed()
             ? "no run failed"
             : "the run that failed does not end, or not the same way again";
-    shrinking.print(output, campaign.json(), campaign.text(), shrunk, none);
+    shrinking.print(output, json, text, shrunk, none);
     if (report != null) {
       String page = shrunk == null ? campaign.page() : shrunk.page(limit);
       if (page != null) {
@@ -185,7 +237,6 @@ final class RunCommand implements Callable<Integer> {
         System.err.println("dcore: " + report + " is not written: " + none + hint);
       }
     }
-    return campaign.passed() ? 0 : 1;
   }
 
   private int nodes(SourceFile loaded) throws CommandFailed {

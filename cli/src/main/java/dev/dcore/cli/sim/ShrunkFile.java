@@ -61,7 +61,12 @@ record ShrunkFile(SourceFile file, FilePlan plan, long seed, SimShrink shrink) i
             + String.join(", ", seed + "L", plan.nodes() + "", source(plan.faults()), "choices")
             + ", _ -> {})";
     return new ReplayTest(
-        file.packageName(), title(), plan.replay(seed), shrink.smallest(), file.statements(trial));
+        file.packageName(),
+        title(),
+        plan.replay(seed),
+        plan.forks(),
+        shrink.smallest(),
+        file.statements(trial));
   }
 
   private static String source(FaultChoice faults) {

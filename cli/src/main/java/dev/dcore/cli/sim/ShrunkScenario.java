@@ -66,6 +66,7 @@ record ShrunkScenario(SimPlan plan, long seed, SimShrink shrink) implements Shru
         "",
         title(),
         plan.replay(seed),
+        plan.forks(),
         shrink.smallest(),
         "var result =\n        " + run + ";\n    assertEquals(List.of(), result.violations());");
   }

@@ -6,6 +6,7 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.io.IOException;
@@ -84,6 +85,7 @@ public final class SimCommand implements Callable<Integer> {
               + "linearizable.")
   private @Nullable Path picture;
 
+  @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
   @Option(
@@ -107,9 +109,14 @@ public final class SimCommand implements Callable<Integer> {
       require(
           !shrinking.wanted() && !shrinking.writes(),
           "crash has no run to shrink: each failure is a single crash");
+      require(!guided.wanted(), "crash tries every crash point already: leave out --guided");
+      guided.check(false);
       return crash();
     }
     SimPlan plan = plan();
+    if (guided.wanted()) {
+      return search(plan);
+    }
     if (runs != null) {
       return campaign(plan, runs);
     }
@@ -117,7 +124,11 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private SimPlan plan() throws CommandFailed {
-    SimPlan plan = options.plan(scenario, runs != null);
+    SimPlan plan = options.plan(scenario, runs != null || guided.wanted());
+    guided.check(plan.only() != null || !plan.forks().isEmpty());
+    require(
+        !guided.wanted() || (choices == null && picture == null),
+        "--choices and --picture work with a single run: leave out --guided");
     require(runs == null || runs > 0, "--runs takes a positive number");
     require(runs == null || choices == null, "--choices works with a single run: leave out --runs");
     require(runs == null || picture == null, "--picture works with a single run: leave out --runs");
@@ -195,6 +206,29 @@ public final class SimCommand implements Callable<Integer> {
             : null;
     shrinking.print(output, campaign.json(), campaign.text(), shrunk, "no run failed");
     return campaign.passed() ? 0 : 1;
+  }
+
+  private int search(SimPlan plan) throws CommandFailed {
+    GuidedReport search = guided.search(seed, runs, plan::passes);
+    String word = plan.scenario().word();
+    String text = search.text(word + ", " + Output.count(plan.nodes(), "node"));
+    Variant found = search.status().failure().orElse(null);
+    if (found == null) {
+      JsonObject json = new JsonObject().with("scenario", word).with("nodes", plan.nodes());
+      shrinking.print(output, search.json(json), text, null, "no run failed");
+      return 0;
+    }
+    SimPlan forked = plan.withForks(found.forks());
+    long began = System.nanoTime();
+    ScenarioResult result = forked.run(found.seed());
+    SimReport report = new SimReport(forked, result, (System.nanoTime() - began) / 1e9);
+    shrinking.print(
+        output,
+        search.json(report.json()),
+        text + SimReport.failure(forked, result),
+        shrinking.wanted() ? ShrunkScenario.of(forked, found.seed()) : null,
+        "the run does not fail again");
+    return 1;
   }
 
   private int shrink(SimPlan plan) throws CommandFailed {

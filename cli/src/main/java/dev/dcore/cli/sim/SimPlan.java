@@ -1,6 +1,9 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.sim.guided.Coverage;
+import dev.dcore.sim.guided.Variant;
+import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param swarm whether each seed draws its own subset and strength of faults
 /// @param settled the prefixes of labels with draws that are settled to their quiet value
 /// @param only the surprises that are left, see [Surprises]; null for all
+/// @param forks at which the run leaves the draws of its seed
 record SimPlan(
     SimScenario scenario,
     int nodes,
@@ -27,24 +31,29 @@ record SimPlan(
     Duration atLeast,
     boolean swarm,
     List<String> settled,
-    @Nullable List<String> only) {
+    @Nullable List<String> only,
+    Forks forks) {
   SimPlan {
     settled = List.copyOf(settled);
   }
 
   /// The same run with these surprises alone.
   SimPlan withOnly(List<String> surprises) {
-    return new SimPlan(scenario, nodes, faults, atLeast, swarm, settled, surprises);
+    return new SimPlan(scenario, nodes, faults, atLeast, swarm, settled, surprises, forks);
   }
 
   /// The same run with faults for another time.
   SimPlan withFaults(Duration time) {
-    return new SimPlan(scenario, nodes, time, atLeast, swarm, settled, only);
+    return new SimPlan(scenario, nodes, time, atLeast, swarm, settled, only, forks);
   }
 
   /// The same seed in a cluster of another size.
   SimPlan withNodes(int count) {
-    return new SimPlan(scenario, count, faults, atLeast, swarm, settled, only);
+    return new SimPlan(scenario, count, faults, atLeast, swarm, settled, only, forks);
+  }
+
+  SimPlan withForks(Forks next) {
+    return new SimPlan(scenario, nodes, faults, atLeast, swarm, settled, only, next);
   }
 
   boolean hasAllSurprises() {
@@ -78,7 +87,7 @@ record SimPlan(
   }
 
   private RunChoices log(RunChoices choices, Predicate<String> kept) {
-    return choices.and(this::isSettled, kept);
+    return choices.and(this::isSettled, kept).forked(forks);
   }
 
   /// For [dev.dcore.sim.shrink.Shrink].
@@ -87,6 +96,16 @@ record SimPlan(
       List<String> violations = run(seed, log(choices, _ -> false), watch).violations();
       return violations.isEmpty() ? "" : violations.getFirst();
     };
+  }
+
+  /// One run of a guided search.
+  boolean passes(Variant variant, Coverage coverage) {
+    SimPlan forked = withForks(variant.forks());
+    try {
+      return forked.run(variant.seed(), forked.log(_ -> false), coverage::watch).passed();
+    } catch (RuntimeException e) {
+      throw new IllegalStateException("this run throws: " + forked.replay(variant.seed()), e);
+    }
   }
 
   private boolean isSettled(String label) {
@@ -114,7 +133,7 @@ record SimPlan(
       words.add("--swarm");
     }
     settled.forEach(prefix -> words.addAll(List.of("--settle", prefix)));
-    words.addAll(Surprises.option(only));
+    words.addAll(Surprises.options(forks, only));
     return String.join(" ", words);
   }
 }

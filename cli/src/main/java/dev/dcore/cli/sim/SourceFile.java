@@ -42,7 +42,11 @@ sealed interface SourceFile permits ProtocolFile, ProgramFile {
 
   /// @throws CommandFailed when it does not compile, or has nothing to run
   static SourceFile load(Path source) throws CommandFailed {
-    CompiledSource compiled = CompiledSource.of(source);
+    return of(CompiledSource.of(source));
+  }
+
+  /// @throws CommandFailed when it has nothing to run
+  static SourceFile of(CompiledSource compiled) throws CommandFailed {
     try {
       SourceFile protocol = ProtocolFile.find(compiled);
       SourceFile found = protocol != null ? protocol : ProgramFile.find(compiled);

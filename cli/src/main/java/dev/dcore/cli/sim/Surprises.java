@@ -1,12 +1,14 @@
 package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.runtime.Forks;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The option that leaves only some surprises of a run. A mixin of commands.
+/// The options that change the draws of a seed: its forks, and which surprises are left. A mixin of
+/// commands.
 ///
 /// As a word on the command line a surprise after another of the same part, such as the same fault,
 /// has only its last name: `chaos/fault-3/happens,kind,duration`.
@@ -20,6 +22,26 @@ final class Surprises {
           "Keeps only these random draws and disables the rest. Takes the list that "
               + "--shrink prints, such as chaos/fault-3/happens,kind; or none.")
   private @Nullable String typed;
+
+  @Option(
+      names = "--forks",
+      paramLabel = "FORKS",
+      description =
+          "Replays a run that --guided found. Takes the list that it prints beside the seed, "
+              + "such as 3.211:41,5.049:77.")
+  private String forks = "";
+
+  Forks forks() throws CommandFailed {
+    try {
+      return Forks.parse(forks);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage("--forks takes what --guided prints: " + e.getMessage());
+    }
+  }
+
+  boolean given() {
+    return typed != null || !forks.isEmpty();
+  }
 
   /// Null for all.
   @Nullable List<String> only() throws CommandFailed {
@@ -40,11 +62,19 @@ final class Surprises {
     return all;
   }
 
-  /// The words on the command line that leave these.
-  static List<String> option(@Nullable List<String> only) {
-    if (only == null) {
-      return List.of();
+  /// The words on the command line that select these draws.
+  static List<String> options(Forks forks, @Nullable List<String> only) {
+    List<String> words = new ArrayList<>();
+    if (!forks.isEmpty()) {
+      words.addAll(List.of("--forks", forks.toString()));
     }
+    if (only != null) {
+      words.addAll(List.of("--only", text(only)));
+    }
+    return words;
+  }
+
+  private static String text(List<String> only) {
     List<String> words = new ArrayList<>();
     String part = "";
     for (String surprise : only) {
@@ -52,6 +82,6 @@ final class Surprises {
       words.add(itsPart.equals(part) ? surprise.substring(part.length()) : surprise);
       part = itsPart;
     }
-    return List.of("--only", words.isEmpty() ? NONE : String.join(",", words));
+    return words.isEmpty() ? NONE : String.join(",", words);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.cluster.MembershipScenario;
+import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ final class SimCampaignTest {
           new ScenarioResult(MembershipScenario.NAME, seed, nodes, "", 1, 1, figures, List.of()));
     }
     SimPlan plan =
-        new SimPlan(SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), null);
+        new SimPlan(
+            SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), null, Forks.NONE);
     return new SimCampaign(plan, results, 1);
   }
 
@@ -84,7 +86,8 @@ final class SimCampaignTest {
           new ScenarioResult(MembershipScenario.NAME, seed, nodes, "", 1, 1, figures, List.of()));
     }
     SimPlan plan =
-        new SimPlan(SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), null);
+        new SimPlan(
+            SimScenario.MEMBERSHIP, nodes, null, Duration.ZERO, true, List.of(), null, Forks.NONE);
     return new SimCampaign(plan, results, 1);
   }
 }

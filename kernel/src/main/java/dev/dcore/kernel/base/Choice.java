@@ -55,7 +55,7 @@ public final class Choice {
   }
 
   private long next() {
-    return Mix.at(key, ordinal++);
+    return Mix.at(key + quietTrack.salt(), ordinal++);
   }
 
   private long settle(long drawn, long quiet) {

@@ -25,5 +25,11 @@ public interface ChoiceLog {
     default Track ofQuiet() {
       return this;
     }
+
+    /// Selects the sequence from which the next draw is taken: 0 is the seed's own. A guided search
+    /// changes it in the middle of a run, to try another future after the same past.
+    default long salt() {
+      return 0;
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.transport.LinkProfile;
@@ -86,6 +87,14 @@ public final class FaultSchedule {
         at += plan.slotNanos()) {
       Choices choices = simulation.choices("chaos").of("fault-" + slot++);
       simulation.queue().at(at, () -> strike(choices));
+    }
+    // A guided search forks at rare states, which seldom last until the next slot.
+    long endNanos = Math.min(plan.endNanos(), plan.beginNanos() + slot * plan.slotNanos());
+    for (long at : simulation.log().forks().nanos()) {
+      if (at >= plan.beginNanos() && at < endNanos) {
+        Choices choices = simulation.choices("chaos").of("fork-" + at / Forks.STEP_NANOS);
+        simulation.queue().at(at, () -> strike(choices));
+      }
     }
     simulation.queue().at(plan.endNanos(), this::heal);
   }

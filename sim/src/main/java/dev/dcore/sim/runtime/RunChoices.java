@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +48,11 @@ public final class RunChoices implements ChoiceLog {
   /// The ordinals of the surprises that are left, by label; null for all.
   private final @Nullable Map<String, Set<Long>> left;
 
+  private final Forks forks;
+  private LongSupplier clock = () -> 0;
   private final List<Drawn> drawn = new ArrayList<>();
   private Consumer<Drawn> listener = _ -> {};
-  private final Track plain = this::count;
+  private final Track plain = new Plain();
   private long draws;
   private final Map<String, Integer> buggified = new TreeMap<>();
   private boolean buggifyOver;
@@ -58,14 +61,16 @@ public final class RunChoices implements ChoiceLog {
   /// @param quieted selects the labels whose draws are forced to their quiet value
   /// @param kept selects the labels whose draws are recorded for [#drawn]
   public RunChoices(Predicate<String> quieted, Predicate<String> kept) {
-    this(quieted, kept, false, null);
+    this(quieted, kept, false, null, Forks.NONE);
   }
 
   private RunChoices(
       Predicate<String> quieted,
       Predicate<String> kept,
       boolean surprises,
-      @Nullable Map<String, Set<Long>> left) {
+      @Nullable Map<String, Set<Long>> left,
+      Forks forks) {
+    this.forks = forks;
     this.quieted = quieted;
     this.kept = kept;
     this.surprises = surprises;
@@ -79,7 +84,7 @@ public final class RunChoices implements ChoiceLog {
 
   /// Returns a log that changes no draws and records the surprises; see [#only].
   public static RunChoices withSurprises() {
-    return new RunChoices(label -> false, label -> false, true, null);
+    return new RunChoices(label -> false, label -> false, true, null, Forks.NONE);
   }
 
   /// Returns a log that reduces a run to the given surprises, which it records. All other surprises
@@ -95,7 +100,7 @@ public final class RunChoices implements ChoiceLog {
       long ordinal = number < 0 ? 0 : Long.parseLong(each.substring(number + 1));
       left.computeIfAbsent(label, _ -> new TreeSet<>()).add(ordinal);
     }
-    return new RunChoices(label -> false, label -> false, true, left);
+    return new RunChoices(label -> false, label -> false, true, left, Forks.NONE);
   }
 
   /// Returns a new log with these settings plus additional labels.
@@ -103,7 +108,21 @@ public final class RunChoices implements ChoiceLog {
   /// @param settled selects more labels whose draws are forced to their quiet value
   /// @param remembered selects more labels whose draws are recorded
   public RunChoices and(Predicate<String> settled, Predicate<String> remembered) {
-    return new RunChoices(quieted.or(settled), kept.or(remembered), surprises, left);
+    return new RunChoices(quieted.or(settled), kept.or(remembered), surprises, left, forks);
+  }
+
+  /// Returns a new log with these settings, whose draws leave the seed's own at the given forks.
+  public RunChoices forked(Forks next) {
+    return new RunChoices(quieted, kept, surprises, left, next);
+  }
+
+  public Forks forks() {
+    return forks;
+  }
+
+  /// Sets the virtual clock by which forks are reached.
+  void clock(LongSupplier nowNanos) {
+    clock = nowNanos;
   }
 
   private static boolean isSurprise(String label) {
@@ -160,9 +179,18 @@ public final class RunChoices implements ChoiceLog {
     return drawn;
   }
 
-  private long count(long ordinal, long value, long quiet) {
-    draws++;
-    return value;
+  /// All labels whose draws are only counted.
+  private final class Plain implements Track {
+    @Override
+    public long settle(long ordinal, long value, long quiet) {
+      draws++;
+      return value;
+    }
+
+    @Override
+    public long salt() {
+      return forks.isEmpty() ? 0 : forks.salt(clock.getAsLong());
+    }
   }
 
   /// A label with draws that are to be seen or changed.
@@ -192,6 +220,11 @@ public final class RunChoices implements ChoiceLog {
     @Override
     public Track ofQuiet() {
       return quietToo ? this : plain;
+    }
+
+    @Override
+    public long salt() {
+      return plain.salt();
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class Simulation {
     this.seed = seed;
     this.log = log;
     this.buggified = buggified;
+    log.clock(queue::nowNanos);
     this.network = new SimNetwork(queue, seed, choices("network"));
     names.put(NodeId.NONE.toString(), "-");
   }

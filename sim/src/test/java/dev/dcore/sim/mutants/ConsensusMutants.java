@@ -168,5 +168,41 @@ final class ConsensusMutants {
               "saved = new Kept(Ballot.NONE, null);",
               106));
 
+  /// Mistakes that a hundred seeds on three nodes miss. [GuidedZooTest] searches for them.
+  static final List<Mutant> RARE =
+      List.of(
+          new Mutant(
+              "new-voters-commit-alone",
+              CONFIGURATION,
+              "return joint() ? Math.min(reached, reached(incoming, of)) : reached;",
+              "return joint() ? reached(incoming, of) : reached;",
+              1),
+          new Mutant(
+              "change-of-voters-ends-before-it-is-committed",
+              RECONFIGURATION,
+              "if (replica.log.configurationIndex() > replication.decided()) {",
+              "if (replica.log.configurationIndex() > replication.decided()"
+                  + " && !replica.log.configuration().joint()) {",
+              1),
+          new Mutant(
+              "voters-outlive-their-truncated-entry",
+              RAFT + "RaftLog.java",
+              "configurations.subList(1, configurations.size()).removeIf(since -> since.index() >="
+                  + " index);",
+              ";",
+              1),
+          new Mutant(
+              "state-replaces-a-log-that-goes-beyond-it",
+              FOLLOWER,
+              "if (has(index, message.indexTerm())) {\nif (has(boundary.index(), boundary.term())) {",
+              "if (index <= replica.commit()) {\nif (boundary.index() <= replica.commit()) {",
+              1),
+          new Mutant(
+              "read-is-confirmed-by-an-earlier-round",
+              READS,
+              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round() + 1));",
+              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round()));",
+              1));
+
   private ConsensusMutants() {}
 }

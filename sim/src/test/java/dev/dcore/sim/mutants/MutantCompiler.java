@@ -40,12 +40,22 @@ final class MutantCompiler {
 
   /// @throws AssertionError in one sentence when the line does not stand there exactly once
   static String mutate(Mutant mutant, String source) {
+    String[] lines = mutant.line().split("\n", -1);
+    String[] replacements = mutant.replacement().split("\n", lines.length);
+    String mutated = source;
+    for (int i = 0; i < lines.length; i++) {
+      mutated = mutate(mutant, mutated, lines[i], replacements[i]);
+    }
+    return mutated;
+  }
+
+  private static String mutate(Mutant mutant, String source, String old, String replacement) {
     List<String> lines = new ArrayList<>();
     int found = 0;
     for (String line : source.lines().toList()) {
-      boolean here = line.strip().equals(mutant.line());
+      boolean here = line.strip().equals(old);
       found += here ? 1 : 0;
-      lines.add(here ? mutant.replacement() : line);
+      lines.add(here ? replacement : line);
     }
     if (found != 1) {
       throw new AssertionError(
@@ -56,7 +66,7 @@ final class MutantCompiler {
               + " times in "
               + mutant.source()
               + ", not once: give the mutant the line as it is now: "
-              + mutant.line());
+              + old);
     }
     return String.join("\n", lines);
   }

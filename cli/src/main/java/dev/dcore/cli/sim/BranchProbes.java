@@ -1,0 +1,74 @@
+package dev.dcore.cli.sim;
+
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.LabelTarget;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a user's code report each basic block that it enters, for a guided search.
+public final class BranchProbes implements CodeTransform {
+  private static final ClassDesc SELF = ClassDesc.of(BranchProbes.class.getName());
+  private static final MethodTypeDesc ENTERED =
+      MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Class, ConstantDescs.CD_int);
+  private static final ThreadLocal<@Nullable IntConsumer> LISTENER = new ThreadLocal<>();
+
+  private final ClassDesc probed;
+  private final IntSupplier places;
+  private boolean blockBegins = true;
+
+  /// @param places gives each block of the class a number
+  BranchProbes(ClassDesc probed, IntSupplier places) {
+    this.probed = probed;
+    this.places = places;
+  }
+
+  /// Executes a run, and passes the blocks that it enters to the listener.
+  static <T> T listen(IntConsumer listener, Supplier<T> run) {
+    LISTENER.set(listener);
+    try {
+      return run.get();
+    } finally {
+      LISTENER.remove();
+    }
+  }
+
+  /// Returns the listener for classes that are loaded now. A program's classes belong to one run,
+  /// and execute on other threads. A protocol's are shared, and execute on the thread of each run.
+  static IntConsumer listener() {
+    IntConsumer ofThisRun = LISTENER.get();
+    return ofThisRun != null ? ofThisRun : BranchProbes::enteredOnThisThread;
+  }
+
+  private static void enteredOnThisThread(int place) {
+    IntConsumer listener = LISTENER.get();
+    if (listener != null) {
+      listener.accept(place);
+    }
+  }
+
+  /// Called by the probed code of this class.
+  public static void entered(Class<?> type, int place) {
+    if (type.getClassLoader() instanceof LoopGuard.Loader loader) {
+      loader.blocks.accept(place);
+    }
+  }
+
+  @Override
+  public void accept(CodeBuilder code, CodeElement element) {
+    if (blockBegins && element instanceof Instruction) {
+      code.ldc(probed).loadConstant(places.getAsInt()).invokestatic(SELF, "entered", ENTERED);
+      blockBegins = false;
+    }
+    blockBegins |= element instanceof LabelTarget || element instanceof BranchInstruction;
+    code.with(element);
+  }
+}

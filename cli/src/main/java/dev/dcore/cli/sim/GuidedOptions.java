@@ -1,0 +1,62 @@
+package dev.dcore.cli.sim;
+
+import static dev.dcore.cli.sim.PlanOptions.require;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.guided.GuidedSearch;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options of a guided search. A mixin of commands.
+final class GuidedOptions {
+  private static final Duration USUAL = Duration.ofMinutes(1);
+
+  @Option(
+      names = "--guided",
+      description =
+          "Searches until a run fails: forks new runs from the rare states that earlier runs "
+              + "reached. --seed sets the first seed, and --runs limits the runs.")
+  private boolean guided;
+
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      description = "Wall-clock time limit for --guided (default: 1m; none with --runs).")
+  private @Nullable Duration time;
+
+  boolean wanted() {
+    return guided;
+  }
+
+  /// @param replays whether other options select the draws of one run
+  void check(boolean replays) throws CommandFailed {
+    require(guided || time == null, "--for works with --guided: add it");
+    require(!guided || !replays, "--only and --forks replay one run: leave out --guided");
+  }
+
+  /// Searches on all cores, and shows progress.
+  ///
+  /// @param runs the most runs, or null for as many as fit into the time
+  GuidedReport search(long firstSeed, @Nullable Integer runs, GuidedSearch.Run run) {
+    Duration limit = time == null && runs == null ? USUAL : time;
+    Progress progress = new Progress();
+    long began = System.nanoTime();
+    GuidedSearch.Status end =
+        GuidedSearch.run(
+            firstSeed,
+            runs == null ? Long.MAX_VALUE : runs,
+            Runtime.getRuntime().availableProcessors(),
+            run,
+            status -> {
+              progress.at(
+                  String.format(
+                      Locale.ROOT, "%,d runs, %,d states", status.runs(), status.states()));
+              return limit == null
+                  || Duration.ofNanos(System.nanoTime() - began).compareTo(limit) < 0;
+            });
+    progress.over();
+    return new GuidedReport(firstSeed, end, (System.nanoTime() - began) / 1e9);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.dcore.cli.sim;
+
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.guided.GuidedSearch;
+import java.util.Locale;
+
+/// The end of a guided search, as JSON and in words.
+record GuidedReport(long firstSeed, GuidedSearch.Status status, double wallSeconds) {
+  boolean passed() {
+    return status.failure().isEmpty();
+  }
+
+  /// Adds the verdict and the figures of the search to the JSON of the run that it found, if any.
+  JsonObject json(JsonObject run) {
+    JsonObject search =
+        new JsonObject()
+            .with("firstSeed", firstSeed)
+            .with("runs", status.runs())
+            .with("forked", status.forked())
+            .with("states", status.states())
+            .with("wallSeconds", SimReport.rounded(wallSeconds));
+    return run.with("verdict", SimReport.verdict(passed())).with("guided", search);
+  }
+
+  /// @param subject such as `raft, 5 nodes`
+  String text(String subject) {
+    return String.format(
+        Locale.ROOT,
+        "%s, guided from seed %d: "
+            + (passed() ? "no failure in %,d runs" : "run %,d fails")
+            + ", in %.1f s%n  %,d abstract states reached; %,d of the runs were forks%n",
+        subject,
+        firstSeed,
+        status.runs(),
+        wallSeconds,
+        status.states(),
+        status.forked());
+  }
+}

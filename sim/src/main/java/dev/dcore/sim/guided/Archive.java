@@ -1,0 +1,135 @@
+package dev.dcore.sim.guided;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.runtime.Forks;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers, for each abstract state, how many runs reached it and which run did so earliest. The
+/// next run is a new seed, or returns to a rare state and forks there (Ecoffet et al., "First
+/// return, then explore", Nature 590, 2021). Rare states get most of the runs, as rare paths do in
+/// AFLFast (Böhme et al., CCS 2016).
+final class Archive {
+  /// The share of new seeds never falls below this. Only a new seed varies what is drawn at the
+  /// start, such as the configuration. It also bounds the loss where guidance does not help.
+  private static final double SEEDS_SHARE_MIN = 0.2;
+
+  /// After this many runs, half are forks. At first every state looks rare.
+  private static final double WARM_UP_RUNS = 20;
+
+  /// States that compete for one fork. A sample keeps the cost of a choice independent of the
+  /// archive's size, and this many nearly always include rare ones.
+  private static final int SAMPLE = 512;
+
+  /// A fork that steps back does so by the run's length, halved up to this many times: from
+  /// seconds, which changes the faults, to milliseconds, which changes a race.
+  private static final int HALVINGS_MAX = 12;
+
+  /// Keeps the command that replays a find to a few lines.
+  private static final int FORKS_MAX = 24;
+
+  /// A run that is the earliest way to some state.
+  private static final class Parent {
+    final Variant variant;
+    final long endNanos;
+    int children;
+
+    Parent(Variant variant, long endNanos) {
+      this.variant = variant;
+      this.endNanos = endNanos;
+    }
+  }
+
+  private static final class State {
+    Parent parent;
+    long atNanos;
+
+    /// Runs that reached it by their own draws, or were forked from it.
+    long visits;
+
+    State(Parent parent, long atNanos) {
+      this.parent = parent;
+      this.atNanos = atNanos;
+    }
+
+    /// High if it is rare, if much of its run is left to vary, and if that run has had few forks.
+    double weight() {
+      double left = (parent.endNanos - atNanos + 1.0) / (parent.endNanos + 1.0);
+      return left * left / ((double) visits * visits * StrictMath.sqrt(1 + parent.children));
+    }
+  }
+
+  private final @Nullable State[] bySlot = new State[Coverage.SLOTS];
+  private final List<State> states = new ArrayList<>();
+  private final Choice draw;
+  private long nextSeed;
+  private long runs;
+
+  Archive(long firstSeed) {
+    this.nextSeed = firstSeed;
+    this.draw = Choices.seeded(firstSeed, "guided").choice("next");
+  }
+
+  int states() {
+    return states.size();
+  }
+
+  /// Chooses a run that has not been chosen before.
+  Variant next() {
+    double seedsShare = Math.max(SEEDS_SHARE_MIN, WARM_UP_RUNS / (WARM_UP_RUNS + runs));
+    runs++;
+    if (states.isEmpty() || draw.chance(seedsShare)) {
+      return new Variant(nextSeed++, Forks.NONE);
+    }
+    State from = rareState();
+    from.visits++;
+    from.parent.children++;
+    Variant parent = from.parent.variant;
+    return new Variant(parent.seed(), parent.forks().then(Math.max(1, forkNanos(from)), runs));
+  }
+
+  /// Forks just after the state, to go on from it; just before it, to vary the first reaction to
+  /// it; or further back, in case the state was a near miss.
+  private long forkNanos(State from) {
+    return switch (draw.below(3)) {
+      case 0 -> from.atNanos + 1;
+      case 1 -> from.atNanos - from.atNanos % Forks.STEP_NANOS;
+      default -> from.atNanos - (from.parent.endNanos >> draw.between(2, HALVINGS_MAX));
+    };
+  }
+
+  /// Draws from a sample, in proportion to weight.
+  private State rareState() {
+    State chosen = states.getFirst();
+    double total = 0;
+    for (int i = 0; i < SAMPLE; i++) {
+      State state = states.get(draw.below(states.size()));
+      double weight = state.weight();
+      total += weight;
+      chosen = draw.chance(weight / total) ? state : chosen;
+    }
+    return chosen;
+  }
+
+  /// Records what a run has reached.
+  void add(Variant variant, Coverage coverage) {
+    if (variant.forks().size() >= FORKS_MAX) {
+      return;
+    }
+    Parent parent = new Parent(variant, coverage.endNanos());
+    for (Coverage.Reached reached : coverage.reached()) {
+      State state = bySlot[reached.slot()];
+      if (state == null) {
+        state = new State(parent, reached.atNanos());
+        bySlot[reached.slot()] = state;
+        states.add(state);
+      } else if (reached.atNanos() < state.atNanos) {
+        state.parent = parent;
+        state.atNanos = reached.atNanos();
+      }
+      state.visits++;
+    }
+  }
+}

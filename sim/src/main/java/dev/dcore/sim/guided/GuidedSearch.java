@@ -1,0 +1,91 @@
+package dev.dcore.sim.guided;
+
+import dev.dcore.sim.runtime.ParallelSeeds;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+
+/// Searches for a failing run. Where [ParallelSeeds] draws independent runs, this search returns to
+/// the rare states of earlier runs and tries other futures from there. A failure that needs several
+/// rare events in a row then costs about the sum of their odds instead of the product.
+///
+/// Results are taken in the order in which the runs began, so the same first seed and number of
+/// threads give the same search.
+public final class GuidedSearch {
+  /// Executes one run. Called on several threads.
+  @FunctionalInterface
+  public interface Run {
+    /// @param coverage must [watch][Coverage#watch] the simulation
+    /// @return whether the run passed
+    boolean passes(Variant variant, Coverage coverage);
+  }
+
+  /// How far a search has come.
+  ///
+  /// @param runs that have ended, up to the first that failed
+  /// @param forked how many of them were forks of earlier runs
+  /// @param states the distinct abstract states that they reached
+  /// @param failure the run that failed
+  public record Status(long runs, long forked, int states, Optional<Variant> failure) {}
+
+  private record Ended(Variant variant, Coverage coverage, boolean passed) {}
+
+  private GuidedSearch() {}
+
+  /// Searches until a run fails or `continues` says no.
+  ///
+  /// @param runsMax the most runs to begin
+  /// @param continues asked after each run that passes, on the calling thread
+  public static Status run(
+      long firstSeed, long runsMax, int threads, Run run, Predicate<Status> continues) {
+    Archive archive = new Archive(firstSeed);
+    Queue<CompletableFuture<Ended>> begun = new ArrayDeque<>();
+    // While the oldest run is awaited, the other threads have a second one to go on with.
+    int ahead = 2 * threads - 1;
+    Status status = new Status(0, 0, 0, Optional.empty());
+    try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
+      try {
+        do {
+          while (begun.size() < ahead && status.runs + begun.size() < runsMax) {
+            Variant variant = archive.next();
+            begun.add(CompletableFuture.supplyAsync(() -> execute(run, variant), executor));
+          }
+          Ended ended = join(begun.remove());
+          if (ended.passed) {
+            archive.add(ended.variant, ended.coverage);
+          }
+          status =
+              new Status(
+                  status.runs + 1,
+                  status.forked + (ended.variant.forks().isEmpty() ? 0 : 1),
+                  archive.states(),
+                  ended.passed ? Optional.empty() : Optional.of(ended.variant));
+        } while (status.failure.isEmpty() && status.runs < runsMax && continues.test(status));
+      } finally {
+        begun.forEach(waiting -> waiting.cancel(false));
+      }
+    }
+    return status;
+  }
+
+  private static Ended execute(Run run, Variant variant) {
+    Coverage coverage = new Coverage(variant.forks().lastNanos());
+    return new Ended(variant, coverage, run.passes(variant, coverage));
+  }
+
+  private static Ended join(CompletableFuture<Ended> run) {
+    try {
+      return run.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.dcore.sim.runtime;
+
+import dev.dcore.kernel.base.Mix;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The points at which a run leaves the draws of its seed. Up to a fork, the run is the same as
+/// without it. From then on all draws are fresh, and the fork's number selects them. While faults
+/// are injected, a fork is also a slot for one more fault.
+///
+/// The text `3.211:41,5.049:77` has two forks: number 41 at 3.211 s of virtual time, and number 77
+/// at 5.049 s. A guided search prints it beside the seed of a failure. Immutable.
+public final class Forks {
+  /// The run of the seed itself.
+  public static final Forks NONE = new Forks(new long[0], new long[0]);
+
+  /// Forks lie on whole milliseconds, which keeps their text short.
+  public static final long STEP_NANOS = 1_000_000;
+
+  private static final long MILLIS_PER_SECOND = 1_000;
+  private static final Pattern FORK = Pattern.compile("(\\d{1,9})\\.(\\d{3}):(\\d{1,18})");
+
+  /// Ascending.
+  private final long[] nanos;
+
+  private final long[] numbers;
+
+  private Forks(long[] nanos, long[] numbers) {
+    this.nanos = nanos;
+    this.numbers = numbers;
+  }
+
+  /// Reads the text of [#toString].
+  ///
+  /// @throws IllegalArgumentException if it is malformed, or its times do not increase
+  public static Forks parse(String text) {
+    Forks forks = NONE;
+    for (String word : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      Matcher fork = FORK.matcher(word);
+      if (!fork.matches()) {
+        throw new IllegalArgumentException("a fork looks like 3.211:41, not \"" + word + '"');
+      }
+      long atNanos = Long.parseLong(fork.group(1) + fork.group(2)) * STEP_NANOS;
+      if (!forks.isEmpty() && atNanos <= forks.lastNanos()) {
+        throw new IllegalArgumentException("fork " + word + " is not later than the one before it");
+      }
+      forks = forks.then(atNanos, Long.parseLong(fork.group(3)));
+    }
+    return forks;
+  }
+
+  /// Returns the forks of a run that is the same as this one before the given time, and differs
+  /// from the next whole millisecond on.
+  public Forks then(long atNanos, long number) {
+    long whole = Math.ceilDiv(atNanos, STEP_NANOS) * STEP_NANOS;
+    int kept = reached(whole - 1);
+    Forks next = new Forks(Arrays.copyOf(nanos, kept + 1), Arrays.copyOf(numbers, kept + 1));
+    next.nanos[kept] = whole;
+    next.numbers[kept] = number;
+    return next;
+  }
+
+  public boolean isEmpty() {
+    return nanos.length == 0;
+  }
+
+  public int size() {
+    return nanos.length;
+  }
+
+  /// Returns the time of each fork, in ascending order.
+  public long[] nanos() {
+    return nanos.clone();
+  }
+
+  /// Returns the time of the last fork, or 0 if there is none.
+  public long lastNanos() {
+    return isEmpty() ? 0 : nanos[nanos.length - 1];
+  }
+
+  /// The salt of the draws at this time.
+  long salt(long nowNanos) {
+    int reached = reached(nowNanos);
+    return reached == 0 ? 0 : Mix.combine(nanos[reached - 1], numbers[reached - 1]);
+  }
+
+  private int reached(long nowNanos) {
+    int reached = nanos.length;
+    while (reached > 0 && nanos[reached - 1] > nowNanos) {
+      reached--;
+    }
+    return reached;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Forks forks
+        && Arrays.equals(nanos, forks.nanos)
+        && Arrays.equals(numbers, forks.numbers);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Arrays.hashCode(nanos) + Arrays.hashCode(numbers);
+  }
+
+  @Override
+  public String toString() {
+    StringJoiner text = new StringJoiner(",");
+    for (int i = 0; i < nanos.length; i++) {
+      long millis = nanos[i] / STEP_NANOS;
+      long seconds = millis / MILLIS_PER_SECOND;
+      text.add(
+          String.format(
+              Locale.ROOT, "%d.%03d:%d", seconds, millis % MILLIS_PER_SECOND, numbers[i]));
+    }
+    return text.toString();
+  }
+}
