@@ -23,6 +23,9 @@ record Rule(
   private static final List<String> DETERMINISTIC = List.of("kernel", "sim");
   private static final Pattern NONE = Pattern.compile("(?!)");
 
+  /// Wraps hash tables and offers no way to iterate over them, so their order cannot be observed.
+  private static final String UNORDERED = "dev.dcore.sim.search.Lookup";
+
   static final List<Rule> ALL =
       List.of(
           new Rule(
@@ -107,6 +110,9 @@ record Rule(
 
   /// @return one sentence for each thing that the class does against this rule
   List<String> brokenBy(ClassFacts facts) {
+    if (name.equals("hash order") && facts.name().equals(UNORDERED)) {
+      return List.of();
+    }
     TreeSet<String> uses = new TreeSet<>();
     facts.types().stream().filter(types.asMatchPredicate()).forEach(uses::add);
     facts.members().stream().filter(members.asMatchPredicate()).forEach(uses::add);

@@ -19,13 +19,13 @@ public final class Choice {
   /// Uniform in [0, bound); quiet value 0.
   public int below(int bound) {
     Invariant.check(bound > 0, "a draw needs a positive bound");
-    return (int) settle(Math.unsignedMultiplyHigh(next(), bound), 0);
+    return (int) settle(Math.unsignedMultiplyHigh(next(), bound), 0, bound - 1L);
   }
 
   /// Uniform in [low, high], both included; quiet value `low`.
   public long between(long low, long high) {
     Invariant.check(low <= high, "a draw needs low <= high");
-    return settle(low + Math.unsignedMultiplyHigh(next(), high - low + 1), low);
+    return settle(low + Math.unsignedMultiplyHigh(next(), high - low + 1), low, high);
   }
 
   /// True with the given probability; quiet value false.
@@ -34,12 +34,13 @@ public final class Choice {
       ordinal++;
       return false;
     }
-    return settle(unit() < probability ? 1 : 0, 0) != 0;
+    return settle(unit() < probability ? 1 : 0, 0, 1) != 0;
   }
 
   /// 64 uniform bits; quiet value 0.
   public long bits() {
-    return settle(next(), 0);
+    long drawn = next();
+    return (drawn == 0 ? quietTrack : track).settle(ordinal - 1, drawn, 0);
   }
 
   /// An exponentially distributed duration, in 4,096 steps, so at most nine times the mean; quiet
@@ -47,7 +48,8 @@ public final class Choice {
   public long exponential(long meanNanos) {
     long bits = next();
     double quantile = Quantiles.EXPONENTIAL[(int) (bits >>> (64 - Quantiles.BITS))];
-    return settle((long) (quantile * meanNanos), 0);
+    double highest = Quantiles.EXPONENTIAL[Quantiles.EXPONENTIAL.length - 1];
+    return settle((long) (quantile * meanNanos), 0, (long) (highest * meanNanos));
   }
 
   private double unit() {
@@ -58,7 +60,7 @@ public final class Choice {
     return Mix.at(key + quietTrack.salt(), ordinal++);
   }
 
-  private long settle(long drawn, long quiet) {
-    return (drawn == quiet ? quietTrack : track).settle(ordinal - 1, drawn, quiet);
+  private long settle(long drawn, long quiet, long highest) {
+    return (drawn == quiet ? quietTrack : track).settle(ordinal - 1, drawn, quiet, highest);
   }
 }

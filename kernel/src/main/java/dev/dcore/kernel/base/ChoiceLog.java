@@ -19,6 +19,12 @@ public interface ChoiceLog {
     /// @return the value the run shall use: `drawn`, or `quiet`
     long settle(long ordinal, long drawn, long quiet);
 
+    /// Like [#settle(long, long, long)], for a draw between `quiet` and `highest`, both included. A
+    /// model checker may return any value of that range.
+    default long settle(long ordinal, long drawn, long quiet, long highest) {
+      return settle(ordinal, drawn, quiet);
+    }
+
     /// Who sees those draws of this label that are quiet as they were drawn, which nothing would
     /// change: nearly all of a rare thing's. One for many labels is in the processor's cache when
     /// it is needed.

@@ -76,6 +76,9 @@ public record Bounds(
     atLeast(0, pauses, "pauses");
     atLeast(0, timers, "timers");
     atLeast(0, operations, "operations");
+    if (operations > Long.SIZE) {
+      throw new IllegalArgumentException("operations must be at most " + Long.SIZE);
+    }
     atLeast(2, draws, "draws");
     atLeast(1, depth, "depth");
   }

@@ -9,6 +9,7 @@ import java.util.List;
 /// @param peer the sender of the message, or the member that dies or revives; otherwise 0
 /// @param what the message, the timer or the saved value's name, or what a crash loses; may be
 ///   empty
+/// @param sentIn the index in the run of the step that sent the message, or -1
 /// @param sent the messages that the node sends to other nodes in this step
 /// @param notes the step's trace events, draws, answers and messages to the node itself
 /// @param clockNanos the node's clock since the run began; always 0 if no service reads the clock
@@ -17,6 +18,7 @@ public record Step(
     int node,
     int peer,
     String what,
+    int sentIn,
     List<Sent> sent,
     List<String> notes,
     long clockNanos) {

@@ -26,6 +26,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Seals;
 import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.base.SocketBuffer;
+import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.time.Event;
 import dev.dcore.sim.transport.Endpoint;
@@ -63,6 +64,13 @@ public final class SimProcess {
     void leave(long awayNanos);
   }
 
+  /// A node of the model checker, for which a process is only a name.
+  public interface Modelled {
+    boolean running();
+
+    int starts();
+  }
+
   private final Simulation simulation;
   private final int index;
   private NodeConfig config;
@@ -73,6 +81,7 @@ public final class SimProcess {
   private final SimClock clock;
   private @Nullable Guest guest;
   private @Nullable Life life;
+  private @Nullable Modelled modelled;
   private boolean keepsState;
   private int starts;
   private long processingNanos;
@@ -90,6 +99,17 @@ public final class SimProcess {
 
   void host(Guest next) {
     guest = next;
+  }
+
+  /// Makes this process report the state of a modelled node, and refuse to be controlled.
+  public void standFor(Modelled node) {
+    modelled = node;
+  }
+
+  private void requireSimulated(String method) {
+    if (modelled != null) {
+      throw new NotCheckable("the search cannot follow a call of " + method + " on a node");
+    }
   }
 
   public int index() {
@@ -110,16 +130,17 @@ public final class SimProcess {
   }
 
   public SimDisk disk() {
+    requireSimulated("disk");
     return disk;
   }
 
   /// Number of its starts; its boot number, unless a start was cut short.
   public int starts() {
-    return starts;
+    return modelled == null ? starts : modelled.starts();
   }
 
   public boolean running() {
-    return life != null;
+    return modelled == null ? life != null : modelled.running();
   }
 
   public boolean paused() {
@@ -138,22 +159,26 @@ public final class SimProcess {
   }
 
   public SimClock clock() {
+    requireSimulated("clock");
     return clock;
   }
 
   /// The time of its machine's monotonic clock.
   public long clockNanos() {
+    requireSimulated("clockNanos");
     return clock.nowNanos();
   }
 
   /// The runtime's last phase; `DOWN` when there is no process.
   public Phase phase() {
+    requireSimulated("phase");
     Life current = life;
     return current == null ? Phase.DOWN : current.phase;
   }
 
   /// Sets the configuration of later starts, under the same name.
   public void configure(NodeConfig next) {
+    requireSimulated("configure");
     Invariant.check(life == null, name() + " runs with what it was started with");
     Invariant.check(next.settings().name().equals(name()), "a machine keeps its name");
     config = next;
@@ -167,6 +192,7 @@ public final class SimProcess {
 
   /// The further services that it is started with from now on.
   public void services(List<Service.Factory> next) {
+    requireSimulated("services");
     services = List.copyOf(next);
   }
 
@@ -180,6 +206,7 @@ public final class SimProcess {
   }
 
   public void start() {
+    requireSimulated("start");
     Invariant.check(life == null, name() + " runs already");
     starts++;
     clock.go();
@@ -192,12 +219,14 @@ public final class SimProcess {
 
   /// The process is killed; its system lives on and closes its sockets.
   public void kill() {
+    requireSimulated("kill");
     end().close(true);
     disk.kill();
   }
 
   /// The machine loses its power: no process is notified, and what was not synced may be lost.
   public void losePower() {
+    requireSimulated("losePower");
     Life ended = end();
     simulation.network().powerOff(index);
     ended.close(false);
@@ -206,17 +235,20 @@ public final class SimProcess {
 
   /// The process stops running without knowing, as in a long garbage collection.
   public void pause() {
+    requireSimulated("pause");
     current().paused = true;
   }
 
   /// The whole machine stands still, its monotonic clock as well.
   public void suspend() {
+    requireSimulated("suspend");
     pause();
     clock.stop();
   }
 
   /// After [#pause] or [#suspend].
   public void resume() {
+    requireSimulated("resume");
     Life resumed = current();
     clock.go();
     resumed.paused = false;
@@ -225,6 +257,7 @@ public final class SimProcess {
 
   /// From now on the machine's monotonic clock runs at this rate; 1 is right.
   public void clockRate(double rate) {
+    requireSimulated("clockRate");
     clock.run(rate);
     if (life != null && !life.paused) {
       life.ring();
@@ -238,6 +271,7 @@ public final class SimProcess {
 
   /// From now on each input costs this much time, and those that come meanwhile wait; 0 is none.
   public void slowDown(long nanosPerInput) {
+    requireSimulated("slowDown");
     processingNanos = nanosPerInput;
     if (life instanceof BareLife bare) {
       bare.costNanos = nanosPerInput;
@@ -251,6 +285,7 @@ public final class SimProcess {
 
   /// Stops in order. A guest starts again by itself, when it has been away for this long.
   public void leave(long awayNanos) {
+    requireSimulated("leave");
     if (guest == null) {
       command(new Command.Leave());
     } else {
@@ -282,6 +317,7 @@ public final class SimProcess {
   }
 
   public void command(Command command) {
+    requireSimulated("command");
     bare().input(new RuntimeInput.Asked(command));
   }
 
@@ -289,6 +325,7 @@ public final class SimProcess {
   ///
   /// @throws IllegalStateException here or later, when no service answers such questions
   public <A> void ask(Question<A> question, Consumer<A> answer) {
+    requireSimulated("ask");
     @SuppressWarnings("unchecked") // A question has the type of its answer.
     Consumer<Object> erased = given -> answer.accept((A) given);
     bare().input(new RuntimeInput.Consulted(OF_QUESTIONS, question, erased));
@@ -298,6 +335,7 @@ public final class SimProcess {
   ///
   /// @param command makes it with its ticket
   public void ask(LongFunction<? extends Command> command, Consumer<Delivery> answer) {
+    requireSimulated("ask");
     BareLife asked = bare();
     long ticket = Long.MAX_VALUE - asked.asked++;
     asked.answers.put(ticket, answer);
@@ -306,6 +344,7 @@ public final class SimProcess {
 
   /// The members that it knows now; none when it does not answer at once.
   public List<Member> members() {
+    requireSimulated("members");
     List<Member> members = new ArrayList<>();
     ask(Command.ListMembers::new, answer -> members.addAll(((Delivery.Members) answer).members()));
     return List.copyOf(members);
@@ -313,7 +352,7 @@ public final class SimProcess {
 
   /// Whether it takes an input at once: it runs, does not stand still, and has nothing else to do.
   public boolean prompt() {
-    return life instanceof BareLife bare && bare.prompt();
+    return modelled == null ? life instanceof BareLife bare && bare.prompt() : running();
   }
 
   private Life current() {

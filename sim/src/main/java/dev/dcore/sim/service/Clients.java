@@ -9,6 +9,7 @@ import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.history.Verdict;
 import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.search.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,9 @@ public final class Clients<I, O> {
   ///
   /// @throws AssertionError naming the operation that no order can explain
   public void check() {
+    if (cluster.declared(Subject::checkClients)) {
+      return;
+    }
     ended = true;
     cluster.runFor(Duration.ofNanos(PATIENCE_NANOS));
     check(model);

@@ -5,6 +5,8 @@ import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.SearchProgress;
+import dev.dcore.sim.search.Search;
+import dev.dcore.sim.search.Subject;
 import java.util.function.Consumer;
 
 /// Tries every run of a protocol within bounds, where a simulation samples some.
@@ -30,9 +32,10 @@ public final class ModelCheck {
   ///
   /// @param progress called on the caller's thread a few times per second
   /// @throws NotCheckable if the protocol does something that the search cannot follow
-  @SuppressWarnings("DoNotCallSuggester")
   public static CheckResult run(
       Bounds bounds, Effort effort, Consumer<SearchProgress> progress, Consumer<Trial> simulate) {
-    throw new NotCheckable("the search is not built yet");
+    Subject subject = new Subject();
+    simulate.accept(Trial.declaring(subject, bounds.nodes()));
+    return Search.run(subject, bounds, effort, progress);
   }
 }

@@ -23,9 +23,11 @@ import dev.dcore.sim.base.Counts;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.search.Subject;
 import dev.dcore.sim.story.Story;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,14 +81,20 @@ public final class SimulatedCluster {
   private final Simulation simulation;
   private final Trial trial;
   private final @Nullable Supplier<? extends StateMachine> machine;
+
+  /// If not null, nothing is simulated: the calls describe the protocol to a search.
+  private final @Nullable Subject subject;
+
   private final Story story;
   private final SampledProperties properties;
-  private final Set<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
+  private final EnumSet<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
   private volatile boolean judging;
   private final List<FaultSchedule> schedules = new ArrayList<>();
 
-  SimulatedCluster(Trial trial, @Nullable Supplier<? extends StateMachine> machine) {
+  SimulatedCluster(
+      Trial trial, @Nullable Supplier<? extends StateMachine> machine, @Nullable Subject subject) {
+    this.subject = subject;
     this.simulation = new Simulation(trial.seed(), trial.choices(), true);
     simulation.log().allowCrashes(false);
     this.trial = trial;
@@ -137,6 +144,16 @@ public final class SimulatedCluster {
   }
 
   SimulatedCluster start(List<Service.Factory> services) {
+    if (subject != null) {
+      if (machine != null) {
+        throw new NotCheckable("the search checks services, not a replicated state machine");
+      }
+      subject.start(services);
+      for (int node = 0; node < trial.nodes(); node++) {
+        simulation.add("modelled", "n" + (node + 1), List.of("n1")).standFor(subject.node(node));
+      }
+      return this;
+    }
     List<NodeId> ids =
         LongStream.rangeClosed(1, trial.nodes()).mapToObj(i -> new NodeId(0, i)).toList();
     Map<Long, List<Object>> effects = new TreeMap<>();
@@ -155,6 +172,20 @@ public final class SimulatedCluster {
     }
     runFor(START);
     return this;
+  }
+
+  /// Passes a declaration to the search, and returns whether there is one.
+  boolean declared(Consumer<Subject> declaration) {
+    if (subject != null) {
+      declaration.accept(subject);
+    }
+    return subject != null;
+  }
+
+  private void requireSimulated(String method) {
+    if (subject != null) {
+      throw new NotCheckable("the search cannot follow a call of " + method + " on the cluster");
+    }
   }
 
   /// A factory whose services are in the list once they have started.
@@ -185,6 +216,7 @@ public final class SimulatedCluster {
 
   /// Returns the virtual time since the run began.
   public long nowNanos() {
+    requireSimulated("nowNanos");
     return simulation.queue().nowNanos();
   }
 
@@ -200,7 +232,9 @@ public final class SimulatedCluster {
 
   /// Advances virtual time, without crashing any node.
   public void runFor(Duration time) {
-    simulation.runFor(time.toNanos());
+    if (!declared(Subject::declare)) {
+      simulation.runFor(time.toNanos());
+    }
   }
 
   /// Advances virtual time while injecting faults. Nodes crash, lose power, pause and leave; clocks
@@ -208,6 +242,9 @@ public final class SimulatedCluster {
   /// The seed determines which kinds occur and how severe they are. Afterwards all nodes are
   /// running and can reach each other.
   public void runWithFaults(Duration time) {
+    if (declared(it -> it.faults(EnumSet.complementOf(excluded)))) {
+      return;
+    }
     long now = nowNanos();
     long end = now + time.toNanos();
     FaultPlan usual =
@@ -235,6 +272,7 @@ public final class SimulatedCluster {
 
   /// Returns the number of faults that have occurred, by kind.
   public Map<FaultKind, Integer> faults() {
+    requireSimulated("faults");
     return Counts.sum(schedules.stream().map(FaultSchedule::fired));
   }
 
@@ -245,6 +283,7 @@ public final class SimulatedCluster {
 
   /// Returns the underlying simulation, for direct access to links, clocks, disks and observers.
   public Simulation simulation() {
+    requireSimulated("simulation");
     return simulation;
   }
 
@@ -253,7 +292,9 @@ public final class SimulatedCluster {
   ///
   /// @param invariant a description for the failure message
   public void always(String invariant, BooleanSupplier holds) {
-    properties.always(invariant, holds);
+    if (!declared(it -> it.always(invariant, holds))) {
+      properties.always(invariant, holds);
+    }
   }
 
   /// Names a situation that some run should reach, to show that the invariants do not hold
@@ -262,7 +303,9 @@ public final class SimulatedCluster {
   ///
   /// @param situation a description for the report
   public void sometimes(String situation, BooleanSupplier holds) {
-    properties.sometimes(situation, holds);
+    if (!declared(it -> it.sometimes(situation, holds))) {
+      properties.sometimes(situation, holds);
+    }
   }
 
   /// Returns each situation of [#sometimes], and whether this run has reached it.
@@ -275,6 +318,9 @@ public final class SimulatedCluster {
   ///
   /// @param goal a description for the failure message
   public void eventually(String goal, Duration within, BooleanSupplier holds) {
+    if (declared(it -> it.eventually(goal, holds))) {
+      return;
+    }
     long end = nowNanos() + within.toNanos();
     while (!holds.getAsBoolean()) {
       if (nowNanos() >= end) {
@@ -288,6 +334,7 @@ public final class SimulatedCluster {
   ///
   /// @return empty if the node is not running or does not answer within ten seconds
   public <A> Optional<A> ask(SimProcess node, Question<A> question) {
+    requireSimulated("ask");
     return node.running() ? await(node, answer -> node.ask(question, answer)) : Optional.empty();
   }
 
@@ -319,6 +366,7 @@ public final class SimulatedCluster {
 
   private void call(
       SimProcess node, LongFunction<Command.OfGroup> command, Consumer<Outcome> done) {
+    requireSimulated("submit or query");
     if (node.running()) {
       // After the node's step, so that it may be asked again.
       node.ask(command, ended -> simulation.queue().in(0, () -> done.accept(outcome(ended))));
@@ -335,7 +383,14 @@ public final class SimulatedCluster {
   /// passes, so it can be used in [#always].
   public <A> Map<SimProcess, A> askAll(Question<A> question) {
     Map<SimProcess, A> answers = new LinkedHashMap<>();
-    prompt().forEach(node -> node.ask(question, answer -> answers.put(node, answer)));
+    for (SimProcess node : prompt()) {
+      Consumer<A> keep = answer -> answers.put(node, answer);
+      if (subject == null) {
+        node.ask(question, keep);
+      } else {
+        subject.ask(node.index(), question, keep);
+      }
+    }
     return answers;
   }
 
@@ -343,10 +398,16 @@ public final class SimulatedCluster {
   /// order of [#nodes]. An invariant may read their fields.
   public <S extends Service> List<S> services(Class<S> type) {
     return prompt().stream()
-        .flatMap(node -> services.getOrDefault(node, List.of()).stream())
+        .flatMap(node -> servicesOf(node).stream())
         .filter(type::isInstance)
         .map(type::cast)
         .toList();
+  }
+
+  private List<Service> servicesOf(SimProcess node) {
+    return subject == null
+        ? services.getOrDefault(node, List.of())
+        : subject.services(node.index());
   }
 
   /// Like [#askAll], but queries each replica's local state, which may be stale.
@@ -383,6 +444,7 @@ public final class SimulatedCluster {
   /// @param queries generates the next query, which is occasionally sent instead of a command
   public Clients<?, Outcome> clients(
       int count, Function<Choice, byte[]> commands, Function<Choice, byte[]> queries) {
+    requireSimulated("clients of a state machine");
     return new Clients<>(
         this,
         count,
@@ -406,9 +468,10 @@ public final class SimulatedCluster {
   /// @param model the sequential specification against which the answers are checked
   public <Q extends Question<A>, A> Clients<Q, A> clients(
       int count, Function<Choice, Q> questions, SequentialModel<?, Q, A> model) {
+    boolean searched = declared(it -> it.clients(count, questions, model));
     return new Clients<>(
         this,
-        count,
+        searched ? 0 : count,
         questions,
         (node, question, done) ->
             node.ask(question, answer -> simulation.queue().in(0, () -> done.accept(answer))),

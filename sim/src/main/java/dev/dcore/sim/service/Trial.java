@@ -5,6 +5,7 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.search.Subject;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ public final class Trial {
   private final FaultChoice faults;
   private final RunChoices choices;
   private final Consumer<Simulation> watch;
+  private @Nullable Subject subject;
   private @Nullable SimulatedCluster cluster;
 
   /// @param nodes the number of nodes in the cluster
@@ -52,6 +54,18 @@ public final class Trial {
     this(seed, nodes, FaultChoice.DRAWN, _ -> {});
   }
 
+  /// Returns a trial that only records what is declared, for a search.
+  static Trial declaring(Subject subject, int nodes) {
+    Trial trial = new Trial(0, nodes);
+    trial.subject = subject;
+    return trial;
+  }
+
+  /// Returns whether a [ModelCheck] tries all runs, for which a protocol may limit its workload.
+  public boolean exhaustive() {
+    return subject != null;
+  }
+
   public long seed() {
     return seed;
   }
@@ -73,7 +87,7 @@ public final class Trial {
 
   private SimulatedCluster begin(
       @Nullable Supplier<? extends StateMachine> machine, Service.Factory... services) {
-    SimulatedCluster made = new SimulatedCluster(this, machine);
+    SimulatedCluster made = new SimulatedCluster(this, machine, subject);
     cluster = made; // before it starts, which may fail
     return made.start(List.of(services));
   }

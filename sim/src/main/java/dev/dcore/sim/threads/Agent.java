@@ -36,7 +36,7 @@ final class Agent {
 
   private Agent() {}
 
-  static Instrumentation attach()
+  static synchronized Instrumentation attach()
       throws IOException, ReflectiveOperationException, InterruptedException {
     Path jar = Files.createTempFile("dcore-agent", ".jar");
     jar.toFile().deleteOnExit();
@@ -56,6 +56,16 @@ final class Agent {
     }
     return (Instrumentation)
         ClassLoader.getSystemClassLoader().loadClass(NAME).getField(FIELD).get(null);
+  }
+
+  /// Explains why [#attach] has failed.
+  static IllegalStateException refused(Throwable e) {
+    return new IllegalStateException(
+        "the simulator cannot attach its agent to this JVM ("
+            + e.getMessage()
+            + "): run it on a JDK, with -XX:+EnableDynamicAgentLoading"
+            + " -Djdk.attach.allowAttachSelf=true",
+        e);
   }
 
   private static void attachFromOutside(String pid, Path jar)

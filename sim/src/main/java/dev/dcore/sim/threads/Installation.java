@@ -60,12 +60,7 @@ final class Installation implements ClassFileTransformer {
     try {
       jvm = Agent.attach();
     } catch (IOException | ReflectiveOperationException | LinkageError e) {
-      return new IllegalStateException(
-          "the simulator cannot attach its agent to this JVM ("
-              + e.getMessage()
-              + "): run it on a JDK, with -XX:+EnableDynamicAgentLoading"
-              + " -Djdk.attach.allowAttachSelf=true",
-          e);
+      return Agent.refused(e);
     }
     try {
       new Installation().install(jvm);
@@ -133,7 +128,7 @@ final class Installation implements ClassFileTransformer {
     }
   }
 
-  private static Map<String, Set<Module>> toOwnModule(String... packages) {
+  static Map<String, Set<Module>> toOwnModule(String... packages) {
     Map<String, Set<Module>> given = new TreeMap<>();
     for (String name : packages) {
       given.put(name, Collections.singleton(Installation.class.getModule()));

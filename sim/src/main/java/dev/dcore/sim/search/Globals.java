@@ -1,0 +1,124 @@
+package dev.dcore.sim.search;
+
+import dev.dcore.sim.check.NotCheckable;
+import dev.dcore.sim.threads.RawFields;
+import dev.dcore.sim.threads.RawFields.Slot;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The state that belongs to no node: whatever the services' factories, the properties and the
+/// clients have captured, and the static fields of the files that declare them. It is usually
+/// constant. If it changes, as a history variable does, it is a part of every state.
+final class Globals {
+  private final Lookup<Object, Integer> constants = Lookup.identity();
+  private final Lookup<Object, Integer> names = Lookup.identity();
+  private final List<Object> objects;
+  private final List<Snapshot.Static> statics = new ArrayList<>();
+  private final List<Snapshot.Static> variables = new ArrayList<>();
+  private final Interner<Packed, Snapshot> states = new Interner<>();
+  private long sizeBytes;
+
+  /// The present values become state 0.
+  ///
+  /// @param code further classes whose files' static fields count
+  Globals(List<Object> roots, List<Class<?>> code) {
+    Stream.concat(roots.stream().<Class<?>>map(Object::getClass), code.stream())
+        .map(Class::getNestHost)
+        .filter(type -> !Shape.isJdk(type))
+        .distinct()
+        .flatMap(type -> Stream.of(type.getNestMembers()))
+        .forEach(this::addStatics);
+    Fingerprint all = new Fingerprint(constants, Lookup.identity(), false);
+    roots.forEach(all::add);
+    statics.forEach(each -> all.field(each.base(), each.slot()));
+    all.objects().forEach(each -> names.put(each, names.size()));
+    objects = all.objects().stream().filter(each -> Shape.of(each).changes()).toList();
+    int _ = current(this::fingerprint);
+  }
+
+  private void addStatics(Class<?> type) {
+    for (Field field : type.getDeclaredFields()) {
+      if (Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
+        initialize(type);
+        Snapshot.Static found = new Snapshot.Static(RawFields.base(field), Slot.of(field));
+        statics.add(found);
+        if (!Modifier.isFinal(field.getModifiers())) {
+          variables.add(found);
+        }
+      }
+    }
+  }
+
+  private static void initialize(Class<?> type) {
+    try {
+      Class.forName(type.getName(), true, type.getClassLoader());
+    } catch (ClassNotFoundException | LinkageError e) {
+      throw new NotCheckable(type.getName() + " cannot be initialized: " + e);
+    }
+  }
+
+  /// Starts the fingerprint of something that may refer to the global objects.
+  Fingerprint fingerprint() {
+    return new Fingerprint(constants, names, true);
+  }
+
+  /// Takes a snapshot of something that may refer to the global objects.
+  Snapshot snapshot(Object root) {
+    return Snapshot.of(List.of(root), List.of(), names);
+  }
+
+  int constants() {
+    return constants.size();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  void restore(int state) {
+    states.get(state).restore();
+  }
+
+  /// Returns the number of the present state.
+  ///
+  /// @param nodes the nodes that have just run, none of whose mutable objects may have become
+  ///   global
+  int current(Supplier<Fingerprint> nodes) {
+    Fingerprint print = new Fingerprint(constants, names, false);
+    objects.forEach(each -> print.content(each, Shape.of(each)));
+    variables.forEach(each -> print.field(each.base(), each.slot()));
+    requireApart(print.objects().stream().filter(Globals::isMutable).toList(), nodes);
+    Packed key = print.packed();
+    return states.number(
+        key,
+        () -> {
+          Snapshot snapshot = Snapshot.of(objects, variables, Lookup.identity());
+          sizeBytes += key.length() + snapshot.sizeBytes();
+          return snapshot;
+        });
+  }
+
+  private static void requireApart(List<Object> added, Supplier<Fingerprint> nodes) {
+    if (added.isEmpty()) {
+      return;
+    }
+    Fingerprint owned = nodes.get();
+    for (Object each : added) {
+      if (owned.contains(each)) {
+        throw new NotCheckable(
+            "a node shares its mutable "
+                + each.getClass().getSimpleName()
+                + " through a static field or an object of simulate: share only immutable values");
+      }
+    }
+  }
+
+  /// An array of bytes is a value by convention, as it is everywhere in the kernel.
+  private static boolean isMutable(Object object) {
+    return Shape.of(object).changes() && !(object instanceof byte[]);
+  }
+}
