@@ -23,7 +23,8 @@ inline copy(to, from) {
   to.promised = from.promised; to.ballot = from.ballot; to.value = from.value
 }
 
-/* No other node can observe a save before the reply that waits for it, so they are one step. */
+/* No other node can observe a save before the reply that waits for it, so they are one step.
+ * A save that no reply waits for does not complete before the crash. */
 inline reply(type, first, second) {
 #ifndef REPLIES_BEFORE_SAVE
   copy(disk[me], memory[me]);
@@ -44,8 +45,6 @@ end:
        copy(disk[me], memory[me]);
        for (to : 0 .. N - 1) { link(me, to) !! PREPARE, 0, 0 }
        to = 0 }
-  :: d_step { disk[me].promised != memory[me].promised || disk[me].ballot != memory[me].ballot ->
-       copy(disk[me], memory[me]) }
   :: d_step { crashes < CRASHES ->
        crashes++;
        copy(memory[me], disk[me]);
