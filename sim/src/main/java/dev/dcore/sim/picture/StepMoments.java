@@ -22,7 +22,6 @@ final class StepMoments {
   private static final String MESSAGES = "Messages";
 
   private final List<Moment> moments = new ArrayList<>();
-  private final List<Moment> inFlight = new ArrayList<>();
   private final Map<Integer, Moment> down = new TreeMap<>();
   private long now;
 
@@ -33,7 +32,7 @@ final class StepMoments {
     StepMoments all = new StepMoments();
     run.forEach(all::add);
     all.down.values().forEach(each -> all.moments.add(each.until(all.now + STEP_NANOS)));
-    all.moments.add(all.moment(Kind.BROKEN, Moment.NO_NODE, Moment.NO_NODE, "", violation));
+    all.moments.add(all.moment(Kind.BROKEN, Moment.NO_NODE, "", violation));
     all.moments.sort(Comparator.comparingLong(Moment::fromNanos));
     return all.moments;
   }
@@ -44,11 +43,11 @@ final class StepMoments {
     String protocol = WRITTEN;
     switch (step.kind()) {
       case DELIVERY, DUPLICATE, LOSS -> {
-        arrive(step);
+        moments.add(arrow(step));
         protocol = STEPS; // its arrow has a label
       }
       case START -> protocol = STEPS;
-      case CRASH -> down.put(node, moment(Kind.DOWN, node, Moment.NO_NODE, "", "is down"));
+      case CRASH -> down.put(node, moment(Kind.DOWN, node, "", "is down"));
       case RESTART -> {
         Moment crashed = down.remove(node);
         if (crashed != null) {
@@ -58,32 +57,22 @@ final class StepMoments {
       case TIMER, SAVE, QUESTION, SUSPICION, REVIVAL, PAUSE -> {}
     }
     String cause = step.cause().replaceFirst("^n" + step.node() + "('s)? ", "");
-    moments.add(moment(Kind.NOTABLE, node, Moment.NO_NODE, protocol, cause));
+    moments.add(moment(Kind.NOTABLE, node, protocol, cause));
     for (String note : step.notes()) {
-      moments.add(moment(Kind.NOTABLE, node, Moment.NO_NODE, WRITTEN, note));
-    }
-    for (Step.Sent sent : step.sent()) {
-      inFlight.add(moment(Kind.MESSAGE, node, sent.to() - 1, MESSAGES, sent.message()));
+      moments.add(moment(Kind.NOTABLE, node, WRITTEN, note));
     }
   }
 
-  /// Of equal messages, the oldest arrives.
-  private void arrive(Step step) {
-    for (int i = 0; i < inFlight.size(); i++) {
-      Moment sent = inFlight.get(i);
-      if (sent.node() == step.peer() - 1
-          && sent.peer() == step.node() - 1
-          && sent.text().equals(step.what())) {
-        moments.add(step.kind() == Step.Kind.LOSS ? sent.lost() : sent.until(now));
-        if (step.kind() != Step.Kind.DUPLICATE) {
-          inFlight.remove(i);
-        }
-        return;
-      }
-    }
+  /// The message that this step delivers or loses.
+  private Moment arrow(Step step) {
+    long sent = (step.sentIn() + 1) * STEP_NANOS;
+    Moment arrow =
+        new Moment(
+            Kind.MESSAGE, step.peer() - 1, step.node() - 1, sent, now, MESSAGES, step.what());
+    return step.kind() == Step.Kind.LOSS ? arrow.lost() : arrow;
   }
 
-  private Moment moment(Kind kind, int node, int peer, String protocol, String text) {
-    return new Moment(kind, node, peer, now, now, protocol, text);
+  private Moment moment(Kind kind, int node, String protocol, String text) {
+    return new Moment(kind, node, Moment.NO_NODE, now, now, protocol, text);
   }
 }
