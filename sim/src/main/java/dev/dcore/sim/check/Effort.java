@@ -12,7 +12,7 @@ import java.time.Duration;
 /// @param symmetry whether states that differ only by a renaming of nodes are explored once. The
 ///   search verifies which nodes are interchangeable
 /// @param independence whether the search skips redundant orders of independent steps, and steps
-///   that have no effect
+///   and messages that have no effect
 public record Effort(
     int threads, long memoryBytes, Duration time, boolean symmetry, boolean independence) {
   /// All cores, all reductions, and a year.

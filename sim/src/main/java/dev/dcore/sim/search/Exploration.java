@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -39,7 +40,9 @@ final class Exploration {
 
   private volatile boolean stopped;
   private volatile boolean full;
-  private volatile int depth;
+
+  /// Written by one thread, between levels.
+  private final AtomicInteger depth = new AtomicInteger();
 
   Exploration(Rules rules, Bounds bounds, Effort effort) {
     this.rules = rules;
@@ -55,7 +58,13 @@ final class Exploration {
     long done = explored.sum();
     long states = visited.states();
     return new SearchProgress(
-        states, transitions.sum(), states - done, depth, rules.nodes.count(), sizeBytes(), elapsed);
+        states,
+        transitions.sum(),
+        states - done,
+        depth.get(),
+        rules.nodes.count(),
+        sizeBytes(),
+        elapsed);
   }
 
   private long sizeBytes() {
@@ -82,8 +91,10 @@ final class Exploration {
         return Counterexample.through(rules, visited.path(failing.get()));
       } else if (full) {
         return new CheckResult.Verdict.CutShort(Search.MEMORY_FULL);
-      } else if (visited.states() > explored.sum()) {
-        depth = depth + 1;
+      }
+      rules.stale.verify();
+      if (visited.states() > explored.sum()) {
+        depth.incrementAndGet();
       }
     }
     return new CheckResult.Verdict.Exhausted();
@@ -142,7 +153,7 @@ final class Exploration {
         return false;
       }
       edges.clear();
-      if (depth < bounds.depth()) {
+      if (depth.get() < bounds.depth()) {
         rules.successors(state, group, edges);
       }
       steps += edges.size();

@@ -16,4 +16,9 @@ record Message(int from, int to, boolean stream, Payload payload, Supplier<Strin
   record Request(String subject, long call, byte[] body) implements Payload {}
 
   record Response(long call, Outcome outcome) implements Payload {}
+
+  /// Returns the code of a channel's message, or -1.
+  int type() {
+    return payload instanceof Frame frame ? frame.code : -1;
+  }
 }

@@ -258,6 +258,7 @@ final class ModelHost implements Host {
   }
 
   long deadlineNanos(long delayNanos) {
+    turn.usesTime |= turn.timed;
     return turn.timed
         ? turn.clocksNanos[node] + Math.clamp(delayNanos, 0, Clocks.DELAY_NANOS_MAX)
         : 0;
@@ -287,6 +288,7 @@ final class ModelHost implements Host {
   @Override
   public long nowNanos() {
     turn.clockRead = true;
+    turn.usesTime = true;
     return turn.clocksNanos[node];
   }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param globals the next state of the [Globals]
 /// @param sent the messages, in the order of sending
 /// @param events what clients have asked and been answered
+/// @param usesTime whether the step read the clock or set a deadline
 /// @param script the random choices that lead to this outcome
 /// @param thrown if not null, the step failed and the other components mean nothing
 record Move(
@@ -18,6 +19,7 @@ record Move(
     int globals,
     int[] sent,
     List<Event> events,
+    boolean usesTime,
     int[] script,
     @Nullable Throwable thrown) {
   /// The invocation or the response of an operation.
@@ -43,9 +45,15 @@ record Move(
     }
   }
 
+  /// Returns whether the step has no effect at all.
+  boolean isIdle(Cause cause) {
+    return local == cause.local && globals == cause.globals && sent.length == 0 && events.isEmpty();
+  }
+
   boolean sameAs(Move other) {
     return local == other.local
         && globals == other.globals
+        && usesTime == other.usesTime
         && Arrays.equals(sent, other.sent)
         && events.equals(other.events);
   }

@@ -31,6 +31,9 @@ final class Nodes {
 
   private static final int LOCAL_BYTES = 600;
 
+  /// A step from one state of a node to another.
+  record Change(int from, int to) {}
+
   final Clocks clocks = new Clocks();
   final Turn turn;
 
@@ -41,6 +44,7 @@ final class Nodes {
   private final Interner<Packed, Message> messages = new Interner<>();
   private final Interner<Packed, Kept> values = new Interner<>();
   private final Lookup<Move.Cause, Move[]> moves = Lookup.concurrent();
+  private final List<Change> changes = new ArrayList<>();
   private final AtomicLong sizeBytes = new AtomicLong();
 
   /// Local state `i` is node `i` before its first start.
@@ -77,6 +81,11 @@ final class Nodes {
     return sizeBytes.get() + globals.sizeBytes();
   }
 
+  /// Returns the changes that have been computed, without the first `count`.
+  synchronized List<Change> changesFrom(int count) {
+    return List.copyOf(changes.subList(count, changes.size()));
+  }
+
   /// Returns all outcomes of a step.
   Move[] moves(Move.Cause cause) {
     Move[] known = moves.get(cause);
@@ -108,6 +117,11 @@ final class Nodes {
       }
     }
     Move[] all = outcomes.toArray(Move[]::new);
+    for (Move move : all) {
+      if (move.thrown() == null && move.local() != cause.local()) {
+        changes.add(new Change(cause.local(), move.local()));
+      }
+    }
     moves.put(cause, all);
     sizeBytes.addAndGet((long) MOVE_BYTES * all.length);
     return all;
@@ -124,7 +138,7 @@ final class Nodes {
     Throwable thrown = attempt(() -> apply(host, cause.input()));
     int[] sent = turn.sent.stream().mapToInt(this::intern).toArray();
     if (thrown != null) {
-      return new Move(-1, -1, sent, List.of(), script, thrown);
+      return new Move(-1, -1, sent, List.of(), turn.usesTime, script, thrown);
     }
     List<Move.Event> events = new ArrayList<>();
     if (turn.asked != null) {
@@ -134,7 +148,14 @@ final class Nodes {
         it -> events.add(new Move.Event(it.operation(), true, internValue(it.value()))));
     Fingerprint print = globals.fingerprint().add(host);
     int shared = globals.current(() -> print);
-    return new Move(intern(local.node(), print), shared, sent, List.copyOf(events), script, null);
+    return new Move(
+        intern(local.node(), print),
+        shared,
+        sent,
+        List.copyOf(events),
+        turn.usesTime,
+        script,
+        null);
   }
 
   private void apply(ModelHost host, int input) {

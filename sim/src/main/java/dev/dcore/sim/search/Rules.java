@@ -28,6 +28,7 @@ final class Rules {
   final Symmetry symmetry;
   final Judge judge;
   final Histories histories;
+  final StaleMessages stale;
 
   private final Subject subject;
   private final Bounds bounds;
@@ -45,11 +46,16 @@ final class Rules {
         new Symmetry(
             nodes, layout, (a, b) -> !effort.symmetry() || assumed.apart().contains(List.of(a, b)));
     this.judge = new Judge(symmetry, layout, effort.memoryBytes());
+    this.stale = new StaleMessages(nodes, symmetry, assumed.lasting());
     this.histories = new Histories(subject, nodes);
   }
 
   long sizeBytes() {
-    return nodes.sizeBytes() + symmetry.sizeBytes() + judge.sizeBytes() + histories.sizeBytes();
+    return nodes.sizeBytes()
+        + symmetry.sizeBytes()
+        + judge.sizeBytes()
+        + histories.sizeBytes()
+        + stale.sizeBytes();
   }
 
   /// Returns the ways in which all nodes start, one after another. One that fails ends early.
@@ -131,7 +137,7 @@ final class Rules {
       Move.Cause cause =
           new Move.Cause(state[to], Input.RECEIVE.of(number), 0, state[layout.globals()]);
       Move idle =
-          Stream.of(symmetry.moves(cause)).filter(it -> isIdle(cause, it)).findFirst().orElse(null);
+          Stream.of(symmetry.moves(cause)).filter(it -> it.isIdle(cause)).findFirst().orElse(null);
       if (idle != null) {
         ending.add(new Edge(Step.Kind.DELIVERY, to, number, cause, idle, state, false, null));
       } else if (++losses <= bounds.losses()) {
@@ -145,13 +151,6 @@ final class Rules {
 
   private int operations(int[] state) {
     return histories.operations(state[layout.history()]);
-  }
-
-  private static boolean isIdle(Move.Cause cause, Move move) {
-    return move.local() == cause.local()
-        && move.globals() == cause.globals()
-        && move.sent().length == 0
-        && move.events().isEmpty();
   }
 
   /// Collects the steps from one state.
@@ -282,7 +281,9 @@ final class Rules {
         }
         requireConstant(move.globals());
         boolean commutes = plain && move.events().isEmpty();
-        boolean idle = reduced && removable && time == time(node) && isIdle(cause, move);
+        boolean idle = reduced && removable && time == time(node) && move.isIdle(cause);
+        // The copy of a datagram is of no use if its receiver ignores it from now on.
+        idle |= kind == Step.Kind.DUPLICATE && isStale(move.local(), message);
         if (!idle && !(omitted && commutes)) {
           add(kind, node, message, cause, move, after(kind, node, cause, move, place), commutes);
         }
@@ -329,7 +330,25 @@ final class Rules {
         }
         case START, DELIVERY, LOSS, SAVE, QUESTION, RESTART, REVIVAL, PAUSE -> {}
       }
-      return next;
+      return withoutStale(next, node);
+    }
+
+    /// Only a message from or to the node that took the step can have become stale.
+    private int[] withoutStale(int[] next, int node) {
+      int length = layout.network();
+      for (int place = length; place < next.length; place++) {
+        int number = next[place] >> 1;
+        Message message = nodes.message(number);
+        if ((message.to() != node && message.from() != node)
+            || !isStale(next[message.to()], number)) {
+          next[length++] = next[place];
+        }
+      }
+      return length == next.length ? next : Arrays.copyOf(next, length);
+    }
+
+    private boolean isStale(int local, int message) {
+      return reduced && !assumed.globalsChange() && stale.isStale(local, message);
     }
 
     /// Each message on a stream from or to a crashed node may be lost, or still arrive.

@@ -44,7 +44,8 @@ public final class Search {
     long heapBytes = Runtime.getRuntime().maxMemory() / 3 * 2;
     this.effort = asked.withMemoryBytes(Math.min(asked.memoryBytes(), heapBytes));
     this.globals = globals(subject, bounds);
-    this.assumed = new Assumptions(bounds.time() == Bounds.Time.PUNCTUAL, false, List.of());
+    this.assumed =
+        new Assumptions(bounds.time() == Bounds.Time.PUNCTUAL, false, List.of(), List.of());
     this.exploration = explore(new Nodes(subject, globals, bounds, assumed.timed()));
   }
 

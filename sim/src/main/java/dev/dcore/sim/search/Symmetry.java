@@ -159,7 +159,7 @@ final class Symmetry {
       Local other = nodes.local(image.local());
       require(
           other.offers().equals(local.offers()) && other.dead() == imageOfSet(local.dead(), g), g);
-      require(image.events().equals(move.events()), g);
+      require(image.events().equals(move.events()) && image.usesTime() == move.usesTime(), g);
     }
     bind(localImages, orbit(g -> images.apply(g).local()));
     bind(globalImages, orbit(g -> images.apply(g).globals()));
@@ -182,6 +182,7 @@ final class Symmetry {
             .findFirst()
             .orElse(-1);
     require(image >= 0 && nodes.message(image).stream() == message.stream(), g);
+    require(nodes.message(image).type() == message.type(), g);
     return image;
   }
 

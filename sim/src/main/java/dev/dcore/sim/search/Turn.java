@@ -26,6 +26,9 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   final List<Answer> answers = new ArrayList<>();
   @Nullable Object asked;
 
+  /// Whether this step has read the clock or set a deadline.
+  boolean usesTime;
+
   /// Whether any step or property has read a clock.
   boolean clockRead;
 
@@ -67,6 +70,7 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
     answers.clear();
     notes.clear();
     asked = null;
+    usesTime = false;
     what = "";
   }
 
