@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 final class Globals {
   private final Lookup<Object, Integer> constants = Lookup.identity();
   private final Lookup<Object, Integer> names = Lookup.identity();
+  private final Lookup<Object, Snapshot.Part> parts = Lookup.identity();
   private final List<Object> objects;
   private final List<Snapshot.Static> statics = new ArrayList<>();
   private final List<Snapshot.Static> variables = new ArrayList<>();
@@ -44,12 +45,18 @@ final class Globals {
     for (Field field : type.getDeclaredFields()) {
       if (Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
         initialize(type);
-        Snapshot.Static found = new Snapshot.Static(RawFields.base(field), Slot.of(field));
-        statics.add(found);
-        if (!Modifier.isFinal(field.getModifiers())) {
-          variables.add(found);
-        }
+        add(RawFields.base(field), field);
+      } else if (type.isEnum() && !field.isSynthetic()) {
+        Stream.of(type.getEnumConstants()).forEach(constant -> add(constant, field));
       }
+    }
+  }
+
+  private void add(Object base, Field field) {
+    Snapshot.Static found = new Snapshot.Static(base, Slot.of(field));
+    statics.add(found);
+    if (!Modifier.isFinal(field.getModifiers())) {
+      variables.add(found);
     }
   }
 
@@ -68,7 +75,7 @@ final class Globals {
 
   /// Takes a snapshot of something that may refer to the global objects.
   Snapshot snapshot(Object root) {
-    return Snapshot.of(List.of(root), List.of(), names);
+    return Snapshot.of(List.of(root), List.of(), names, parts);
   }
 
   int constants() {
@@ -96,7 +103,7 @@ final class Globals {
     return states.number(
         key,
         () -> {
-          Snapshot snapshot = Snapshot.of(objects, variables, Lookup.identity());
+          Snapshot snapshot = Snapshot.of(objects, variables, Lookup.identity(), parts);
           sizeBytes += key.length() + snapshot.sizeBytes();
           return snapshot;
         });

@@ -23,6 +23,9 @@ final class Nodes {
   /// The first steps are taken twice, which exposes most uses of a real clock or random generator.
   private static final int REPEATED_STEPS = 500;
 
+  /// After those, one step in so many is taken twice.
+  private static final int REPEAT_PERIOD = 32;
+
   /// No search ends in which steps have more outcomes.
   private static final int OUTCOMES_MAX = 10_000;
 
@@ -98,12 +101,13 @@ final class Nodes {
       return known;
     }
     List<Move> outcomes = new ArrayList<>();
+    boolean sampled = moves.size() < REPEATED_STEPS || moves.size() % REPEAT_PERIOD == 0;
     int tried = 0;
     for (int[] script = {}; script != null; script = turn.nextScript()) {
       int constants = globals.constants();
       Move move = take(cause, script);
       // A constant that the step itself made is another object the next time.
-      boolean repeat = moves.size() < REPEATED_STEPS && constants == globals.constants();
+      boolean repeat = sampled && constants == globals.constants();
       if (repeat && !move.sameAs(take(cause, script))) {
         throw new NotCheckable(
             "a service does not repeat a step: take time and randomness only from the host");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Three reductions omit steps, and keep a shortest run to every violated invariant:
 /// - A step that only uses up a message or a budget leads to a state that allows no more than the
-///   state before it.
+///   state before it. A goal, however, can fail because a message arrived too early to count.
 /// - Losing a datagram cannot be told from never delivering it. Losses matter only where nothing
 ///   else can happen, so [#ending] takes them all there.
 /// - If steps a and b of different nodes commute, "a, b" and "b, a" end in the same state. So b is
@@ -113,7 +113,7 @@ final class Rules {
   /// after them. Returns null if there are no goals or no such steps.
   @Nullable List<Edge> ending(int[] state) {
     boolean clientsDone = subject.clients == null || operations(state) == bounds.operations();
-    if (subject.goals.isEmpty() || assumed.timed() || !clientsDone) {
+    if (!checksGoals() || !clientsDone) {
       return null;
     }
     for (int node = 0; node < bounds.nodes(); node++) {
@@ -147,6 +147,11 @@ final class Rules {
       }
     }
     return ending;
+  }
+
+  /// With a clock, something more can always happen: time passes.
+  private boolean checksGoals() {
+    return !subject.goals.isEmpty() && !assumed.timed();
   }
 
   private int operations(int[] state) {
@@ -270,7 +275,9 @@ final class Rules {
               && symmetry.group(node) < lastGroup
               && (message < 0 || symmetry.group(nodes.message(message).from()) != lastGroup);
       boolean removable =
-          kind == Step.Kind.TIMER || (message >= 0 && !nodes.message(message).stream());
+          kind == Step.Kind.DELIVERY
+              ? !nodes.message(message).stream() && !checksGoals()
+              : kind == Step.Kind.TIMER || kind == Step.Kind.DUPLICATE;
       Move.Cause cause = new Move.Cause(state[node], input, time, state[layout.globals()]);
       for (Move move : symmetry.moves(cause)) {
         Throwable thrown = move.thrown();

@@ -61,6 +61,7 @@ final class Scope {
       words.add("1 value per draw of 64 bits");
     }
     words.add(time(bounds, turn.timed));
+    words.add("all members known from the start");
     if (!subject.goals.isEmpty()) {
       words.add(
           turn.timed

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
 ///
 /// The search calls `simulate` once, to learn the services, the properties, the faults and the
 /// clients. No time passes in that call, so it may read the cluster only inside a property.
+///
+/// A node's state is everything that its services can reach. Records, strings and immutable lists
+/// count by value, so a service must not compare them with `==` across steps.
 public final class ModelCheck {
   private ModelCheck() {}
 

@@ -95,7 +95,7 @@ public final class SimulatedCluster {
   SimulatedCluster(
       Trial trial, @Nullable Supplier<? extends StateMachine> machine, @Nullable Subject subject) {
     this.subject = subject;
-    this.simulation = new Simulation(trial.seed(), trial.choices(), true);
+    this.simulation = new Simulation(subject == null ? trial.seed() : 0, trial.choices(), true);
     simulation.log().allowCrashes(false);
     this.trial = trial;
     this.machine = machine;

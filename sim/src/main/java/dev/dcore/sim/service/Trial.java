@@ -3,6 +3,7 @@ package dev.dcore.sim.service;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.search.Subject;
@@ -66,7 +67,11 @@ public final class Trial {
     return subject != null;
   }
 
+  /// @throws NotCheckable in a search, which would otherwise check the setup of one seed only
   public long seed() {
+    if (exhaustive()) {
+      throw new NotCheckable("simulate reads the seed, which a search does not have");
+    }
     return seed;
   }
 

@@ -48,6 +48,13 @@ class ModelCheckTest {
 
   private static int staticCount;
 
+  private enum Singleton {
+    ONLY;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The search must notice this state.
+    int count;
+  }
+
   record Note(int number) {}
 
   record Swap(int value) implements Question<Integer> {}
@@ -119,7 +126,7 @@ class ModelCheckTest {
   }
 
   /// Collects across runs, which the search would otherwise undo.
-  private record Outside(Set<String> all) implements Consumer<String>, Shape.Stateless {
+  record Outside(Set<String> all) implements Consumer<String>, Shape.Stateless {
     @Override
     public void accept(String each) {
       all.add(each);
@@ -233,13 +240,13 @@ class ModelCheckTest {
 
   @Test
   void aMessageThatIsIgnoredAtFirstCanStillArriveLater() {
-    Consumer<Probe> wakes =
-        it -> {
-          it.onNote = _ -> {};
-          it.host.timers(_ -> it.onNote = note -> it.log.add(note.number)).set("wake", 1);
-          it.sendToN1(1);
-        };
-    assertEquals("[1] []", logs(TWO, Carrier.DATAGRAM, wakes));
+    assertEquals("[1] []", logs(TWO, Carrier.DATAGRAM, ModelCheckTest::wakeLate));
+  }
+
+  private static void wakeLate(Probe it) {
+    it.onNote = _ -> {};
+    it.host.timers(_ -> it.onNote = note -> it.log.add(note.number)).set("wake", 1);
+    it.sendToN1(1);
   }
 
   @Test
@@ -364,6 +371,19 @@ class ModelCheckTest {
   }
 
   @Test
+  void aGoalFailsIfItsMessageArrivesTooEarly() {
+    Consumer<Trial> simulate =
+        trial -> {
+          SimulatedCluster cluster = start(trial, Carrier.DATAGRAM, ModelCheckTest::wakeLate);
+          cluster.eventually(
+              "it counts",
+              Duration.ZERO,
+              () -> !cluster.services(Probe.class).getFirst().log.isEmpty());
+        };
+    assertTrue(violated(ModelCheck.run(TWO, simulate)).why().endsWith("it counts"));
+  }
+
+  @Test
   void aPropertyMayRememberEarlierStatesOfItsOwnRun() {
     Consumer<Trial> simulate =
         trial -> {
@@ -385,6 +405,9 @@ class ModelCheckTest {
     Consumer<Probe> counts = it -> it.host.timers(_ -> it.log.add(++staticCount)).set("count", 1);
     assertEquals("[1] [2] []", logs(TWO, Carrier.STREAM, counts));
     assertEquals(0, staticCount);
+    Consumer<Probe> countsInEnum =
+        it -> it.host.timers(_ -> it.log.add(++Singleton.ONLY.count)).set("count", 1);
+    assertEquals("[1] [2] []", logs(TWO, Carrier.STREAM, countsInEnum));
   }
 
   @Test
@@ -434,7 +457,7 @@ class ModelCheckTest {
             });
     assertEquals(
         "no violation in 3 states, within these bounds: 2 nodes; 1 crash; no losses; 2 duplicates;"
-            + " no members declared dead; 2 timers per node; timers in any order",
+            + " no members declared dead; 2 timers per node; timers in any order; all members known from the start",
         result.toString());
   }
 
@@ -463,6 +486,7 @@ class ModelCheckTest {
   @Test
   void whatTheSearchCannotFollowIsRefused() {
     Function<Trial, SimulatedCluster> idle = trial -> start(trial, Carrier.STREAM, _ -> {});
+    assertTrue(refusal(Trial::seed).contains("seed"));
     assertTrue(refusal(_ -> {}).contains("starts no cluster"));
     assertTrue(refusal(trial -> idle.apply(trial).simulation()).contains("simulation"));
     assertTrue(refusal(trial -> idle.apply(trial).nodes().getFirst().kill()).contains("kill"));

@@ -12,7 +12,9 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.sim.service.SimulatedCluster;
 import dev.dcore.sim.service.Trial;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A state machine whose table of transitions is drawn from a seed. Seeds differ in their carrier,
@@ -99,6 +101,23 @@ final class RandomProtocol implements Service {
       sendsLeft--;
       disk.save(new byte[] {(byte) state}, () -> on(SAVED, self));
     }
+  }
+
+  /// Reports the nodes' states wherever nothing more can happen.
+  static void ends(Trial trial, long seed, Consumer<String> found) {
+    AtomicInteger shared = new AtomicInteger();
+    SimulatedCluster cluster = trial.start(host -> new RandomProtocol(host, seed, shared));
+    cluster.eventually(
+        "it ends",
+        Duration.ZERO,
+        () -> {
+          found.accept(
+              cluster.services(RandomProtocol.class).stream()
+                  .map(it -> it.state)
+                  .toList()
+                  .toString());
+          return true;
+        });
   }
 
   /// Declares every combination of the nodes' states as a situation.
