@@ -44,7 +44,8 @@ final class Scope {
     words.add(count(bounds.losses(), "loss", "losses"));
     words.add(count(bounds.duplicates(), "duplicate", "duplicates"));
     words.add(count(bounds.suspicions(), "member", "members") + " declared dead");
-    words.add(count(bounds.timers(), "timer", "timers") + " per node");
+    words.add(
+        count(bounds.timers(), "timer", "timers") + (bounds.timers() == 0 ? "" : " per node"));
     if (subject.clients != null) {
       words.add(
           count(bounds.operations(), "operation", "operations")
