@@ -46,6 +46,13 @@ final class AssertionsTest {
   }
 
   @Test
+  void aNodeVotesOnceInATerm() {
+    replica.adopt(TERM, OTHER);
+
+    stops("one vote a term", () -> replica.adopt(TERM, SELF));
+  }
+
+  @Test
   void aLeaderKeepsItsLog() {
     replica.adopt(TERM + 1, SELF);
     replica.become(Role.CANDIDATE, NodeId.NONE);

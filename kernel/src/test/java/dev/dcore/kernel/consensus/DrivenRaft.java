@@ -22,6 +22,10 @@ final class DrivenRaft {
     this(RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
   }
 
+  DrivenRaft(Abilities abilities) {
+    raft = new Raft(SELF, abilities, RaftConfig.DEFAULT, Choices.seeded(1, "n1"));
+  }
+
   DrivenRaft(RaftConfig config, Choices choices) {
     raft = new Raft(SELF, Abilities.UNKNOWN, config, choices);
   }

@@ -41,6 +41,43 @@ final class ReadsTest {
     assertEquals(List.of(new RaftEffect.ReadAt("after the restart", 2)), answers(restarted));
   }
 
+  @Test
+  void leaderTellsAFollowerTheIndexAfterARound() {
+    DrivenRaft leader = new DrivenRaft().lead();
+    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, ABLE));
+
+    leader.receive(OTHER, new RaftMessage.AskIndex(TERM, 7));
+    assertEquals(List.of(new RaftMessage.Heartbeat(TERM, 1, 2)), leader.sentTo(OTHER));
+
+    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 2, ABLE));
+    assertEquals(new RaftMessage.IndexIs(TERM, 7, 1), leader.sentTo(OTHER).getLast());
+  }
+
+  @Test
+  void readFailsAtOnceWhenNoLeaderCanAnswer() {
+    DrivenRaft node = new DrivenRaft().start(TERM);
+    node.step(new RaftInput.Read(7));
+    assertEquals(List.of(new RaftEffect.ReadFailed(7, "no leader is known", null)), answers(node));
+
+    node.receive(OTHER, new RaftMessage.Heartbeat(TERM, 0, 1));
+    node.step(new RaftInput.Read(8));
+    node.step(new RaftInput.Disconnected(OTHER));
+    assertEquals(List.of(new RaftEffect.ReadFailed(8, "the stream to the leader broke", OTHER)), answers(node));
+  }
+
+  @Test
+  void readsBeyondTheLimitAreRefused() {
+    DrivenRaft leader = new DrivenRaft().lead();
+    for (int read = 0; read < Reads.WAITING_MAX; read++) {
+      leader.step(new RaftInput.Read(read));
+    }
+    assertEquals(List.of(), answers(leader));
+
+    leader.step(new RaftInput.Read("one more"));
+
+    assertEquals(1, leader.effects(RaftEffect.ReadFailed.class).size());
+  }
+
   /// Returns the id of the follower's question to its leader.
   private static long ask(DrivenRaft follower, Object ticket) {
     follower.step(new RaftInput.Read(ticket));

@@ -1,0 +1,112 @@
+package dev.dcore.kernel.consensus;
+
+import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
+import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
+import static dev.dcore.kernel.consensus.DrivenRaft.entry;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Choices;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What a leader sends, counts and keeps, and what a follower makes of it.
+final class ReplicationTest {
+  private static final long ELECTION_NANOS = RaftConfig.DEFAULT.electionNanos();
+
+  private final DrivenRaft node = new DrivenRaft();
+
+  /// It speaks of the log that this node had when it led before.
+  @Test
+  void acknowledgementOfAnEarlierTermCommitsNothing() {
+    write(node.lead());
+    node.step(new RaftInput.LogDurable(2, TERM));
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM - 1, 2));
+    assertEquals(1, node.raft.status().commit());
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+    assertEquals(2, node.raft.status().commit());
+  }
+
+  @Test
+  void writesAreRefusedWhileTooManyBytesWaitToBeApplied() {
+    int noop = entry(1, TERM).memoryBytes();
+    RaftConfig small = new RaftConfig(4, 1, 1 << 10, 16, 1 << 10, noop, 1 << 20);
+    DrivenRaft leader = new DrivenRaft(small, Choices.seeded(1, "n1")).lead();
+
+    write(leader);
+    assertEquals(1, leader.effects(RaftEffect.NotAccepted.class).size());
+
+    leader.raft.carriedOut(1);
+    write(leader);
+    assertEquals(2, leader.raft.lastIndex());
+    assertEquals(noop + 1, leader.raft.waitingBytes());
+  }
+
+  @Test
+  void unansweredEntriesAreSentAgainFromTheLastAcknowledgedOne() {
+    write(node.lead());
+    node.nowNanos = ELECTION_NANOS;
+    node.receive(THIRD, new RaftMessage.Appended(TERM, 1));
+
+    node.step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+    assertEquals(probe(1), node.sentTo(OTHER).getFirst());
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 1));
+    assertEquals(List.of(new RaftMessage.Append(TERM, 1, TERM, 1, List.of(node.raft.entry(2)))), node.sentTo(OTHER));
+  }
+
+  @Test
+  void refusalIsFollowedAtOnceAndOnlyOnce() {
+    write(node.lead());
+    write(node);
+    RaftMessage refusal = new RaftMessage.Refused(TERM, 2, 1, TERM);
+
+    node.receive(OTHER, refusal);
+    assertEquals(List.of(probe(1)), node.sentTo(OTHER));
+
+    node.receive(OTHER, refusal);
+    assertEquals(List.of(), node.sentTo(OTHER));
+  }
+
+  @Test
+  void logIsKeptForALaggingFollowerThroughEightCheckpoints() {
+    node.lead();
+    for (long index = 2; index <= 10; index++) {
+      write(node);
+      node.step(new RaftInput.LogDurable(index, TERM));
+      node.receive(THIRD, new RaftMessage.Appended(TERM, index));
+      node.raft.carriedOut(index);
+
+      assertEquals(index < 10 ? 1 : index, node.raft.compactable(index));
+    }
+  }
+
+  @Test
+  void theSmallestReplicaLimitsTheStore() {
+    DrivenRaft leader = new DrivenRaft(new Abilities(1, 9, List.of())).lead();
+
+    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, new Abilities(1, 7, List.of())));
+
+    assertEquals(7, leader.raft.abilitiesOfAll().heldBytesMax());
+  }
+
+  @Test
+  void followerCommitsWhatAnAppendSaysAndShowsToBeTheLeaders() {
+    node.follow(entry(1, 1), entry(2, 1));
+
+    node.receive(OTHER, new RaftMessage.Append(TERM, 1, 1, 2, List.of()));
+
+    assertEquals(List.of(new RaftEffect.Committed(1)), node.effects(RaftEffect.Committed.class));
+  }
+
+  private static RaftMessage probe(long after) {
+    return new RaftMessage.Append(TERM, after, TERM, 1, List.of());
+  }
+
+  private static void write(DrivenRaft leader) {
+    leader.step(new RaftInput.Propose(List.of(new RaftInput.Proposal("write", new byte[1]))));
+  }
+}

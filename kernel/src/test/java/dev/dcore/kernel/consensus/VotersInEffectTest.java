@@ -1,0 +1,61 @@
+package dev.dcore.kernel.consensus;
+
+import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
+import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
+import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
+import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
+import static dev.dcore.kernel.consensus.DrivenRaft.entry;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Which voters count while a change of them is neither committed nor abandoned.
+final class VotersInEffectTest {
+  private static final Configuration JOINT = new Configuration(VOTERS.voters(), List.of(SELF, OTHER));
+
+  private final DrivenRaft node = new DrivenRaft();
+
+  @Test
+  void truncationUndoesExactlyTheChangesThatItRemoves() {
+    Configuration last = Configuration.of(JOINT.incoming());
+    node.follow(change(1, JOINT), change(2, last));
+    assertEquals(last, node.raft.configuration());
+
+    node.receive(OTHER, new RaftMessage.Append(TERM, 1, 1, 0, List.of(entry(2, TERM))));
+
+    assertEquals(JOINT, node.raft.configuration());
+  }
+
+  @Test
+  void jointStepEndsOnlyWhenItsOwnEntryIsCommitted() {
+    node.lead().step(new RaftInput.Propose(List.of(new RaftInput.Proposal("write", new byte[1]))));
+    node.step(new RaftInput.Reconfigure("change", JOINT.incoming(), 0));
+    node.step(new RaftInput.LogDurable(3, TERM));
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+    assertEquals(JOINT, node.raft.configuration());
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 3));
+    assertFalse(node.raft.configuration().joint());
+  }
+
+  /// What is left of a damaged log may name this node alone.
+  @Test
+  void votersThatWereKeptApartFromALostLogAreAsked() {
+    Boundary alone = new Boundary(0, 0, Configuration.of(List.of(SELF)));
+    node.raft.recallVoters(VOTERS.voters());
+
+    node.step(new RaftInput.Start(new Ballot(TERM, SELF), alone, List.of(), 0, true, null));
+
+    assertFalse(node.raft.votesAlone());
+    assertTrue(node.sentTo(THIRD).getFirst() instanceof RaftMessage.AskTail);
+  }
+
+  private static Entry change(long index, Configuration voters) {
+    return new Entry(index, 1, Entry.Kind.CONFIGURATION, voters.encode());
+  }
+}
