@@ -18,7 +18,9 @@ final class ElectionTest {
     voter.start(TERM);
 
     voter.receive(OTHER, new RaftMessage.RequestVote(TERM, 0, 0, false));
-    assertEquals(List.of(new RaftEffect.SaveBallot(new Ballot(TERM, OTHER))), voter.effects(RaftEffect.SaveBallot.class));
+    assertEquals(
+        List.of(new RaftEffect.SaveBallot(new Ballot(TERM, OTHER))),
+        voter.effects(RaftEffect.SaveBallot.class));
     assertEquals(List.of(new RaftMessage.Voted(TERM, true)), voter.sentTo(OTHER));
 
     voter.receive(THIRD, new RaftMessage.RequestVote(TERM, 0, 0, false));

@@ -48,6 +48,7 @@ final class MessageFilterTest {
   private void drops(Reason reason, NodeId from, RaftMessage message) {
     node.receive(from, message);
 
-    assertEquals(List.of(new RaftEffect.Trace(new RaftTrace.Dropped(from, reason, 1))), node.effects);
+    assertEquals(
+        List.of(new RaftEffect.Trace(new RaftTrace.Dropped(from, reason, 1))), node.effects);
   }
 }

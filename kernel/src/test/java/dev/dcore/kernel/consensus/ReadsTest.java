@@ -62,7 +62,9 @@ final class ReadsTest {
     node.receive(OTHER, new RaftMessage.Heartbeat(TERM, 0, 1));
     node.step(new RaftInput.Read(8));
     node.step(new RaftInput.Disconnected(OTHER));
-    assertEquals(List.of(new RaftEffect.ReadFailed(8, "the stream to the leader broke", OTHER)), answers(node));
+    assertEquals(
+        List.of(new RaftEffect.ReadFailed(8, "the stream to the leader broke", OTHER)),
+        answers(node));
   }
 
   @Test

@@ -55,7 +55,9 @@ final class ReplicationTest {
     assertEquals(probe(1), node.sentTo(OTHER).getFirst());
 
     node.receive(OTHER, new RaftMessage.Appended(TERM, 1));
-    assertEquals(List.of(new RaftMessage.Append(TERM, 1, TERM, 1, List.of(node.raft.entry(2)))), node.sentTo(OTHER));
+    assertEquals(
+        List.of(new RaftMessage.Append(TERM, 1, TERM, 1, List.of(node.raft.entry(2)))),
+        node.sentTo(OTHER));
   }
 
   @Test
@@ -88,7 +90,8 @@ final class ReplicationTest {
   void theSmallestReplicaLimitsTheStore() {
     DrivenRaft leader = new DrivenRaft(new Abilities(1, 9, List.of())).lead();
 
-    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, new Abilities(1, 7, List.of())));
+    leader.receive(
+        OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, new Abilities(1, 7, List.of())));
 
     assertEquals(7, leader.raft.abilitiesOfAll().heldBytesMax());
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /// Which voters count while a change of them is neither committed nor abandoned.
 final class VotersInEffectTest {
-  private static final Configuration JOINT = new Configuration(VOTERS.voters(), List.of(SELF, OTHER));
+  private static final Configuration JOINT =
+      new Configuration(VOTERS.voters(), List.of(SELF, OTHER));
 
   private final DrivenRaft node = new DrivenRaft();
 

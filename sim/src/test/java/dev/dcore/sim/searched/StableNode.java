@@ -1,0 +1,103 @@
+package dev.dcore.sim.searched;
+
+import dev.dcore.kernel.base.ChoiceLog;
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.stable.Stable;
+import dev.dcore.kernel.cluster.stable.StableEffect;
+import dev.dcore.kernel.cluster.stable.StableInput;
+import dev.dcore.kernel.cluster.stable.StableMessage;
+import dev.dcore.kernel.cluster.stable.StableTimer;
+import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.cluster.stable.ViewFactory;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.identity.NodeIdentity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The production [Stable], on a weak view and a clock that change only on cue.
+final class StableNode {
+  sealed interface Cue {
+    /// The weak view shows that node in this state, rightly or not.
+    record Sees(int node, MemberState state) implements Cue {}
+
+    /// Enough time passes for this node to propose a change, or to begin a lineage.
+    record Considers() implements Cue {}
+
+    record Retries() implements Cue {}
+
+    /// A ping of that node shows that it holds another view.
+    record Pinged(int node) implements Cue {}
+  }
+
+  record Sent(NodeId to, StableMessage message) {}
+
+  /// Longer than any wait of the protocol, except for probation.
+  private static final long LOOK_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// A change is noticed, has settled, and those earlier in line have had their turn.
+  private static final int LOOKS = 3;
+
+  private static final ChoiceLog QUIET = _ -> (_, _, quiet) -> quiet;
+
+  /// All views that this process has held.
+  final List<StableView> held = new ArrayList<>();
+
+  private final WeakView weak;
+  private final Stable stable;
+  private final List<Sent> unsent = new ArrayList<>();
+  private long nowNanos;
+
+  StableNode(NodeIdentity self, List<Member> members) {
+    weak = new WeakView(self, members);
+    stable = new Stable(weak, Choices.recorded(0, "stable", QUIET, false), ViewFactory.UNSHARED);
+    step(new StableInput.Start(self));
+    step(new StableInput.PhaseChanged(Phase.UP));
+  }
+
+  void perform(Cue cue) {
+    switch (cue) {
+      case Cue.Sees(int node, MemberState state) -> {
+        MemberEvent.Kind kind =
+            switch (state) {
+              case ALIVE -> MemberEvent.Kind.REVIVED;
+              case SUSPECT -> MemberEvent.Kind.SUSPECTED;
+              case DEAD -> MemberEvent.Kind.DIED;
+              case LEFT -> MemberEvent.Kind.LEFT;
+            };
+        step(new StableInput.MemberChanged(new MemberEvent(kind, weak.set(node, state))));
+      }
+      case Cue.Considers _ -> {
+        for (int i = 0; i < LOOKS; i++) {
+          nowNanos += LOOK_NANOS;
+          step(new StableInput.TimerFired(StableTimer.CONSIDER));
+        }
+      }
+      case Cue.Retries _ -> step(new StableInput.TimerFired(StableTimer.PROPOSAL));
+      case Cue.Pinged(int node) -> step(new StableInput.PeerMarked(weak.id(node), 1));
+    }
+  }
+
+  void step(StableInput input) {
+    stable.step(
+        nowNanos,
+        input,
+        effect -> {
+          if (effect instanceof StableEffect.Send(var address, StableMessage message)) {
+            unsent.add(new Sent(weak.at(address), message));
+          } else if (effect instanceof StableEffect.ViewChanged(StableView view, boolean _)) {
+            held.add(view);
+          }
+        });
+  }
+
+  List<Sent> takeUnsent() {
+    List<Sent> taken = List.copyOf(unsent);
+    unsent.clear();
+    return taken;
+  }
+}
