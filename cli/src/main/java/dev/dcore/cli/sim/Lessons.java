@@ -81,9 +81,9 @@ final class Lessons {
   ///
   /// @param runsMax 1 to so many seeds
   /// @return a run that failed, or null when none did
-  static @Nullable FileRun failure(Lesson lesson, String source, int runsMax) throws CommandFailed {
-    FilePlan plan = new FilePlan(lesson.file(), FilePlan.NODES_USUAL, FaultChoice.DRAWN, null);
-    try (RunLimit limited = new RunLimit(load(lesson.file(), source), RUN_MAX)) {
+  static @Nullable FileRun failure(SourceFile file, int runsMax) {
+    FilePlan plan = new FilePlan(file.source().name(), FilePlan.NODES_USUAL, FaultChoice.DRAWN, null);
+    try (RunLimit limited = new RunLimit(file, RUN_MAX)) {
       for (int first = 1; first <= runsMax; first += PART) {
         List<Long> seeds = ParallelSeeds.range(first, Math.min(PART, runsMax - first + 1));
         for (FileRun run : ParallelSeeds.run(seeds, seed -> limited.run(plan.trial(seed)))) {
@@ -96,7 +96,8 @@ final class Lessons {
     return null;
   }
 
-  private static SourceFile load(String name, String source) throws CommandFailed {
+  /// Compiles a source as if it were in a file of this name.
+  static SourceFile load(String name, String source) throws CommandFailed {
     try {
       Path scratch = Files.createTempDirectory("dcore-lesson");
       Path file = scratch.resolve(name);

@@ -160,6 +160,8 @@ final class LessonsCommand implements Callable<Integer> {
             lesson.promise()
                 + "\n\nIt does not hold. Find out why, and mend it:\n\n  "
                 + run
+                + "\n  ./dcore sim check "
+                + file
                 + "\n  "
                 + command(wanted + " --hint")
                 + "\n  "
@@ -198,8 +200,8 @@ final class LessonsCommand implements Callable<Integer> {
     List<JsonObject> checked = new ArrayList<>();
     boolean good = true;
     for (Lesson lesson : lessons) {
-      FileRun found = Lessons.failure(lesson, lesson.source(), RUNS);
-      FileRun left = Lessons.failure(lesson, lesson.mended(), RUNS_MENDED);
+      FileRun found = Lessons.failure(Lessons.load(lesson.file(), lesson.source()), RUNS);
+      FileRun left = Lessons.failure(Lessons.load(lesson.file(), lesson.mended()), RUNS_MENDED);
       good &= found != null && left == null;
       String mistake =
           found == null

@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.sim.check.Bounds;
+import dev.dcore.sim.check.CheckResult.Verdict.Violated;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +45,7 @@ final class LessonsTest {
     return Lessons.shipped();
   }
 
+  @Tag("soak")
   @ParameterizedTest
   @MethodSource("shipped")
   void itsMistakeIsFoundAndItsAnswerIsRight(Lesson lesson) throws CommandFailed {
@@ -48,8 +53,17 @@ final class LessonsTest {
     assertTrue(lesson.source().lines().allMatch(line -> line.length() <= 100));
     assertFalse(lesson.hints().isEmpty());
 
-    assertNotNull(Lessons.failure(lesson, lesson.source(), 1_000));
-    assertNull(Lessons.failure(lesson, lesson.mended(), 20));
+    ProtocolFile broken = Searches.load(lesson.name(), lesson.source());
+    ProtocolFile mended = Searches.load(lesson.name(), lesson.mended());
+    assertNotNull(Lessons.failure(broken, 1_000));
+    assertNull(Lessons.failure(mended, 20));
+
+    assertEquals(broken.bounds(), mended.bounds());
+    Violated found = Searches.violation(broken, broken.bounds());
+    assertTrue(found.why().startsWith("it does not hold that "), found.why());
+    // The short form goes only as deep as the mistake lies.
+    int depth = Soak.ON ? Bounds.UNLIMITED : found.run().size() - broken.bounds().nodes();
+    Searches.of(mended, mended.bounds().withDepth(depth)).assertPassed();
   }
 
   @Test

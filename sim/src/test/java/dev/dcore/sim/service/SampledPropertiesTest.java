@@ -1,0 +1,40 @@
+package dev.dcore.sim.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SampledPropertiesTest {
+  private final SimulatedCluster cluster = SimulatedCluster.start(1, 1);
+  private final AtomicBoolean glitch = new AtomicBoolean();
+
+  @BeforeEach
+  void scheduleAGlitchThatTakesNoTime() {
+    cluster.simulation().queue().in(1, () -> glitch.set(true));
+    cluster.simulation().queue().in(1, () -> glitch.set(false));
+  }
+
+  @Test
+  void anInvariantIsCheckedAfterEveryStep() {
+    cluster.always("all is well", () -> !glitch.get());
+
+    RunFailed failed = assertThrows(RunFailed.class, () -> cluster.runFor(Duration.ofSeconds(1)));
+
+    assertEquals("it does not hold that all is well", failed.why());
+  }
+
+  @Test
+  void aSituationStaysReached() {
+    cluster.sometimes("a glitch", glitch::get);
+    cluster.sometimes("a miracle", () -> false);
+
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertEquals(Map.of("a glitch", true, "a miracle", false), cluster.reached());
+  }
+}
