@@ -47,7 +47,7 @@ final class SimCheckTest {
           SimulatedCluster cluster = trial.start(Count::new);
           var most = (java.util.function.IntSupplier)
               () -> cluster.services(Count.class).stream().mapToInt(n -> n.hellos).max().orElse(0);
-          %s
+          PROPERTY
           cluster.runWithFaults(java.time.Duration.ofSeconds(1));
         }
       }
@@ -58,7 +58,8 @@ final class SimCheckTest {
   @TempDir private Path directory;
 
   private Ended run(String command, String property, String... options) throws IOException {
-    Path file = Files.writeString(directory.resolve("Count.java"), SOURCE.formatted(property));
+    Path file =
+        Files.writeString(directory.resolve("Count.java"), SOURCE.replace("PROPERTY", property));
     return sim(
         Stream.concat(Stream.of(command, file.toString()), Stream.of(options))
             .toArray(String[]::new));

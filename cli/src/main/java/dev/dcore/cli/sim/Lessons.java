@@ -82,7 +82,8 @@ final class Lessons {
   /// @param runsMax 1 to so many seeds
   /// @return a run that failed, or null when none did
   static @Nullable FileRun failure(SourceFile file, int runsMax) {
-    FilePlan plan = new FilePlan(file.source().name(), FilePlan.NODES_USUAL, FaultChoice.DRAWN, null);
+    FilePlan plan =
+        new FilePlan(file.source().name(), FilePlan.NODES_USUAL, FaultChoice.DRAWN, null);
     try (RunLimit limited = new RunLimit(file, RUN_MAX)) {
       for (int first = 1; first <= runsMax; first += PART) {
         List<Long> seeds = ParallelSeeds.range(first, Math.min(PART, runsMax - first + 1));

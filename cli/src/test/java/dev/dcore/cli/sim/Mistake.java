@@ -29,9 +29,15 @@ enum Mistake {
       "at most one value is chosen"),
   MINORITY_QUORUM("abd", "nodes / 2 + 1", "nodes / 2", "lineariz"),
   NO_WRITE_BACK(
-      "abd", "    operation.storing = true;", "else { finish(id); return; } operation.storing = true;", "lineariz"),
+      "abd",
+      "    operation.storing = true;",
+      "else { finish(id); return; } operation.storing = true;",
+      "lineariz"),
   HEAD_ANSWERS(
-      "chain", "sent.add(update);", "sent.add(update); send(update.id().server(), new Reply(update.id(), value));", "lineariz"),
+      "chain",
+      "sent.add(update);",
+      "sent.add(update); send(update.id().server(), new Reply(update.id(), value));",
+      "lineariz"),
   DELIVERS_AT_ONCE(
       "broadcast",
       "if (post.after().stream().allMatch(this::isDelivered)) return post;",

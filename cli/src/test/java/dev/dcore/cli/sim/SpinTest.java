@@ -63,7 +63,8 @@ final class SpinTest {
       Files.copy(Objects.requireNonNull(in), directory.resolve("model.pml"));
     }
     String crashes = "-DCRASHES=" + bounds.crashes();
-    String _ = run("spin", "-D" + variant, crashes, "-DTIMERS=" + bounds.timers(), "-a", "model.pml");
+    String _ =
+        run("spin", "-D" + variant, crashes, "-DTIMERS=" + bounds.timers(), "-a", "model.pml");
     String _ = run("gcc", "-w", "-DSAFETY", "-DNOREDUCE", "-o", "pan", "pan.c");
     return run(directory.resolve("pan").toString(), "-n", "-w22");
   }

@@ -42,15 +42,20 @@ final class StartersTest {
     }
   }
 
+  /// One for each protocol. The short form takes one of them, which changes with the commit.
+  static List<Mistake> mistakes() {
+    List<Mistake> all =
+        List.of(
+            Mistake.IGNORES_NO,
+            Mistake.IGNORES_ACCEPTED,
+            Mistake.MINORITY_QUORUM,
+            Mistake.HEAD_ANSWERS,
+            Mistake.DELIVERS_AT_ONCE);
+    return Soak.ON ? all : List.of(all.get(Math.floorMod(Soak.FRESH_SEED, all.size())));
+  }
+
   @ParameterizedTest
-  @EnumSource(
-      names = {
-        "IGNORES_NO",
-        "IGNORES_ACCEPTED",
-        "MINORITY_QUORUM",
-        "HEAD_ANSWERS",
-        "DELIVERS_AT_ONCE"
-      })
+  @MethodSource("mistakes")
   void samplingAndSearchBothFind(Mistake mistake) throws CommandFailed {
     ProtocolFile file = mistake.planted();
 
