@@ -95,6 +95,9 @@ final class Globals {
   /// @param nodes the nodes that have just run, none of whose mutable objects may have become
   ///   global
   int current(Supplier<Fingerprint> nodes) {
+    if (objects.isEmpty() && variables.isEmpty() && states.size() > 0) {
+      return 0;
+    }
     Fingerprint print = new Fingerprint(constants, names, false);
     objects.forEach(each -> print.content(each, Shape.of(each)));
     variables.forEach(each -> print.field(each.base(), each.slot()));
