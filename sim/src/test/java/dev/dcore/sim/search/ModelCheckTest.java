@@ -250,6 +250,19 @@ class ModelCheckTest {
   }
 
   @Test
+  void aReplyIsNotIndependentOfTheStepThatSendsIt() {
+    Consumer<Probe> echoes =
+        it -> {
+          if (it.is(N1)) {
+            it.channel.send(N2, new Note(1));
+          } else {
+            it.onNote = note -> it.channel.send(N1, note);
+          }
+        };
+    assertEquals("[1] []", logs(TWO, Carrier.DATAGRAM, echoes));
+  }
+
+  @Test
   void statesDifferByWhatALambdaHasCaptured() {
     Consumer<Probe> captures =
         it -> {
