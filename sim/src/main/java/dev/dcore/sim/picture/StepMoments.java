@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// Lays out a run of the model checker, which has steps instead of times. A message becomes an
 /// arrow from the step that sent it to the step that delivered it; the others are still in flight,
@@ -20,6 +21,9 @@ final class StepMoments {
 
   private static final String STEPS = "Steps";
   private static final String MESSAGES = "Messages";
+
+  /// Notes that would crowd out the others.
+  private static final Pattern ROUTINE = Pattern.compile("tells itself |draws ");
 
   private final List<Moment> moments = new ArrayList<>();
   private final Map<Integer, Moment> down = new TreeMap<>();
@@ -40,13 +44,10 @@ final class StepMoments {
   private void add(Step step) {
     now += STEP_NANOS;
     int node = step.node() - 1;
-    String protocol = WRITTEN;
+    String protocol = STEPS;
     switch (step.kind()) {
-      case DELIVERY, DUPLICATE, LOSS -> {
-        moments.add(arrow(step));
-        protocol = STEPS; // its arrow has a label
-      }
-      case START -> protocol = STEPS;
+      case DELIVERY, DUPLICATE, LOSS -> moments.add(arrow(step));
+      case TIMER, QUESTION, SUSPICION, REVIVAL, PAUSE -> protocol = WRITTEN;
       case CRASH -> down.put(node, moment(Kind.DOWN, node, "", "is down"));
       case RESTART -> {
         Moment crashed = down.remove(node);
@@ -54,12 +55,13 @@ final class StepMoments {
           moments.add(crashed.until(now));
         }
       }
-      case TIMER, SAVE, QUESTION, SUSPICION, REVIVAL, PAUSE -> {}
+      case START, SAVE -> {}
     }
     String cause = step.cause().replaceFirst("^n" + step.node() + "('s)? ", "");
     moments.add(moment(Kind.NOTABLE, node, protocol, cause));
     for (String note : step.notes()) {
-      moments.add(moment(Kind.NOTABLE, node, WRITTEN, note));
+      moments.add(
+          moment(Kind.NOTABLE, node, ROUTINE.matcher(note).lookingAt() ? STEPS : WRITTEN, note));
     }
   }
 
