@@ -1,9 +1,12 @@
 package dev.dcore.kernel.consensus;
 
 import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
 import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
 import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
+import static dev.dcore.kernel.consensus.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,5 +53,53 @@ final class ElectionTest {
     voter.receive(THIRD, new RaftMessage.RequestVote(TERM + 1, 0, 0, false));
 
     assertEquals(List.of(new RaftMessage.Voted(TERM + 1, true)), voter.sentTo(THIRD));
+  }
+
+  /// The entry reached the disk before the ballot of its term did.
+  @Test
+  void nodeStartsInTheTermOfItsLastEntry() {
+    assertEquals(TERM, voter.start(TERM - 1, entry(1, TERM)).raft.term());
+  }
+
+  @Test
+  void refusalOfALaterTermEndsACandidacy() {
+    voter.start(TERM).step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(OTHER, new RaftMessage.PreVoted(TERM + 1, false));
+    assertEquals(TERM + 1, voter.raft.term());
+
+    voter.receive(OTHER, new RaftMessage.Voted(TERM + 2, false));
+    assertEquals(TERM + 2, voter.raft.term());
+  }
+
+  @Test
+  void preVotesDoNotCountAsVotes() {
+    voter.start(TERM).step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(OTHER, new RaftMessage.PreVoted(TERM + 1, true));
+    voter.step(new RaftInput.BallotSaved(new Ballot(TERM + 1, SELF)));
+
+    assertFalse(voter.raft.leads());
+  }
+
+  @Test
+  void candidateWithASlowDiskKeepsItsTermAndItsTimer() {
+    voter.start(TERM).step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(OTHER, new RaftMessage.PreVoted(TERM + 1, true));
+
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+
+    assertEquals(1, voter.effects.size());
+    assertEquals(RaftTimer.ELECTION, voter.effects(RaftEffect.SetTimer.class).getFirst().timer());
+  }
+
+  /// Else a candidate that cannot win would keep those that can from standing.
+  @Test
+  void onlyAGrantedVoteDelaysTheVotersOwnCandidacy() {
+    voter.start(TERM, entry(1, TERM));
+
+    voter.receive(OTHER, new RaftMessage.RequestVote(TERM + 1, 0, 0, false));
+    assertEquals(List.of(), voter.effects(RaftEffect.SetTimer.class));
+
+    voter.receive(THIRD, new RaftMessage.RequestVote(TERM + 1, 1, TERM, false));
+    assertEquals(1, voter.effects(RaftEffect.SetTimer.class).size());
   }
 }

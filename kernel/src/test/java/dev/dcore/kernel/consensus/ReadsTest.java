@@ -80,6 +80,17 @@ final class ReadsTest {
     assertEquals(1, leader.effects(RaftEffect.ReadFailed.class).size());
   }
 
+  @Test
+  void deposedLeaderFailsTheReadsThatWait() {
+    DrivenRaft leader = new DrivenRaft().lead();
+    leader.step(new RaftInput.Read(7));
+
+    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM + 1, 0, ABLE));
+
+    assertEquals(
+        List.of(new RaftEffect.ReadFailed(7, "the leadership was lost", null)), answers(leader));
+  }
+
   /// Returns the id of the follower's question to its leader.
   private static long ask(DrivenRaft follower, Object ticket) {
     follower.step(new RaftInput.Read(ticket));

@@ -5,9 +5,11 @@ import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
 import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
 import static dev.dcore.kernel.consensus.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +105,35 @@ final class ReplicationTest {
     node.receive(OTHER, new RaftMessage.Append(TERM, 1, 1, 2, List.of()));
 
     assertEquals(List.of(new RaftEffect.Committed(1)), node.effects(RaftEffect.Committed.class));
+  }
+
+  @Test
+  void leadershipIsHandedOverAsSoonAsTheTargetHasCaughtUp() {
+    node.lead().step(new RaftInput.Transfer(THIRD));
+    assertEquals(List.of(), node.sentTo(THIRD));
+    assertFalse(node.raft.transferRefusal(OTHER).isEmpty());
+
+    node.receive(THIRD, new RaftMessage.Appended(TERM, 1));
+
+    assertEquals(List.of(new RaftMessage.TimeoutNow(TERM)), node.sentTo(THIRD));
+  }
+
+  @Test
+  void followerIntroducesALearnerToItsLeader() {
+    NodeId learner = new NodeId(1, 4);
+
+    node.follow().receive(learner, new RaftMessage.Learn(0, learner));
+
+    assertEquals(List.of(new RaftMessage.Learn(TERM, learner)), node.sentTo(OTHER));
+  }
+
+  @Test
+  void refusalSkipsAllEntriesOfLaterTerms() {
+    node.follow(entry(1, 1), entry(2, 3), entry(3, 3));
+
+    node.receive(OTHER, new RaftMessage.Append(TERM, 3, 2, 0, List.of()));
+
+    assertEquals(List.of(new RaftMessage.Refused(TERM, 3, 1, 1)), node.sentTo(OTHER));
   }
 
   private static RaftMessage probe(long after) {

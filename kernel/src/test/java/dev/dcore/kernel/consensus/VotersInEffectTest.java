@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,33 @@ final class VotersInEffectTest {
 
     assertFalse(node.raft.votesAlone());
     assertTrue(node.sentTo(THIRD).getFirst() instanceof RaftMessage.AskTail);
+  }
+
+  @Test
+  void secondChangeIsRefusedAndTheFirstIsInDoubtWhenItsLeaderIsDeposed() {
+    node.lead().step(new RaftInput.Reconfigure("first", JOINT.incoming(), 0));
+
+    node.step(new RaftInput.Reconfigure("second", List.of(SELF), 0));
+    assertEquals(ErrorCode.CONFLICT, failure());
+
+    node.receive(OTHER, new RaftMessage.Heartbeat(TERM + 1, 0, 1));
+    assertEquals(ErrorCode.INDETERMINATE, failure());
+  }
+
+  @Test
+  void leaderStepsDownWhenItsRemovalIsCommitted() {
+    node.lead().step(new RaftInput.Reconfigure("change", List.of(OTHER), 0));
+    node.step(new RaftInput.LogDurable(2, TERM));
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+    assertTrue(node.raft.leads());
+
+    node.receive(OTHER, new RaftMessage.Appended(TERM, 3));
+
+    assertFalse(node.raft.leads());
+  }
+
+  private ErrorCode failure() {
+    return node.effects(RaftEffect.Reconfigured.class).getFirst().refusal().code();
   }
 
   private static Entry change(long index, Configuration voters) {

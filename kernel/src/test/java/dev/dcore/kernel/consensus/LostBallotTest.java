@@ -1,0 +1,48 @@
+package dev.dcore.kernel.consensus;
+
+import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
+import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
+import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
+import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// When a node that has lost its ballot may vote again.
+final class LostBallotTest {
+  private final DrivenRaft node = new DrivenRaft();
+
+  /// A candidate that holds one of the forgotten votes has given up only by the third round.
+  @Test
+  void allOthersMustTellTheirTermsInTheThirdRound() {
+    node.step(
+        new RaftInput.Start(Ballot.LOST, new Boundary(0, 0, VOTERS), List.of(), 0, true, null));
+    for (int round = 1; round <= 3; round++) {
+      node.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+      long asked = ((RaftMessage.AskTail) node.sentTo(OTHER).getFirst()).round();
+      RaftMessage answer = new RaftMessage.TailIs(TERM, asked, false, 0, 0, false, VOTERS, 0);
+
+      node.receive(OTHER, answer);
+      assertFalse(regains());
+      node.receive(THIRD, answer);
+      assertEquals(round == 3, regains());
+    }
+  }
+
+  /// An idle store would otherwise never commit the entry that the node waits for.
+  @Test
+  void leaderAppendsAnEntryOnlyForANodeWithoutABallot() {
+    node.lead().receive(THIRD, new RaftMessage.AskTail(TERM, TERM, 1, 0, false));
+    assertEquals(1, node.raft.lastIndex());
+
+    node.receive(THIRD, new RaftMessage.AskTail(0, 0, 1, 0, true));
+    assertEquals(2, node.raft.lastIndex());
+  }
+
+  private boolean regains() {
+    return node.effects.contains(new RaftEffect.SaveBallot(new Ballot(TERM, SELF)));
+  }
+}
