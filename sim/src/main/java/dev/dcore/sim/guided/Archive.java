@@ -4,17 +4,19 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.runtime.Forks;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers, for each abstract state, how many runs reached it and which run did so earliest. The
+/// Remembers, for each abstract state, how many runs reached it and the most promising of them. The
 /// next run is a new seed, or returns to a rare state and forks there (Ecoffet et al., "First
 /// return, then explore", Nature 590, 2021). Rare states get most of the runs, as rare paths do in
 /// AFLFast (Böhme et al., CCS 2016).
 final class Archive {
   /// The share of new seeds never falls below this. Only a new seed varies what is drawn at the
   /// start, such as the configuration. It also bounds the loss where guidance does not help.
-  private static final double SEEDS_SHARE_MIN = 0.2;
+  private static final double SEEDS_SHARE_MIN = 1 / 3.0;
 
   /// After this many runs, half are forks. At first every state looks rare.
   private static final double WARM_UP_RUNS = 20;
@@ -27,18 +29,27 @@ final class Archive {
   /// seconds, which changes the faults, to milliseconds, which changes a race.
   private static final int HALVINGS_MAX = 12;
 
+  /// States near the end of the faults, or after it, count as if this share of the time were left.
+  private static final double LEFT_MIN = 0.1;
+
   /// Keeps the command that replays a find to a few lines.
   private static final int FORKS_MAX = 24;
 
-  /// A run that is the earliest way to some state.
+  /// A run that is the way to some state.
   private static final class Parent {
     final Variant variant;
-    final long endNanos;
+    final long horizonNanos;
     int children;
 
-    Parent(Variant variant, long endNanos) {
+    Parent(Variant variant, long horizonNanos) {
       this.variant = variant;
-      this.endNanos = endNanos;
+      this.horizonNanos = horizonNanos;
+    }
+
+    /// High if much of the run is left to vary after this time, and if it has had few forks.
+    double promise(long atNanos) {
+      double left = Math.max(LEFT_MIN, 1 - atNanos / (horizonNanos + 1.0));
+      return left * left / StrictMath.sqrt(1 + children);
     }
   }
 
@@ -54,15 +65,13 @@ final class Archive {
       this.atNanos = atNanos;
     }
 
-    /// High if it is rare, if much of its run is left to vary, and if that run has had few forks.
     double weight() {
-      double left = (parent.endNanos - atNanos + 1.0) / (parent.endNanos + 1.0);
-      return left * left / ((double) visits * visits * StrictMath.sqrt(1 + parent.children));
+      return parent.promise(atNanos) / ((double) visits * visits);
     }
   }
 
   private final @Nullable State[] bySlot = new State[Coverage.SLOTS];
-  private final List<State> states = new ArrayList<>();
+  private final Map<View, List<State>> byView = new EnumMap<>(View.class);
   private final Choice draw;
   private long nextSeed;
   private long runs;
@@ -73,14 +82,14 @@ final class Archive {
   }
 
   int states() {
-    return states.size();
+    return byView.values().stream().mapToInt(List::size).sum();
   }
 
   /// Chooses a run that has not been chosen before.
   Variant next() {
     double seedsShare = Math.max(SEEDS_SHARE_MIN, WARM_UP_RUNS / (WARM_UP_RUNS + runs));
     runs++;
-    if (states.isEmpty() || draw.chance(seedsShare)) {
+    if (byView.isEmpty() || draw.chance(seedsShare)) {
       return new Variant(nextSeed++, Forks.NONE);
     }
     State from = rareState();
@@ -96,12 +105,14 @@ final class Archive {
     return switch (draw.below(3)) {
       case 0 -> from.atNanos + 1;
       case 1 -> from.atNanos - from.atNanos % Forks.STEP_NANOS;
-      default -> from.atNanos - (from.parent.endNanos >> draw.between(2, HALVINGS_MAX));
+      default -> from.atNanos - (from.parent.horizonNanos >> draw.between(2, HALVINGS_MAX));
     };
   }
 
-  /// Draws from a sample, in proportion to weight.
+  /// Draws a view, and then from a sample of its states in proportion to weight. Otherwise the view
+  /// with the most states, which are the least telling, would get nearly all forks.
   private State rareState() {
+    List<State> states = List.copyOf(byView.values()).get(draw.below(byView.size()));
     State chosen = states.getFirst();
     double total = 0;
     for (int i = 0; i < SAMPLE; i++) {
@@ -118,14 +129,14 @@ final class Archive {
     if (variant.forks().size() >= FORKS_MAX) {
       return;
     }
-    Parent parent = new Parent(variant, coverage.endNanos());
+    Parent parent = new Parent(variant, coverage.horizonNanos());
     for (Coverage.Reached reached : coverage.reached()) {
       State state = bySlot[reached.slot()];
       if (state == null) {
         state = new State(parent, reached.atNanos());
         bySlot[reached.slot()] = state;
-        states.add(state);
-      } else if (reached.atNanos() < state.atNanos) {
+        byView.computeIfAbsent(reached.view(), _ -> new ArrayList<>()).add(state);
+      } else if (parent.promise(reached.atNanos()) > state.parent.promise(state.atNanos)) {
         state.parent = parent;
         state.atNanos = reached.atNanos();
       }

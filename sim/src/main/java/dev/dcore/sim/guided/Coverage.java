@@ -9,22 +9,13 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.transport.NetworkTap;
+import dev.dcore.sim.transport.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// The abstract states that one run reaches, and when. A state is a pair of things that met:
-///
-/// - an event, and the previous event of its node (see [EventKinds]);
-/// - a message's type, and the previous one that its node sent;
-/// - an event, a message or a fault, and the condition of the node that it concerns: up, paused or
-///   down, and the [shape][ReplicaShapes] of its replica;
-/// - the conditions of two nodes;
-/// - a branch of the user's code, and the branch before it.
-///
-/// Pairs name no node, and are few enough that a rare one means something. As in AFL, a pair counts
-/// as another state when it occurs for the 2nd, 4th, 8th or 16th time, and states are hashed into a
-/// table of fixed size. Confined to the run.
+/// The abstract states that one run reaches in each [View], and when. As in AFL, states are hashed
+/// into a table of fixed size. Confined to the run.
 public final class Coverage {
   /// Bounds the memory of a search. Ten minutes of the largest scenario fill a fraction of it.
   static final int SLOTS = 1 << 19;
@@ -32,35 +23,24 @@ public final class Coverage {
   /// More repetitions only tell that a run is long.
   private static final int REPEATS_MAX = 16;
 
-  /// Only the first nodes are paired with each other: the cost of pairs grows with the square.
-  private static final int PAIRED_MAX = 16;
-
-  private enum Pair {
-    EVENTS,
-    EVENT_AT,
-    MESSAGES,
-    MESSAGE_FROM,
-    MESSAGE_TO,
-    FAULT_AT,
-    CONDITIONS,
-    BRANCHES
-  }
+  /// Only the first nodes have shapes: the cost of pairs grows with the square.
+  private static final int REPLICAS_MAX = 16;
 
   /// The first time that the run was in a state.
-  record Reached(int slot, long atNanos) {}
+  record Reached(View view, int slot, long atNanos) {}
 
   /// What was last seen of a node.
   private static final class Node {
     long event;
     long message;
-    long condition;
+    long shape;
   }
 
   private final long fromNanos;
   private final byte[] repeats = new byte[SLOTS];
   private final List<Reached> reached = new ArrayList<>();
   private LongSupplier clock = () -> 0;
-  private long endNanos;
+  private LongSupplier faultsEndNanos = () -> 0;
   private int branch;
 
   /// @param fromNanos before this time the run repeats another, which has reported those states
@@ -71,6 +51,7 @@ public final class Coverage {
   /// Observes a simulation, before anything happens in it.
   public void watch(Simulation simulation) {
     clock = simulation.queue()::nowNanos;
+    faultsEndNanos = simulation.log()::faultsEndNanos;
     Watch watch = new Watch(simulation);
     simulation.observe(Observer.both(simulation.observer(), watch));
     simulation.network().tap(NetworkTap.both(simulation.network().tap(), watch));
@@ -80,7 +61,7 @@ public final class Coverage {
   ///
   /// @param place identifies the branch, and is the same in every run
   public void branched(int place) {
-    meet(Pair.BRANCHES, branch, place);
+    meet(View.BRANCHES, branch, place);
     branch = place;
   }
 
@@ -88,22 +69,21 @@ public final class Coverage {
     return reached;
   }
 
-  /// No state was reached after this time.
-  long endNanos() {
-    return Math.max(endNanos, clock.getAsLong());
+  /// The time until which a fork can change much: the end of the faults, or else of the run.
+  long horizonNanos() {
+    return faultsEndNanos.getAsLong() > 0 ? faultsEndNanos.getAsLong() : clock.getAsLong();
   }
 
-  private void meet(Pair pair, long first, long second) {
-    long state = Mix.combine(Mix.combine(pair.name().hashCode(), first), second);
+  private void meet(View view, long first, long second) {
+    long state = Mix.combine(Mix.combine(view.name().hashCode(), first), second);
     int slot = slot(state);
-    if (repeats[slot] == REPEATS_MAX) {
+    if (repeats[slot] >= (view.counted ? REPEATS_MAX : 1)) {
       return;
     }
     int times = ++repeats[slot];
     long now = clock.getAsLong();
     if (Integer.bitCount(times) == 1 && now >= fromNanos) {
-      reached.add(new Reached(slot(Mix.combine(state, times)), now));
-      endNanos = Math.max(endNanos, now);
+      reached.add(new Reached(view, slot(Mix.combine(state, times)), now));
     }
   }
 
@@ -124,13 +104,11 @@ public final class Coverage {
     @Override
     public void started(SimProcess process) {
       happened(process, "started".hashCode());
-      compare();
     }
 
     @Override
     public void stopped(SimProcess process) {
       happened(process, "stopped".hashCode());
-      compare();
     }
 
     @Override
@@ -138,25 +116,25 @@ public final class Coverage {
       happened(process, kinds.of(event));
       if (event instanceof RaftTrace raft) {
         shapes.traced(process.index(), raft);
-        compare();
+        compareShapes();
       }
     }
 
     private void happened(SimProcess process, long event) {
       Node node = node(process.index());
-      meet(Pair.EVENTS, node.event, event);
-      meet(Pair.EVENT_AT, node.condition, event);
+      meet(View.SEQUENCE, node.event, event);
+      meet(View.ACTION, node.shape, event);
       node.event = event;
     }
 
     @Override
     public void struck(Fault fault) {
       for (SimProcess process : simulation.processes()) {
-        if (fault.victim().equals(Fault.NETWORK) || fault.victim().equals(process.name())) {
-          meet(Pair.FAULT_AT, node(process.index()).condition, fault.kind().hashCode());
+        if (fault.victim().equals(process.name())) {
+          Node node = node(process.index());
+          meet(View.FAULT, node.shape == 0 ? node.message : node.shape, fault.kind().hashCode());
         }
       }
-      compare();
     }
 
     @Override
@@ -168,30 +146,52 @@ public final class Coverage {
     public void streamFrame(int from, int to, byte[] frame) {
       int type = Frame.type(frame);
       Node sender = node(from);
-      meet(Pair.MESSAGES, sender.message, type);
-      meet(Pair.MESSAGE_FROM, sender.condition, type);
-      meet(Pair.MESSAGE_TO, node(to).condition, type);
+      meet(View.SEQUENCE, sender.message, type);
+      meet(View.ACTION, sender.shape, type);
       sender.message = type;
     }
 
-    /// Pairs each node whose condition has changed with the others.
-    private void compare() {
-      List<SimProcess> all = simulation.processes();
-      int count = Math.min(all.size(), PAIRED_MAX);
+    /// An event of one replica can change the shapes of all, since they are relative.
+    private void compareShapes() {
+      int count = Math.min(simulation.processes().size(), REPLICAS_MAX);
       int changed = 0;
       for (int i = 0; i < count; i++) {
-        SimProcess process = all.get(i);
-        long condition = 3L * shapes.of(i) + (!process.running() ? 0 : process.paused() ? 1 : 2);
-        changed |= condition == node(i).condition ? 0 : 1 << i;
-        node(i).condition = condition;
+        int shape = shapes.of(i);
+        changed |= shape == node(i).shape ? 0 : 1 << i;
+        node(i).shape = shape;
       }
-      for (int i = 0; changed != 0 && i < count; i++) {
-        for (int other = 0; (changed & 1 << i) != 0 && other < count; other++) {
-          if (other != i) {
-            meet(Pair.CONDITIONS, node(i).condition, node(other).condition);
+      for (int i = 0; i < count; i++) {
+        if ((changed & 1 << i) != 0) {
+          long shape = node(i).shape;
+          meet(View.SHAPE, shape, 0);
+          meet(View.FAULT, shape, trouble(i, count).hashCode());
+          for (int other = 0; other < count; other++) {
+            if (other != i) {
+              meet(
+                  View.SHAPES,
+                  Math.min(shape, node(other).shape),
+                  Math.max(shape, node(other).shape));
+            }
           }
         }
       }
+    }
+
+    private String trouble(int self, int count) {
+      SimNetwork network = simulation.network();
+      int side = 0;
+      for (int other = 0; other < count; other++) {
+        side +=
+            other == self || (network.passes(self, other) && network.passes(other, self)) ? 1 : 0;
+      }
+      SimProcess process = simulation.processes().get(self);
+      if (!process.running()) {
+        return "down";
+      }
+      if (2 * side > count) {
+        return process.paused() ? "paused" : "";
+      }
+      return process.paused() ? "paused in a minority" : side > 1 ? "in a minority" : "alone";
     }
 
     private Node node(int index) {

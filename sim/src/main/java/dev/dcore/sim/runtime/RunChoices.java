@@ -56,6 +56,7 @@ public final class RunChoices implements ChoiceLog {
   private long draws;
   private final Map<String, Integer> buggified = new TreeMap<>();
   private boolean buggifyOver;
+  private long faultsEndNanos;
   private boolean crashesAllowed = true;
 
   /// @param quieted selects the labels whose draws are forced to their quiet value
@@ -158,6 +159,12 @@ public final class RunChoices implements ChoiceLog {
   /// Disables all buggify points, which starts the liveness phase.
   public void endBuggify() {
     buggifyOver = true;
+    faultsEndNanos = clock.getAsLong();
+  }
+
+  /// Returns the virtual time at which the last liveness phase began, or 0 if none has.
+  public long faultsEndNanos() {
+    return faultsEndNanos;
   }
 
   public long draws() {
