@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 /// The abstract states that one run reaches in each [View], and when. As in AFL, states are hashed
 /// into a table of fixed size. Confined to the run.
 public final class Coverage {
-  /// Bounds the memory of a search. Ten minutes of the largest scenario fill a fraction of it.
+  /// Bounds the memory of a search. Thousands of runs of Raft fill less than a fifth of it.
   static final int SLOTS = 1 << 19;
 
   /// More repetitions only tell that a run is long.
@@ -177,6 +177,7 @@ public final class Coverage {
       }
     }
 
+    /// The faults that a node is under.
     private String trouble(int self, int count) {
       SimNetwork network = simulation.network();
       int side = 0;

@@ -12,7 +12,7 @@ enum View {
   /// An [event][EventKinds] or the type of a message, and the shape of the node that it is from.
   ACTION(false),
 
-  /// A fault that a node suffers or is under, and its shape.
+  /// A fault that a node suffers or is under, and its shape; without a replica, its last message.
   FAULT(false),
 
   /// An event or the type of a message, and the previous one of its node.
