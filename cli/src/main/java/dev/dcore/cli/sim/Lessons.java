@@ -32,7 +32,7 @@ final class Lessons {
           "Voters");
 
   /// Seeds that run before a look at the results.
-  private static final int PART = 20;
+  private static final int PART = 2 * Runtime.getRuntime().availableProcessors();
 
   private static final Duration RUN_MAX = Duration.ofMinutes(1);
 

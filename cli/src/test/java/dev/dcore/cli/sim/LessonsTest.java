@@ -56,7 +56,7 @@ final class LessonsTest {
     ProtocolFile broken = Searches.load(lesson.name(), lesson.source());
     ProtocolFile mended = Searches.load(lesson.name(), lesson.mended());
     assertNotNull(Lessons.failure(broken, 1_000));
-    assertNull(Lessons.failure(mended, 20));
+    assertNull(Lessons.failure(mended, Soak.size("dcore.lessons.runs", 8, 200)));
 
     assertEquals(broken.bounds(), mended.bounds());
     Violated found = Searches.violation(broken, broken.bounds());

@@ -31,6 +31,7 @@ import dev.dcore.sim.search.Subject;
 import dev.dcore.sim.story.Story;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -397,11 +398,16 @@ public final class SimulatedCluster {
   /// Returns the services of this class on all running nodes that would answer immediately, in the
   /// order of [#nodes]. An invariant may read their fields.
   public <S extends Service> List<S> services(Class<S> type) {
-    return prompt().stream()
-        .flatMap(node -> servicesOf(node).stream())
-        .filter(type::isInstance)
-        .map(type::cast)
-        .toList();
+    // No stream: invariants call this after every step.
+    List<S> found = new ArrayList<>();
+    for (SimProcess node : nodes()) {
+      for (Service each : node.prompt() ? servicesOf(node) : List.<Service>of()) {
+        if (type.isInstance(each)) {
+          found.add(type.cast(each));
+        }
+      }
+    }
+    return Collections.unmodifiableList(found);
   }
 
   private List<Service> servicesOf(SimProcess node) {
