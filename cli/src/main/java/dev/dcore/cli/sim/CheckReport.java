@@ -36,7 +36,8 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   }
 
   String text() {
-    String states = String.format(Locale.ROOT, "%,d states", result.progress().states());
+    long count = result.progress().states();
+    String states = String.format(Locale.ROOT, count == 1 ? "%d state" : "%,d states", count);
     String took = String.format(Locale.ROOT, ", in %.1f s\n", seconds());
     return subject()
         + ": "
@@ -70,10 +71,16 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   }
 
   private String within() {
-    List<String> groups = result.symmetric().stream().map(CheckReport::names).toList();
     return "  within these bounds:\n"
         + list("  ", result.within())
-        + list("interchangeable: ", groups);
+        + list("interchangeable: ", interchangeable());
+  }
+
+  /// Only a complete search has verified them.
+  private List<String> interchangeable() {
+    return result.verdict() instanceof Verdict.Exhausted
+        ? result.symmetric().stream().map(CheckReport::names).toList()
+        : List.of();
   }
 
   private static String names(List<Integer> nodes) {
@@ -126,7 +133,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
             .with("transitions", end.transitions())
             .with("depth", end.depth())
             .with("wallSeconds", SimReport.rounded(seconds()))
-            .with("symmetric", result.symmetric().stream().map(CheckReport::names).toList())
+            .with("interchangeable", interchangeable())
             .with("reached", result.reached())
             .with("unreached", result.unreached());
     return switch (result.verdict()) {
