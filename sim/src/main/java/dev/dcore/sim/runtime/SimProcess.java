@@ -483,7 +483,8 @@ public final class SimProcess {
 
     @Override
     public boolean trusts(Endpoint peer) {
-      return peer instanceof BareLife other && other.authority() == authority;
+      // An endpoint that is no node has no certificate, like a node that is not secured.
+      return authority == (peer instanceof BareLife other ? other.authority() : 0);
     }
 
     @Override

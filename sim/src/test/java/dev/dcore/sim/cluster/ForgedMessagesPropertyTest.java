@@ -116,6 +116,7 @@ final class ForgedMessagesPropertyTest {
     private final List<String> stopped = new ArrayList<>();
     private final List<String> heard = new ArrayList<>();
     private List<Member> members = List.of();
+    private boolean streamed;
     private Frame real = new Frame(1, 0, 0, NodeId.NONE, 1, 1, Slice.of(new byte[0]));
 
     Run(long seed) {
@@ -164,6 +165,7 @@ final class ForgedMessagesPropertyTest {
     }
 
     void assertWorks() {
+      assertTrue(streamed, "no node has accepted a stream from the forger");
       assertEquals(List.of(), stopped);
       heard.clear();
       nodes.getLast().command(new Command.SendEvent(2, "after", new byte[3], false));
@@ -225,6 +227,7 @@ final class ForgedMessagesPropertyTest {
 
     @Override
     public void streamFrame(int from, int to, byte[] frame) {
+      streamed |= from == index();
       if (from != index()) {
         try {
           hear(Frame.ofStreamFrame(frame));

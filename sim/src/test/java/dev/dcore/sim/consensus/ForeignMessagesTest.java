@@ -1,6 +1,7 @@
 package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
@@ -28,7 +29,13 @@ import dev.dcore.sim.transport.NetworkTap;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.consensus.RaftTrace;
+import dev.dcore.kernel.consensus.DroppedMessages.Reason;
 
 /// A replicated store is told things by nodes outside its group, and impossible things by its own:
 /// each message of each of its protocols, with drawn, overheard and extreme values. It takes writes
@@ -55,6 +62,7 @@ final class ForeignMessagesTest {
     told.say(STRANGER, false);
     told.say(told.client, false);
     told.expectWrites("after strangers");
+    told.expectDropped(Reason.STRANGER);
     told.restart(() -> told.say(STRANGER, false));
     told.expectWrites("after a start among strangers");
   }
@@ -67,6 +75,7 @@ final class ForeignMessagesTest {
       told.say(SimulatedGroup.id(voter), true);
     }
     told.expectWrites("after impossible messages");
+    told.expectDropped(Reason.FUTURE_TERM);
     told.restart(() -> told.say(SimulatedGroup.id(2), true));
     told.expectWrites("after a start among impossible messages");
   }
@@ -82,11 +91,12 @@ final class ForeignMessagesTest {
   }
 
   /// One run.
-  private static final class Told implements NetworkTap, Endpoint {
+  private static final class Told implements NetworkTap, Endpoint, Observer {
     private final SimulatedGroup group;
     private final MessageDraws draws;
     private final Choice choice;
     private final Transport transport;
+    private final Set<Reason> dropped = EnumSet.noneOf(Reason.class);
     private NodeId client = NodeId.NONE;
     private byte[] mark = {};
     private int label;
@@ -100,7 +110,20 @@ final class ForeignMessagesTest {
       draws = new MessageDraws(choices.choice("message"));
       choice = choices.choice("what");
       group.simulation.network().tap(this);
+      group.simulation.observe(Observer.both(group, this));
       transport = group.simulation.network().open(this);
+    }
+
+    @Override
+    public void traced(SimProcess process, TraceEvent event) {
+      if (event instanceof RaftTrace.Dropped(var _, Reason reason, long _)) {
+        dropped.add(reason);
+      }
+    }
+
+    /// Shows that the messages reached the replicas.
+    void expectDropped(Reason reason) {
+      assertTrue(dropped.contains(reason), "dropped only for " + dropped);
     }
 
     void begin() {
