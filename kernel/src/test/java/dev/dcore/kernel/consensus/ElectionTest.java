@@ -4,6 +4,7 @@ import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
 import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
 import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
 import static dev.dcore.kernel.consensus.DrivenRaft.THIRD;
+import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
 import static dev.dcore.kernel.consensus.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -101,5 +102,15 @@ final class ElectionTest {
 
     voter.receive(THIRD, new RaftMessage.RequestVote(TERM + 1, 1, TERM, false));
     assertEquals(1, voter.effects(RaftEffect.SetTimer.class).size());
+  }
+
+  @Test
+  void entriesThatAreSalvagedFromADamagedLogRaiseTheTerm() {
+    RaftInput.SetAside damaged = new RaftInput.SetAside(null, List.of(entry(1, TERM)));
+
+    voter.step(
+        new RaftInput.Start(Ballot.NONE, new Boundary(0, 0, VOTERS), List.of(), 0, true, damaged));
+
+    assertEquals(TERM, voter.raft.term());
   }
 }

@@ -8,6 +8,7 @@ import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,41 @@ final class LostBallotTest {
 
     node.receive(THIRD, new RaftMessage.AskTail(0, 0, 1, 0, true));
     assertEquals(2, node.raft.lastIndex());
+  }
+
+  @Test
+  void votersThatOnlyAnAnswerNamesAreAskedToo() {
+    NodeId added = new NodeId(1, 4);
+    Configuration more = new Configuration(VOTERS.voters(), List.of(OTHER, added));
+    node.step(
+        new RaftInput.Start(Ballot.LOST, new Boundary(0, 0, VOTERS), List.of(), 0, true, null));
+    node.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    long asked = ((RaftMessage.AskTail) node.sentTo(OTHER).getFirst()).round();
+
+    node.receive(OTHER, new RaftMessage.TailIs(TERM, asked, false, 0, 0, false, more, 0));
+
+    assertEquals(1, node.sentTo(added).size());
+  }
+
+  /// Its term may be lower than one that it has forgotten.
+  @Test
+  void nodeWithoutABallotTellsAnotherSuchNodeNoTerm() {
+    node.step(
+        new RaftInput.Start(Ballot.LOST, new Boundary(0, 0, VOTERS), List.of(), 0, true, null));
+
+    node.receive(OTHER, new RaftMessage.AskTail(0, 0, 1, 0, true));
+    assertEquals(List.of(), node.sentTo(OTHER));
+
+    node.receive(OTHER, new RaftMessage.AskTail(0, 0, 1, 0, false));
+    assertEquals(1, node.sentTo(OTHER).size());
+  }
+
+  /// The answer promises to take no entries of earlier terms, so no crash may undo it.
+  @Test
+  void followerAnswersWhenItsTermAndLogAreDurable() {
+    node.start(TERM).receive(OTHER, new RaftMessage.AskTail(TERM, TERM, 1, 0, true));
+
+    assertEquals(Durability.LOG, node.sentTo(OTHER).getFirst().rests());
   }
 
   private boolean regains() {

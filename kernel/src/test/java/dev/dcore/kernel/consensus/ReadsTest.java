@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import static dev.dcore.kernel.consensus.DrivenRaft.OTHER;
+import static dev.dcore.kernel.consensus.DrivenRaft.SELF;
 import static dev.dcore.kernel.consensus.DrivenRaft.TERM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -89,6 +90,29 @@ final class ReadsTest {
 
     assertEquals(
         List.of(new RaftEffect.ReadFailed(7, "the leadership was lost", null)), answers(leader));
+  }
+
+  @Test
+  void followerReadsAtTheIndexThatItsLeaderNames() {
+    DrivenRaft follower = new DrivenRaft().follow();
+
+    follower.receive(OTHER, new RaftMessage.IndexIs(TERM, ask(follower, 7), 5));
+
+    assertEquals(List.of(new RaftEffect.ReadAt(7, 5)), answers(follower));
+  }
+
+  @Test
+  void soleVoterReadsAsSoonAsItHasCommittedInItsTerm() {
+    DrivenRaft alone = new DrivenRaft();
+    Boundary empty = new Boundary(0, 0, Configuration.of(List.of(SELF)));
+    alone.step(new RaftInput.Start(Ballot.NONE, empty, List.of(), 0, false, null));
+    alone.step(new RaftInput.BallotSaved(new Ballot(1, SELF)));
+    alone.step(new RaftInput.Read(7));
+    assertEquals(List.of(), answers(alone));
+
+    alone.step(new RaftInput.LogDurable(1, 1));
+
+    assertEquals(List.of(new RaftEffect.ReadAt(7, 1)), answers(alone));
   }
 
   /// Returns the id of the follower's question to its leader.

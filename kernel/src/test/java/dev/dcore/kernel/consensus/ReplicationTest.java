@@ -136,6 +136,46 @@ final class ReplicationTest {
     assertEquals(List.of(new RaftMessage.Refused(TERM, 3, 1, 1)), node.sentTo(OTHER));
   }
 
+  @Test
+  void transferThatDoesNotCompleteBlocksWritesForAnElectionTimeout() {
+    node.lead().step(new RaftInput.Transfer(THIRD));
+    for (long now : List.of(ELECTION_NANOS - 1, ELECTION_NANOS)) {
+      node.nowNanos = now;
+      node.receive(OTHER, new RaftMessage.Appended(TERM, 1));
+      node.step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+      write(node);
+
+      assertEquals(now < ELECTION_NANOS ? 1 : 2, node.raft.lastIndex());
+    }
+  }
+
+  @Test
+  void bytesInFlightAreLimited() {
+    DrivenRaft leader =
+        new DrivenRaft(new RaftConfig(4, 1, 1, 16, 1, 1 << 20, 1 << 20), Choices.seeded(1, "n1"))
+            .lead();
+    write(leader);
+    assertEquals(1, leader.sentTo(OTHER).size());
+
+    write(leader);
+    assertEquals(List.of(), leader.sentTo(OTHER));
+
+    leader.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+    assertEquals(1, leader.sentTo(OTHER).size());
+  }
+
+  @Test
+  void commandsAreLimitedToTheVersionOfTheOldestVoter() {
+    DrivenRaft leader = new DrivenRaft(new Abilities(3, 9, List.of())).lead();
+
+    leader.receive(
+        OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, new Abilities(3, 9, List.of())));
+    leader.receive(
+        THIRD, new RaftMessage.HeartbeatAnswered(TERM, 1, new Abilities(2, 9, List.of())));
+
+    assertEquals(2, leader.raft.abilitiesOfAll().version());
+  }
+
   private static RaftMessage probe(long after) {
     return new RaftMessage.Append(TERM, after, TERM, 1, List.of());
   }

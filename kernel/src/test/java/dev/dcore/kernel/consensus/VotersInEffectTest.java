@@ -80,6 +80,15 @@ final class VotersInEffectTest {
     assertFalse(node.raft.leads());
   }
 
+  @Test
+  void lossesMatterIfTheyAreAMajorityOfEitherSet() {
+    Configuration joint = new Configuration(VOTERS.voters(), List.of(THIRD));
+
+    assertTrue(joint.mayDecide(THIRD::equals));
+    assertTrue(joint.mayDecide(id -> !id.equals(THIRD)));
+    assertFalse(joint.mayDecide(SELF::equals));
+  }
+
   private ErrorCode failure() {
     return node.effects(RaftEffect.Reconfigured.class).getFirst().refusal().code();
   }

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Slice;
+import dev.dcore.kernel.consensus.DroppedMessages.Reason;
 import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftMessages;
+import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientMessage;
@@ -23,6 +26,7 @@ import dev.dcore.kernel.transport.Transport;
 import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.kernel.wire.MessageDraws;
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.Endpoint;
 import dev.dcore.sim.transport.NetworkTap;
@@ -32,10 +36,6 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import dev.dcore.sim.runtime.Observer;
-import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.consensus.RaftTrace;
-import dev.dcore.kernel.consensus.DroppedMessages.Reason;
 
 /// A replicated store is told things by nodes outside its group, and impossible things by its own:
 /// each message of each of its protocols, with drawn, overheard and extreme values. It takes writes
