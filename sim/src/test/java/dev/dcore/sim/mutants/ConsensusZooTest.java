@@ -32,12 +32,7 @@ final class ConsensusZooTest extends ZooTest {
           - A candidate counts its own vote before it is saved. Its vote requests wait for the save, so no other vote can arrive earlier.
           - An acknowledgement outlives the entries that it waits for, when a later leader removes them. A replica compares logs in memory, and a crash that loses the entries loses the acknowledgement too.
 
-          These changes are real bugs, and 100 seeds do not find them:
-
-          - During a change of voters, the new voters commit entries alone, or the change ends before it is committed. Among three nodes any two majorities overlap, and five nodes are seldom partitioned in the required way.
-          - A set of voters stays in effect after its log entry was removed.
-          - A snapshot replaces a log that extends beyond it.
-          - A read is confirmed by a round of heartbeats that started before the read.
+          Five more changes are real bugs that 100 seeds on three nodes do not find. They concern changes of voters, snapshots and reads. [Guided search](guided.md) lists them, and shows which of them longer searches find.
           """);
 
   ConsensusZooTest() {
