@@ -24,6 +24,9 @@ final class SampledProperties {
   private boolean watching;
   private boolean looking;
 
+  /// A condition that schedules events would trigger itself without end, so it waits for a tick.
+  private boolean resting;
+
   /// @param failure makes the error for a reason
   SampledProperties(EventQueue queue, Function<String, RunFailed> failure) {
     this.queue = queue;
@@ -54,13 +57,15 @@ final class SampledProperties {
   }
 
   private void tick() {
+    resting = false;
     queue.in(LOOK_NANOS, this::tick);
   }
 
   private void look() {
-    if (looking) {
-      return; // a condition is advancing time
+    if (looking || resting) { // a condition may advance time
+      return;
     }
+    long scheduled = queue.scheduled();
     looking = true;
     try {
       for (Property invariant : invariants) {
@@ -71,6 +76,7 @@ final class SampledProperties {
       awaited.removeIf(this::reaches);
     } finally {
       looking = false;
+      resting = queue.scheduled() != scheduled;
     }
   }
 

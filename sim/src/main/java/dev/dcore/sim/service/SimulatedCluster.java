@@ -289,7 +289,8 @@ public final class SimulatedCluster {
   }
 
   /// Checks an invariant after every step from now on, and at least every 20 virtual milliseconds.
-  /// Use [#services], [#askAll] and [#queryAll] to read the nodes' state.
+  /// Use [#services], [#askAll] and [#queryAll] to read the nodes' state. After a check that itself
+  /// causes events, as [#queryAll] does, the next one waits for those 20 milliseconds to end.
   ///
   /// @param invariant a description for the failure message
   public void always(String invariant, BooleanSupplier holds) {

@@ -40,6 +40,11 @@ public final class EventQueue {
     return nowNanos;
   }
 
+  /// Returns how often an event has been scheduled.
+  public long scheduled() {
+    return scheduled;
+  }
+
   public long executed() {
     return executed;
   }

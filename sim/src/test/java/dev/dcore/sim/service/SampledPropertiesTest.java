@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,21 @@ class SampledPropertiesTest {
     RunFailed failed = assertThrows(RunFailed.class, () -> cluster.runFor(Duration.ofSeconds(1)));
 
     assertEquals("it does not hold that all is well", failed.why());
+  }
+
+  @Test
+  void aConditionThatCausesEventsDoesNotTriggerItself() {
+    AtomicInteger looks = new AtomicInteger();
+    cluster.always(
+        "there is one look in 20 ms",
+        () -> {
+          cluster.simulation().queue().in(1, () -> {});
+          return looks.incrementAndGet() <= 51;
+        });
+
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertEquals(51, looks.get());
   }
 
   @Test
