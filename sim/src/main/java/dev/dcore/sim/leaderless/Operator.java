@@ -11,6 +11,7 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
+import dev.dcore.sim.leaderless.Data.Row;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 final class Operator {
   private enum Action {
     CLOCK_JUMP,
+    SHIFTING_QUORUMS,
     EMPTIED_DISK,
     ROLLED_BACK_DISK,
     LONG_ABSENCE,
@@ -35,6 +37,10 @@ final class Operator {
     POWER_LOSS_AFTER_ACKNOWLEDGEMENT,
     /// Each start that writes adds a writer, so these make retirement necessary.
     QUICK_RESTART;
+
+    boolean keepsQuorums() {
+      return this == CLOCK_JUMP || this == SHIFTING_QUORUMS || this == POWER_LOSS_AFTER_ACKNOWLEDGEMENT;
+    }
 
     String label() {
       return name().toLowerCase(Locale.ROOT);
@@ -50,6 +56,12 @@ final class Operator {
 
   private static final long SLOT_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long QUICK_NANOS = Duration.ofMillis(300).toNanos();
+
+  /// Enough for a delta or a quorum on a calm network.
+  private static final long SHIFT_NANOS = Duration.ofMillis(25).toNanos();
+
+  /// Enough for a stream that was cut briefly to retransmit.
+  private static final long STALL_NANOS = Duration.ofMillis(250).toNanos();
 
   /// Long enough for the others to declare a member dead, forget it, and retire its writers.
   private static final long ABSENCE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
@@ -69,10 +81,12 @@ final class Operator {
     this.faults = faults;
     this.workload = workload;
     Choice included = simulation.choices("operator").choice("included");
-    // Most actions end the sessions of quorums, so some runs have few actions or none.
-    double share = swarm ? included.below(4) * 0.2 : 1;
+    // Most actions end the sessions of quorums, so some runs have only those that do not.
+    double share = included.below(4) * 0.2;
     this.actions =
-        Stream.of(Action.values()).filter(_ -> !swarm || included.chance(share)).toList();
+        Stream.of(Action.values())
+            .filter(action -> !swarm || included.chance(action.keepsQuorums() ? 0.6 : share))
+            .toList();
     Stream.of(Action.values()).forEach(action -> done.put(action.label(), 0));
     fleet.all().stream().filter(each -> !each.member).forEach(this::keepDown);
   }
@@ -118,6 +132,7 @@ final class Operator {
     Choice how = choices.choice("how");
     switch (action) {
       case CLOCK_JUMP -> jump(victim, how);
+      case SHIFTING_QUORUMS -> shift(victim, other, how);
       case EMPTIED_DISK -> empty(victim);
       case ROLLED_BACK_DISK -> rollBack(victim, nanos / 2);
       case LONG_ABSENCE -> sendAway(action, victim, nanos, how);
@@ -142,6 +157,38 @@ final class Operator {
     String words =
         "has a wall clock that is " + millis / 1e3 + " s " + (behind ? "behind" : "ahead");
     tell(Action.CLOCK_JUMP, victim, words, 0);
+  }
+
+  /// A write reaches only one other member, which reads or deletes it through a majority. That
+  /// member is then cut off, and other majorities read the key.
+  private void shift(Replica writer, Replica bridge, Choice how) {
+    count(Action.SHIFTING_QUORUMS);
+    List<Replica> members = fleet.members();
+    Replica third = members.get((members.indexOf(bridge) + 1) % members.size());
+    boolean deletes = how.chance(0.5);
+    cutOff(SHIFT_NANOS, writer, bridge);
+    Row key = workload.writeNewKey(writer);
+    after(
+        SHIFT_NANOS,
+        () -> {
+          cutOff(STALL_NANOS + 2 * SHIFT_NANOS, writer);
+          workload.throughMajority(bridge, key, deletes);
+        });
+    after(
+        STALL_NANOS + SHIFT_NANOS,
+        () -> {
+          cutOff(4 * STALL_NANOS, bridge);
+          workload.throughMajority(third, key, false);
+          workload.throughMajority(writer, key, false);
+        });
+  }
+
+  private void cutOff(long nanos, Replica... group) {
+    BitSet side = new BitSet();
+    Stream.of(group).forEach(member -> side.set(member.process.index()));
+    simulation.network().split(side);
+    simulation.observer().struck(Fault.split(simulation, side, nanos));
+    after(nanos, () -> simulation.network().rejoin(side));
   }
 
   private void empty(Replica victim) {
@@ -175,11 +222,8 @@ final class Operator {
       after(nanos, () -> fleet.start(victim));
       return;
     }
-    tell(action, victim, "is cut off from the others", nanos);
-    BitSet side = new BitSet();
-    side.set(victim.process.index());
-    simulation.network().split(side);
-    after(nanos, () -> simulation.network().rejoin(side));
+    count(action);
+    cutOff(nanos, victim);
   }
 
   /// The others forget the victim as soon as they can, and restart until writers need retiring.

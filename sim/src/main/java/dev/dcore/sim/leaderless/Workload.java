@@ -51,6 +51,10 @@ final class Workload {
   private int burstsLeft;
   private long written;
   private int calls;
+
+  /// The next call often uses the same key, while the last update is still spreading.
+  private int lastKey;
+
   private Consumer<Replica> onAcknowledged = _ -> {};
 
   Workload(Fleet fleet) {
@@ -76,6 +80,21 @@ final class Workload {
     onAcknowledged = action;
   }
 
+  /// Makes a local write to a key that the random calls do not use.
+  Row writeNewKey(Replica replica) {
+    Row key = new Row(Data.MAP, "new" + written);
+    put(replica, List.of(key), 0, Consistency.ONE, () -> {});
+    return key;
+  }
+
+  void throughMajority(Replica replica, Row key, boolean deletes) {
+    if (deletes) {
+      delete(replica, List.of(key), Consistency.MAJORITY, () -> {});
+    } else {
+      read(replica, key, Consistency.MAJORITY);
+    }
+  }
+
   private void callAndContinue(long endNanos) {
     Replica replica = fleet.all().get(draw.below(fleet.all().size()));
     if (replica.process.running()) {
@@ -89,7 +108,10 @@ final class Workload {
     Consistency level = level();
     ObjectId counter = Data.COUNTERS.get(draw.below(Data.COUNTERS.size()));
     int cold = HOT_KEYS + calls / CALLS_PER_KEY + draw.below(WINDOW_KEYS);
-    Row key = new Row(Data.MAP, "k" + (draw.chance(0.3) ? draw.below(HOT_KEYS) : cold));
+    if (!draw.chance(0.4)) {
+      lastKey = draw.chance(0.3) ? draw.below(HOT_KEYS) : cold;
+    }
+    Row key = new Row(Data.MAP, "k" + lastKey);
     if (draw.chance(0.3)) {
       read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
     } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
