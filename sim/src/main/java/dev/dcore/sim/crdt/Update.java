@@ -46,11 +46,17 @@ public final class Update<V> {
   /// held when it applied the update. This is optional. Without it, the checker must assume that
   /// the update may supersede any concurrent value, and so it misses some lost updates.
   public Update<V> replaces(Collection<? extends V> values) {
+    horizon = 0;
+    return replacesAtLeast(values);
+  }
+
+  /// Reports some values that the update supersedes if it takes effect, such as those that its
+  /// replica held when the call began. This is optional, and reveals more resurrections.
+  public Update<V> replacesAtLeast(Collection<? extends V> values) {
     BitSet found = key.writesOf(values);
     replaced.or(found);
     replaced.or(key.past(found));
     past.or(replaced);
-    horizon = 0;
     return this;
   }
 

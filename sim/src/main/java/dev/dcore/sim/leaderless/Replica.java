@@ -2,6 +2,7 @@ package dev.dcore.sim.leaderless;
 
 import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_READS;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
@@ -142,6 +143,12 @@ final class Replica {
   /// Returns whether the replica has saved all that it holds. Otherwise it would delay this answer.
   boolean isSaved() {
     return askNow(new Questions.Size(Data.MAP)) != null;
+  }
+
+  /// Returns the saved values of a key, or none if the replica does not answer at once.
+  List<Long> peek(Row key) {
+    Entry entry = askNow(new Questions.Read(key.object(), key.bytes(), Consistency.ONE, 0));
+    return entry == null ? List.of() : Data.values(key.object(), entry);
   }
 
   boolean hasHeard(Row row, long value) {

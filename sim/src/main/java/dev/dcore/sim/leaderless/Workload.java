@@ -214,24 +214,18 @@ final class Workload {
     return update;
   }
 
-  /// Makes a call. If the replica has nothing unsaved and applies the call at once, then the call
-  /// replaces exactly what a read finds just before, and the history is told so.
-  private void narrowing(
-      Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
+  /// Makes a call, which replaces at least what a local read finds just before. If the replica has
+  /// nothing unsaved and applies the call at once, it replaces exactly that.
+  private void narrowing(Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
-    List<Entry> found = new ArrayList<>();
-    for (int i = 0; before != null && i < keys.size(); i++) {
-      replica.ask(
-          new Questions.Read(Data.MAP, keys.get(i).bytes(), Consistency.ONE, 0), found::add);
-    }
+    List<List<Long>> found = keys.stream().map(replica::peek).toList();
     call.run();
     Status after = replica.status();
-    if (before != null
-        && after != null
-        && after.counts().updates() == before.counts().updates() + keys.size()) {
-      for (int i = 0; i < keys.size(); i++) {
-        var _ = updates.get(i).replaces(Data.values(Data.MAP, found.get(i)));
-      }
+    boolean exact =
+        before != null && after != null && after.counts().updates() == before.counts().updates() + keys.size();
+    for (int i = 0; i < keys.size(); i++) {
+      Update<Long> update = updates.get(i);
+      var _ = exact ? update.replaces(found.get(i)) : update.replacesAtLeast(found.get(i));
     }
   }
 

@@ -84,6 +84,15 @@ class ReplicaHistoryTest {
   }
 
   @Test
+  void aDeletionMayReplaceMoreThanIsKnownButNotLess() {
+    ann.write(KEY, 1).acknowledged();
+    history.session("cat").write(KEY, 2).acknowledged();
+    bob.delete(KEY).replacesAtLeast(List.of(1)).acknowledged();
+    settle(1);
+    assertFound(RESURRECTION);
+  }
+
+  @Test
   void twoWritesDoNotExplainEachOthersLoss() {
     Update<Integer> first = ann.write(KEY, 1);
     bob.write(KEY, 2).acknowledged();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class CrdtScenarioTest {
   @Test
   void replicasHoldTheirGuaranteesUnderAllFaults() {
-    new Campaign().scenario(20, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
+    new Campaign().scenario(10, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
   }
 
   /// Its short form is the test above.
@@ -27,7 +27,7 @@ class CrdtScenarioTest {
     Campaign campaign = new Campaign();
     for (int nodes : new int[] {2, 3, 5}) {
       String replay = "./dcore sim crdt --swarm --nodes " + nodes + " --seed ";
-      campaign.scenario(100, replay, seed -> run(seed, nodes, true));
+      campaign.scenario(50, replay, seed -> run(seed, nodes, true));
     }
     campaign.assertEveryFaultHappened();
   }

@@ -37,7 +37,7 @@ class CrdtMutantsTest {
               PACKAGE + "Author.java",
               "writer = new Writer(lineage, epoch, unique());",
               "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
-              1),
+              9),
           new Mutant(
               "advances-its-vector-over-a-lost-delta",
               PACKAGE + "Deltas.java",
@@ -63,19 +63,19 @@ class CrdtMutantsTest {
               PACKAGE + "Shares.java",
               "folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);",
               "folds.put(folds.containsKey(lineage(each)) ? -lineage(each) : lineage(each), each);",
-              1),
+              9),
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
               "return Math.max(replicas(), enrolled);",
               "return 1 + peers.live().size();",
-              1),
+              2),
           new Mutant(
               "reads-a-quorum-without-repairing-it",
               PACKAGE + "Operations.java",
               "fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),",
               "fetched -> answering(answer, replica.get(key).entry()).run(),",
-              1),
+              9),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",
               PACKAGE + "Residuals.java",

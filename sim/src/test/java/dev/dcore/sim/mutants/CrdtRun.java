@@ -12,6 +12,6 @@ public final class CrdtRun extends ScenarioRun {
 
   @Override
   ScenarioResult run(long seed, RunChoices log) {
-    return new CrdtScenario(CrdtScenario.Settings.of(seed, 3 + (int) (seed % 3), true), log).run();
+    return new CrdtScenario(CrdtScenario.Settings.of(seed, 5, true), log).run();
   }
 }
