@@ -7,11 +7,11 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.leaderless.Data.Row;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
-import dev.dcore.sim.leaderless.Data.Row;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +39,9 @@ final class Operator {
     QUICK_RESTART;
 
     boolean keepsQuorums() {
-      return this == CLOCK_JUMP || this == SHIFTING_QUORUMS || this == POWER_LOSS_AFTER_ACKNOWLEDGEMENT;
+      return this == CLOCK_JUMP
+          || this == SHIFTING_QUORUMS
+          || this == POWER_LOSS_AFTER_ACKNOWLEDGEMENT;
     }
 
     String label() {

@@ -216,13 +216,16 @@ final class Workload {
 
   /// Makes a call, which replaces at least what a local read finds just before. If the replica has
   /// nothing unsaved and applies the call at once, it replaces exactly that.
-  private void narrowing(Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
+  private void narrowing(
+      Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
     List<List<Long>> found = keys.stream().map(replica::peek).toList();
     call.run();
     Status after = replica.status();
     boolean exact =
-        before != null && after != null && after.counts().updates() == before.counts().updates() + keys.size();
+        before != null
+            && after != null
+            && after.counts().updates() == before.counts().updates() + keys.size();
     for (int i = 0; i < keys.size(); i++) {
       Update<Long> update = updates.get(i);
       var _ = exact ? update.replaces(found.get(i)) : update.replacesAtLeast(found.get(i));

@@ -25,7 +25,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "if (!same || (withContext && !local.residual().covers(residual))) {",
               "if (!same) {",
-              1),
+              4),
           new Mutant(
               "acknowledges-before-it-has-saved",
               PACKAGE + "Operations.java",
