@@ -104,10 +104,15 @@ final class Catalog {
     return replica.get(object).siblings().isEmpty() ? 0 : 1;
   }
 
+  /// A change that is on its way to the disk is announced too, since no read shows it yet.
   void subscribe(Subscribe subscription) {
-    subscriptions
-        .computeIfAbsent(Key.of(subscription.object()), _ -> new ArrayList<>())
-        .add(subscription);
+    Key object = Key.of(subscription.object());
+    subscriptions.computeIfAbsent(object, _ -> new ArrayList<>()).add(subscription);
+    for (Key key : storage.unsavedKeys()) {
+      if (key.bytes()[0] == Key.ROW && key.object().equals(object)) {
+        announceOnceSaved(object, replica.get(key));
+      }
+    }
   }
 
   boolean unsubscribe(Subscribe subscription) {
@@ -146,8 +151,12 @@ final class Catalog {
       objects += sizes.size();
     }
     if (announces && subscriptions.containsKey(object)) {
-      storage.whenSaved(() -> announce(object, row.entry()));
+      announceOnceSaved(object, row);
     }
+  }
+
+  private void announceOnceSaved(Key object, Row row) {
+    storage.whenSaved(row.bytes(), () -> announce(object, row.entry()));
   }
 
   private void announce(Key object, Entry entry) {

@@ -8,6 +8,16 @@ public sealed interface Change {
   /// Empty unless the object's kind is [keyed][Kind#keyed].
   byte[] key();
 
+  /// Returns the size of the key and the value.
+  default int bytes() {
+    return key().length
+        + switch (this) {
+          case Put put -> put.value().length;
+          case Replace replace -> replace.value().length;
+          case Delete _, Add _ -> 0;
+        };
+  }
+
   /// Replaces all siblings that the replica has.
   record Put(byte[] key, byte[] value) implements Change {}
 

@@ -63,6 +63,7 @@ public final class Leaderless implements Service {
   /// The questions that have no answer yet.
   private final Set<Call<?>> calls = new LinkedHashSet<>();
 
+  private long callsBytes;
   private State state = State.DORMANT;
   private String failure = "";
   private @Nullable NodeIdentity self;
@@ -115,6 +116,7 @@ public final class Leaderless implements Service {
   private void onUpdate(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
     Refusal refusal = Rules.object(update.object());
     new Call<>(answer, ErrorCode.INDETERMINATE)
+        .holding(update.changes().stream().mapToLong(Change::bytes).sum())
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
@@ -178,11 +180,17 @@ public final class Leaderless implements Service {
   private final class Call<T> implements Consumer<Answer<T>> {
     private final Consumer<Answer<T>> answer;
     private final ErrorCode ifInterrupted;
+    private long bytes;
     private boolean begun;
 
     Call(Consumer<Answer<T>> answer, ErrorCode ifInterrupted) {
       this.answer = answer;
       this.ifInterrupted = ifInterrupted;
+    }
+
+    Call<T> holding(long keysAndValues) {
+      bytes = keysAndValues;
+      return this;
     }
 
     /// @param ifDormant the answer of a replica that was never used, or null to wake it
@@ -193,11 +201,13 @@ public final class Leaderless implements Service {
         answer.accept(Answer.of(ifDormant));
       } else if (state == State.STOPPED) {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
-      } else if (calls.size() >= Limits.PENDING_MAX) {
-        String why = Limits.PENDING_MAX + " calls on replicated data are pending; retry later";
+      } else if (calls.size() >= Limits.PENDING_MAX
+          || callsBytes + bytes > Limits.PENDING_BYTES_MAX) {
+        String why = calls.size() + " calls on replicated data are pending; retry later";
         answer.accept(Answer.refused(new Refusal(ErrorCode.OVERLOADED, why)));
       } else {
         calls.add(this);
+        callsBytes += bytes;
         whenRunning(
             () -> {
               begun = true;
@@ -217,6 +227,7 @@ public final class Leaderless implements Service {
     @Override
     public void accept(Answer<T> result) {
       if (calls.remove(this)) {
+        callsBytes -= bytes;
         answer.accept(result);
       }
     }

@@ -28,6 +28,9 @@ public final class Limits {
   /// Calls that wait for the disk or for a quorum, so that a stall cannot fill the heap.
   public static final int PENDING_MAX = 16_384;
 
+  /// The keys and values of those calls.
+  public static final int PENDING_BYTES_MAX = 64 << 20;
+
   /// The heap that a row takes in addition to its bytes: in the ordered keys and the digest tree.
   public static final int ROW_OVERHEAD_BYTES = 160;
 

@@ -276,7 +276,7 @@ final class Peers {
     if (body.length > RequestMessage.BODY_BYTES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "the reply is too large"));
     } else {
-      storage.whenSaved(() -> answer.accept(new Outcome.Ok(body)));
+      storage.whenSaved(body.length, () -> answer.accept(new Outcome.Ok(body)));
     }
   }
 

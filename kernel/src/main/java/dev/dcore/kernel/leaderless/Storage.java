@@ -31,6 +31,9 @@ final class Storage {
     final List<Runnable> saved = new ArrayList<>();
     boolean dirty;
     int bytes;
+
+    /// What the actions in [#saved] keep in memory.
+    long heldBytes;
   }
 
   private final DurableKeys keys;
@@ -101,12 +104,24 @@ final class Storage {
 
   /// Runs the action once all edits so far are durable, which may be now. Actions run in order.
   void whenSaved(Runnable action) {
+    whenSaved(0, action);
+  }
+
+  /// @param heldBytes the memory that the action keeps while it waits, which counts as backlog
+  void whenSaved(int heldBytes, Runnable action) {
     Batch last = open.dirty ? open : inFlight.peekLast();
     if (last == null) {
       action.run();
     } else {
       last.saved.add(action);
+      last.heldBytes += heldBytes;
+      backlogBytes += heldBytes;
     }
+  }
+
+  /// Returns the keys whose latest edit is not durable yet.
+  List<Key> unsavedKeys() {
+    return List.copyOf(unsaved.keySet());
   }
 
   boolean isStopped() {
@@ -141,6 +156,7 @@ final class Storage {
     for (int i = 0; i < batch.saved.size(); i++) {
       batch.saved.get(i).run();
     }
+    backlogBytes -= batch.heldBytes;
     inFlight.remove(batch);
     if (open.dirty && inFlight.isEmpty()) {
       turnEnded.set(true, 0);

@@ -93,8 +93,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     int last = Math.min(changes.size(), first + Limits.CHANGES_MAX);
     long bytes = 0;
     for (int i = first; i < last; i++) {
-      Change change = changes.get(i);
-      bytes += change.key().length + (change instanceof Change.Put put ? put.value().length : 0);
+      bytes += changes.get(i).bytes();
       if (bytes > BATCH_BYTES_MAX) {
         return i;
       }

@@ -35,6 +35,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -554,6 +555,47 @@ class LeaderlessTest {
     trio.put(trio.n2, "k", "unheard");
 
     assertEquals(List.of(List.of("v"), List.of()), heard);
+  }
+
+  @Test
+  void aSubscriberHearsAChangeThatWasOnItsWayToTheDisk() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n2.disk().hang();
+    trio.put(trio.n1, "k", "v");
+    trio.cluster.runFor(Duration.ofMillis(100));
+    List<List<String>> heard = new ArrayList<>();
+    trio.ask(trio.n2, new Questions.Subscribe(MAP, entry -> heard.add(Trio.values(entry))));
+    assertEquals(List.of(), trio.values(trio.n2, "k"));
+    trio.n2.disk().answer();
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    assertEquals(List.of(List.of("v")), heard);
+  }
+
+  @Test
+  void updatesThatWaitForAQuorumAreBoundedInBytes() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n1);
+    Change large = put("", "v".repeat(Limits.VALUE_BYTES_MAX));
+    List<Change> half = Collections.nCopies(Limits.PENDING_BYTES_MAX / large.bytes() / 2, large);
+    for (int i = 0; i < 2; i++) {
+      trio.n1.ask(new Questions.Update(MAP, half, MAJORITY, Trio.TIMEOUT_NANOS), _ -> {});
+    }
+    assertEquals(ErrorCode.OVERLOADED, trio.update(trio.n1, MAP, MAJORITY, large).code());
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    trio.apply(trio.n1, MAP, large);
+  }
+
+  @Test
+  void changesOfOneKeyDoNotPileUpBehindAStalledDisk() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.ask(trio.n1, new Questions.Subscribe(MAP, _ -> {}));
+    trio.n1.disk().hang();
+    List<Change> many = Collections.nCopies(600, put("k", "v".repeat(30_000)));
+    trio.n1.ask(new Questions.Update(MAP, many, ONE, Trio.TIMEOUT_NANOS), _ -> {});
+    assertEquals(ErrorCode.OVERLOADED, trio.update(trio.n1, MAP, ONE, put("k", "v")).code());
+    trio.n1.disk().answer();
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    trio.put(trio.n1, "k", "v");
   }
 
   /// Leaves more old writers than members, which makes a retirement due.
