@@ -16,6 +16,7 @@ import dev.dcore.kernel.service.Host;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this member's own updates.
@@ -26,6 +27,9 @@ final class Author {
   /// Writers whose last dots are watched until another member has them. The rest go unwatched.
   private static final int UNSENT_MAX = 64;
 
+  /// The bits of a writer's id that are the same in all runs of a member.
+  private static final long MARK_BITS = 0xffff;
+
   private final Host host;
   private final Storage storage;
   private final Replica replica;
@@ -34,6 +38,7 @@ final class Author {
   private final Counters counters;
   private final NodeIdentity self;
   private final Choice draws;
+  private final long mark;
   private final long run;
   private @Nullable Writer writer;
 
@@ -53,6 +58,8 @@ final class Author {
     this.clock = clock;
     this.counters = counters;
     this.draws = host.choices().choice("writer");
+    String name = Objects.requireNonNull(host.member(self.id())).name();
+    this.mark = (Mix.combine(0, name) & MARK_BITS) | 1;
     this.run = unique();
   }
 
@@ -60,7 +67,12 @@ final class Author {
   long unique() {
     // The rest keeps the numbers apart when the simulator shrinks the draw to 0.
     long salt = Mix.combine(Mix.combine(self.id().low(), self.boot()), host.nowNanos());
-    return Mix.combine(salt, draws.bits()) | 1;
+    return (Mix.combine(salt, draws.bits()) & ~MARK_BITS) | mark;
+  }
+
+  /// Returns true for all siblings from this member, in any run, and rarely for another member's.
+  boolean wrote(Sibling sibling) {
+    return (sibling.dot().writer().id() & MARK_BITS) == mark;
   }
 
   long run() {

@@ -50,6 +50,11 @@ public enum Kind {
     return Optional.empty();
   }
 
+  /// Returns whether a read needs the values of all siblings, and not only of the latest.
+  boolean keepsAllValues() {
+    return this == MULTI_REGISTER || this == MULTI_MAP || this == CUSTOM;
+  }
+
   /// Returns whether the object has an entry for each key. Otherwise its only key is empty.
   public boolean keyed() {
     return keyed;

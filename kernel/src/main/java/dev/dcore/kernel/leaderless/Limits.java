@@ -12,7 +12,7 @@ public final class Limits {
   public static final int VALUE_BYTES_MAX = 32 << 10;
 
   /// All siblings of one key, so that a row fits in one atomic write to the disk. A merge cannot be
-  /// refused: beyond this size it drops the oldest siblings, with a warning.
+  /// refused, so each replica may fill only its [Allowance].
   public static final int ROW_BYTES_MAX = 384 << 10;
 
   /// The changes of one update, which the loop applies in one step.

@@ -73,7 +73,7 @@ record Operations(
       List<Key> keys,
       Consumer<Answer<List<Entry>>> answer,
       Consumer<Runnable> replicate) {
-    Refusal refusal = refusal(update.changes(), keys);
+    Refusal refusal = refusal(update, keys);
     if (!refusal.isEmpty()) {
       answer.accept(Answer.refused(refusal));
       return;
@@ -87,7 +87,8 @@ record Operations(
     replicate.accept(answering(answer, entries));
   }
 
-  private Refusal refusal(List<Change> changes, List<Key> keys) {
+  private Refusal refusal(Update update, List<Key> keys) {
+    List<Change> changes = update.changes();
     if (storage.overloaded()) {
       return new Refusal(ErrorCode.OVERLOADED, "the disk is behind with replicated data; retry");
     } else if (changes.stream().allMatch(Change.Delete.class::isInstance)) {
@@ -97,7 +98,13 @@ record Operations(
           ErrorCode.STORE_FULL,
           "replicated data has reached its limit of " + bytesMax + " bytes; delete some of it");
     }
-    return author.refusal().or(overflow(changes, keys));
+    int sharing = update.object().kind().keepsAllValues() ? quorums.replicas() : 1;
+    Allowance allowance = new Allowance(replica, author, sharing);
+    Refusal refusal = author.refusal().or(overflow(changes, keys));
+    for (int i = 0; i < changes.size() && refusal.isEmpty(); i++) {
+      refusal = allowance.take(keys.get(i), changes.get(i));
+    }
+    return refusal;
   }
 
   private Refusal overflow(List<Change> changes, List<Key> keys) {
@@ -109,16 +116,6 @@ record Operations(
           var _ = Math.addExact(replica.get(keys.get(i)).entry().count(), added);
         } catch (ArithmeticException _) {
           return new Refusal(ErrorCode.LIMIT_EXCEEDED, "the counter would exceed 64 bits");
-        }
-      } else if (changes.get(i) instanceof Change.Replace replace) {
-        List<Sibling> kept = new ArrayList<>(replica.get(keys.get(i)).siblings());
-        kept.removeIf(sibling -> replace.seen().contains(sibling.dot()));
-        if (Row.bytes(kept) + Row.SIBLING_BYTES + replace.value().length > Limits.ROW_BYTES_MAX) {
-          return new Refusal(
-              ErrorCode.LIMIT_EXCEEDED,
-              "the concurrent values of a key can have at most "
-                  + Limits.ROW_BYTES_MAX
-                  + " bytes; read them and replace them with one");
         }
       }
     }

@@ -145,7 +145,8 @@ final class Replica {
     return vector.covers(dot) || row.residual().covers(dot);
   }
 
-  /// Dropping a sibling is an ordinary deletion, so replicas converge. None drops the latest.
+  /// Values that lose to the latest one may not fit, and others if their writers counted too few
+  /// replicas for their [Allowance]. Dropping one is an ordinary deletion, so replicas converge.
   private List<Sibling> trimmed(Key key, List<Sibling> siblings) {
     if (Row.bytes(siblings) <= Limits.ROW_BYTES_MAX) {
       return siblings;
@@ -154,8 +155,10 @@ final class Replica {
     while (Row.bytes(kept) > Limits.ROW_BYTES_MAX) {
       kept.remove(kept.stream().min(Entry.BY_TIME).orElseThrow());
     }
-    counters.droppedSiblings += siblings.size() - kept.size();
-    host.trace(new LeaderlessTrace.SiblingsDropped(key.name(), siblings.size() - kept.size()));
+    if (key.kind().filter(kind -> kind == Kind.MAP || kind == Kind.REGISTER).isEmpty()) {
+      counters.droppedSiblings += siblings.size() - kept.size();
+      host.trace(new LeaderlessTrace.SiblingsDropped(key.name(), siblings.size() - kept.size()));
+    }
     return List.copyOf(kept);
   }
 

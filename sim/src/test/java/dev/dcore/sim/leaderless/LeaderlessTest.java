@@ -501,14 +501,58 @@ class LeaderlessTest {
   }
 
   @Test
-  void aRowThatMergesPastItsLimitKeepsTheLatestValues() {
+  void concurrentValuesThatWereAcknowledgedFitWhenTheyMeet() {
     Trio trio = Trio.enrolled(DEFAULT);
-    trio.isolate(trio.n1);
-    for (SimProcess node : List.of(trio.n1, trio.n2)) {
-      byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
-      Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);
-      while (trio.update(node, MAP, ONE, another).isEmpty()) {}
+    trio.cluster.nodes().forEach(trio::isolate);
+    for (SimProcess node : trio.cluster.nodes()) {
+      assertEquals(3, fill(trio, node, MAP));
+      trio.restart(node);
+      assertEquals(0, fill(trio, node, MAP));
     }
+    trio.heal();
+    trio.settle();
+    assertEquals(9, trio.values(trio.n1, "k").size());
+  }
+
+  @Test
+  void theValuesOfOneUpdateCountTogetherAndALargeClusterTakesSmallerOnes() {
+    Trio trio = Trio.enrolled(DEFAULT.withReplicasMin(24));
+    Change another = new Change.Replace(Bytes.utf8("k"), List.of(), new byte[10_000]);
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, another, another).code());
+    Change large = put("k", "v".repeat(20_000));
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, large).code());
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+    trio.apply(trio.n1, new ObjectId("last", Kind.MAP), large);
+  }
+
+  /// Adds concurrent values of the largest size until one is refused, and returns their number.
+  private static int fill(Trio trio, SimProcess node, ObjectId object) {
+    byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
+    Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);
+    int added = 0;
+    while (trio.update(node, object, ONE, another).isEmpty()) {
+      added++;
+    }
+    return added;
+  }
+
+  @Test
+  void valuesThatLoseToTheLastWriterAreNoLoss() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    ObjectId last = new ObjectId("last", Kind.MAP);
+    trio.isolate(trio.n1);
+    assertEquals(22, fill(trio, trio.n1, last) + fill(trio, trio.n2, last));
+    trio.heal();
+    trio.settle();
+    assertFalse(trio.cluster.lately().toString().contains("siblings-dropped"));
+  }
+
+  @Test
+  void aRowThatStrangersFillPastItsLimitKeepsTheLatestValues() {
+    Trio trio = new Trio(DEFAULT);
+    trio.cluster.nodes().forEach(trio::isolate);
+    trio.cluster.runFor(Duration.ofSeconds(60));
+    assertEquals(22, fill(trio, trio.n1, MAP) + fill(trio, trio.n2, MAP));
     trio.heal();
     trio.settle();
 

@@ -1,0 +1,63 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps the concurrent values of a key within [Limits#ROW_BYTES_MAX] without coordination. Each
+/// replica may fill an equal part of a row, so their writes fit when they meet, as in O'Neil's
+/// escrow method (TODS 1986). An instance checks the changes of one update, in order.
+final class Allowance {
+  private final Replica replica;
+  private final Author author;
+  private final int replicas;
+
+  /// What the update's earlier changes add to each row.
+  private final Map<Key, Integer> added = new LinkedHashMap<>();
+
+  /// @param replicas the number that share a row; 1 if only the latest value matters
+  Allowance(Replica replica, Author author, int replicas) {
+    this.replica = replica;
+    this.author = author;
+    this.replicas = replicas;
+  }
+
+  Refusal take(Key key, Change change) {
+    return switch (change) {
+      case Change.Put put -> {
+        added.remove(key);
+        yield take(key, put.value(), List.of());
+      }
+      case Change.Replace replace -> {
+        List<Sibling> kept = new ArrayList<>(replica.get(key).siblings());
+        kept.removeIf(sibling -> replace.seen().contains(sibling.dot()));
+        yield take(key, replace.value(), kept);
+      }
+      case Change.Delete _, Change.Add _ -> Refusal.NONE;
+    };
+  }
+
+  private Refusal take(Key key, byte[] value, List<Sibling> kept) {
+    int part = Limits.ROW_BYTES_MAX / replicas;
+    if (Row.SIBLING_BYTES + value.length > part) {
+      return exceeded(
+          "with %s replicas, a value of this type can have at most %s bytes, not %s"
+              .formatted(replicas, part - Row.SIBLING_BYTES, value.length));
+    }
+    int bytes = added.merge(key, Row.SIBLING_BYTES + value.length, Integer::sum);
+    if (bytes + Row.bytes(kept) > Limits.ROW_BYTES_MAX
+        || bytes + Row.bytes(kept.stream().filter(author::wrote).toList()) > part) {
+      return exceeded(
+          "the concurrent values of a key can have at most %s bytes, and %s from each replica; read them and replace them with one"
+              .formatted(Limits.ROW_BYTES_MAX, part));
+    }
+    return Refusal.NONE;
+  }
+
+  private static Refusal exceeded(String why) {
+    return new Refusal(ErrorCode.LIMIT_EXCEEDED, why);
+  }
+}
