@@ -129,7 +129,7 @@ public final class Crdts {
   /// member does return, updates that only it had may be lost.
   ///
   /// @param member the name of a member that is not running, or of the caller's own replica just
-  ///   before it stops for good
+  ///   before it stops for good. If that is still running a minute later, it counts again
   /// @return false if the member was not a replica
   public boolean forget(String member) throws DcoreException, InterruptedException {
     return await(session.replica().forget(Texts.requireEncodable(member)));

@@ -41,6 +41,14 @@ final class Enrolment {
   /// Members in a row that had no lineage, after which the cluster probably has none.
   private static final int MISSES_MAX = 3;
 
+  /// Departed members, and writers beyond one for each member, that are kept before the departed
+  /// are forgotten. They add at most 4 kB to a message.
+  private static final int SURPLUS_MAX = 128;
+
+  /// A member that has forgotten itself and is still running after this time enrols again. It would
+  /// otherwise write outside the roster, and hold up [Retirement].
+  private static final long RESIGNATION_NANOS = Duration.ofMinutes(1).toNanos();
+
   private final Host host;
   private final Member self;
   private final Replica replica;
@@ -57,6 +65,7 @@ final class Enrolment {
   private boolean asking;
   private int misses;
   private boolean resigned;
+  private long resignedAtNanos;
 
   Enrolment(
       Host host,
@@ -192,14 +201,30 @@ final class Enrolment {
     NodeId id = roster.members().get(name);
     if (name.equals(self.name())) {
       resigned = true;
+      resignedAtNanos = host.nowNanos();
     } else if (id != null && peers.isLive(id) && peers.name(id).equals(name)) {
       String why = name + " is still running and would enrol again; stop it first";
       return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, why));
     }
-    if (id != null) {
+    boolean listed = id != null || roster.departed().contains(name);
+    if (listed) {
       remove(name);
     }
-    return Answer.of(id != null);
+    return Answer.of(listed);
+  }
+
+  private void depart(String name) {
+    NodeId id = roster.members().get(name);
+    if (id == null || id.equals(self.id()) || peers.isLive(id) || replica.lineage() == 0) {
+      return;
+    }
+    if (author.refusal().isEmpty()) {
+      Key key = Roster.key(name);
+      var _ = author.apply(key, new Change.Put(key.userKey(), Roster.departure(id)));
+      host.trace(new LeaderlessTrace.ReplicaDeparted(name));
+    } else {
+      remove(name);
+    }
   }
 
   private void remove(String name) {
@@ -208,16 +233,23 @@ final class Enrolment {
     host.trace(new LeaderlessTrace.ReplicaForgotten(name));
   }
 
-  /// Only a member's removal deletes one of its entries: enrolling never replaces a valid one.
+  /// Enrolling never replaces a valid entry, so one that vanishes without a departure was removed.
   private void onChanged(List<Sibling> before, Row row) {
     if (row.key().inRoster() && !resigned && row.key().equals(Roster.key(self.name()))) {
-      List<Dot> kept = row.entry().dots();
-      byte[] id = Roster.value(self.id());
-      if (before.stream()
-          .anyMatch(old -> Arrays.equals(old.value(), id) && !kept.contains(old.dot()))) {
+      byte[] departure = Roster.departure(self.id());
+      boolean departed =
+          row.siblings().stream().anyMatch(now -> Arrays.equals(now.value(), departure));
+      if ((!departed && vanished(Roster.value(self.id()), before, row))
+          || (row.siblings().isEmpty() && vanished(departure, before, row))) {
         host.trace(new LeaderlessTrace.ForgottenWhileAway());
       }
     }
+  }
+
+  private static boolean vanished(byte[] value, List<Sibling> before, Row row) {
+    List<Dot> kept = row.entry().dots();
+    return before.stream()
+        .anyMatch(old -> Arrays.equals(old.value(), value) && !kept.contains(old.dot()));
   }
 
   /// A restart also begins with a leave, so only a long absence counts as leaving for good.
@@ -243,6 +275,7 @@ final class Enrolment {
   }
 
   void onPeriod() {
+    resigned &= host.nowNanos() - resignedAtNanos < RESIGNATION_NANOS;
     if (replica.lineage() != 0 && !established() && misses == MISSES_MAX) {
       // Whoever enrolled this member was lost before it could pass the lineage on.
       found();
@@ -252,8 +285,11 @@ final class Enrolment {
     for (String name : List.copyOf(leftAtNanos.keySet())) {
       if (host.nowNanos() - leftAtNanos.getOrDefault(name, 0L) >= absenceNanosMax) {
         leftAtNanos.remove(name);
-        var _ = forget(name);
+        depart(name);
       }
+    }
+    if (roster.departed().size() + replica.seen().dots().size() - roster.size() > SURPLUS_MAX) {
+      List.copyOf(roster.departed()).forEach(this::remove);
     }
   }
 }

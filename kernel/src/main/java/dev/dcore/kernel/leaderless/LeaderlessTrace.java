@@ -6,6 +6,9 @@ import dev.dcore.kernel.monitoring.TraceRecord;
 public sealed interface LeaderlessTrace extends TraceRecord {
   record ReplicaEnrolled(String member) implements LeaderlessTrace, Notable {}
 
+  /// Quorums no longer count a member that left in order long ago.
+  record ReplicaDeparted(String member) implements LeaderlessTrace, Notable {}
+
   record ReplicaForgotten(String member) implements LeaderlessTrace, Notable {}
 
   /// This member has learned that the others removed it from the roster while it was away. They may

@@ -70,7 +70,8 @@ final class Retirement {
 
   /// A running member that has yet to enrol may hold updates too.
   private boolean allLive() {
-    return roster.members().values().stream().allMatch(peers::isLive)
+    return roster.departed().isEmpty()
+        && roster.members().values().stream().allMatch(peers::isLive)
         && peers.live().size() == roster.size() - 1;
   }
 

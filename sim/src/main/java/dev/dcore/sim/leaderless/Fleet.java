@@ -150,6 +150,7 @@ final class Fleet implements Observer {
         }
         onRosterChanged();
       }
+      case LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
         discards.onForgotten(member);

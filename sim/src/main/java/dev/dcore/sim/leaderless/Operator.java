@@ -4,7 +4,6 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.leaderless.Questions;
-import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.leaderless.Data.Row;
@@ -110,12 +109,11 @@ final class Operator {
   void tend() {
     List<Replica> members = fleet.members();
     members.forEach(fleet::start);
-    Status status = members.getFirst().status();
     for (Replica other : fleet.all()) {
       if (!other.member && other.process.running()) {
         other.process.kill();
       }
-      if (!other.member && status != null && Fleet.roster(status).contains(other.name())) {
+      if (!other.member && other.process.starts() > 0) {
         forget(other, members.getFirst());
       }
     }

@@ -323,7 +323,7 @@ class LeaderlessTest {
   }
 
   @Test
-  void aMemberThatLeftIsForgottenOnlyAfterALongAbsence() {
+  void aMemberThatLeftCountsUntilItHasBeenAbsentForLong() {
     Trio trio = Trio.enrolled(HASTY);
     trio.n3.leave(Duration.ofHours(1).toNanos());
     trio.cluster.runFor(Duration.ofSeconds(50));
@@ -640,6 +640,47 @@ class LeaderlessTest {
     trio.n1.disk().answer();
     trio.cluster.runFor(Duration.ofSeconds(1));
     trio.put(trio.n1, "k", "v");
+  }
+
+  @Test
+  void aMemberThatLeftLongAgoKeepsWhatItWroteWhileCutOff() {
+    Trio trio = withN3Departed();
+    trio.isolate(trio.n3);
+    trio.start(trio.n3);
+    trio.put(trio.n3, "first", "offline");
+    addWriters(trio);
+    trio.cluster.runFor(Duration.ofSeconds(15));
+    trio.heal();
+    trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
+    assertFalse(trio.cluster.lately().toString().contains("forgotten-while-away"));
+    retireAllWriters(trio);
+    assertEquals(List.of("offline"), trio.values(trio.n1, "first"));
+  }
+
+  @Test
+  void aMemberThatLeftLongAgoIsForgottenOnceWritersPileUp() {
+    Trio trio = withN3Departed();
+    for (int i = 0; i < 33; i++) {
+      addWriters(trio);
+    }
+    trio.await("writers are retired", () -> trio.status(trio.n1).writers() < 20);
+    assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
+  }
+
+  private static Trio withN3Departed() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.leave(Duration.ofHours(1).toNanos());
+    trio.await("n3 no longer counts", () -> trio.status(trio.n1).replicas() == 2);
+    return trio;
+  }
+
+  @Test
+  void aMemberThatForgetsItselfAndKeepsRunningEnrolsAgain() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    assertTrue(trio.ask(trio.n3, new Questions.Forget("n3")).get());
+    trio.cluster.runFor(Duration.ofSeconds(30));
+    assertEquals(2, trio.status(trio.n1).roster().size());
+    trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
   }
 
   /// Leaves more old writers than members, which makes a retirement due.

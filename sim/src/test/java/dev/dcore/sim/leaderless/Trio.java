@@ -31,7 +31,7 @@ final class Trio {
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
   static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// Retires writers after 2 seconds, and forgets a member that left after a minute.
+  /// Retires writers after 2 seconds, and counts a member that left for a minute.
   static final LeaderlessConfig HASTY =
       new LeaderlessConfig(
           1,
