@@ -164,7 +164,8 @@ final class Author {
     return writer != null
         && writer.lineage() == replica.lineage()
         && writer.epoch() >= replica.epochMin()
-        && !replica.seen().retired(writer);
+        && !replica.seen().retired(writer)
+        && replica.seen().counter(writer) < Formats.NUMBER_MAX;
   }
 
   /// Notes which of this member's dots are safe from [Retirement]: those that a member had before

@@ -30,7 +30,7 @@ final class Formats {
   static final byte RESIDUAL = 'c';
 
   /// Counters and epochs stay far from overflow.
-  private static final long NUMBER_MAX = 1L << 62;
+  static final long NUMBER_MAX = 1L << 62;
 
   /// @param seen the dots that every row has seen
   /// @param lineage of this member's writers, or 0 before it has one

@@ -3,7 +3,6 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -84,7 +83,6 @@ public final class Leaderless implements Service {
     host.answer(Questions.Size.class, this::onSize);
     host.answer(Questions.Forget.class, this::onForget);
     host.answer(Questions.AskStatus.class, this::onStatus);
-    host.answer(Questions.AskWriter.class, (_, to) -> to.accept(new Writer(0, 0, parts().run())));
     host.answer(
         Questions.Unsubscribe.class,
         (asked, to) -> to.accept(parts().catalog.unsubscribe(asked.subscription())));

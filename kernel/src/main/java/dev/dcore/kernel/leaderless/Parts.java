@@ -151,10 +151,6 @@ final class Parts {
     };
   }
 
-  long run() {
-    return author.run();
-  }
-
   Status status() {
     List<Status.Peer> members = new ArrayList<>();
     roster

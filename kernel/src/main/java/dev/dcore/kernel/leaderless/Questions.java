@@ -1,7 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.service.Question;
@@ -86,9 +85,6 @@ public final class Questions {
   /// Removes a member that is gone for good from the roster. Answers whether it was enrolled. A
   /// running member can be forgotten only by itself, just before it leaves.
   public record Forget(String member) implements Question<Answer<Boolean>> {}
-
-  /// Asks for a writer that only this run of this node has, for use in a user's type.
-  public record AskWriter() implements Question<Writer> {}
 
   /// Opens no file if the replica is unused.
   public record AskStatus() implements Question<Answer<Status>> {}

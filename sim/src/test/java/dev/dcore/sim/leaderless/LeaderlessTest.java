@@ -13,7 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -30,6 +32,7 @@ import dev.dcore.kernel.leaderless.Questions.Page;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
@@ -681,6 +684,48 @@ class LeaderlessTest {
     trio.cluster.runFor(Duration.ofSeconds(30));
     assertEquals(2, trio.status(trio.n1).roster().size());
     trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
+  }
+
+  record SentDelta(List<SavedDot> rows, SavedVector span, long after) {}
+
+  @Test
+  void aPeerThatClaimsAWritersLastDotDoesNotStopIt() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    Writer own = trio.read(trio.n1, MAP, "first", ONE).get().dots().getFirst().writer();
+    var all =
+        new SavedVector(List.of(new SavedDot(own.lineage(), own.epoch(), own.id(), 1L << 62)));
+    var dot =
+        RecordCodec.<SavedDot>of("dot")
+            .fixed(1, SavedDot::lineage)
+            .number(2, SavedDot::epoch)
+            .fixed(3, SavedDot::id)
+            .number(4, SavedDot::counter)
+            .build(in -> new SavedDot(in.number(1), in.number(2), in.number(3), in.number(4)));
+    var vector = RecordCodec.plain("vector", SavedVector.class, dot);
+    var table =
+        new MessageTable.Builder<SentDelta>()
+            .plain(1, "Delta", SentDelta.class, dot, vector)
+            .build();
+    byte[] body =
+        RecordCodec.<SentDelta>of("envelope")
+            .record(1, vector, SentDelta::span)
+            .oneOf(4, table, delta -> delta)
+            .build(in -> in.oneOf(4, table))
+            .encode(new SentDelta(List.of(), all, 0));
+    Service.Factory sender =
+        host ->
+            new Service() {
+              @Override
+              public void onMember(MemberEvent event) {
+                host.call(event.member().id(), "dcore.crdt", body, Trio.TIMEOUT_NANOS, _ -> {});
+              }
+            };
+    trio.n3.services(List.of(sender));
+    trio.restart(trio.n3);
+    trio.cluster.runFor(Duration.ofSeconds(2));
+    trio.put(trio.n1, "k", "v");
+    Entry written = trio.read(trio.n1, MAP, "k", ONE).get();
+    assertEquals(1, written.dots().getFirst().counter(), "a new writer continues");
   }
 
   /// Leaves more old writers than members, which makes a retirement due.
