@@ -32,7 +32,8 @@ import java.util.Objects;
 ///
 /// An object is identified by its type and its name, which has 1 to 128 bytes. It exists from its
 /// first write, and handles cost nothing to create. A key or element has at most 1 KiB. A value has
-/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec.
+/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec. Types that keep
+/// concurrent values divide 384 KiB for each key among the replicas.
 public final class Crdts {
   /// One object in a [#list].
   ///

@@ -4,6 +4,7 @@ import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.leaderless.Message.Delta;
+import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,10 +57,13 @@ final class Deltas {
   private void send() {
     if (!touched.isEmpty() && !peers.live().isEmpty()) {
       List<Row> rows = touched.stream().map(replica::get).toList();
-      peers.broadcast(
-          issued == null
-              ? new Delta(rows, VersionVector.EMPTY, 0)
-              : new Delta(rows, issued.end(), issued.after()));
+      // A batch is small on disk, where its rows share their residuals. Here each has its own.
+      if (rows.stream().mapToLong(Row::bytes).sum() <= RequestMessage.BODY_BYTES_MAX) {
+        peers.broadcast(
+            issued == null
+                ? new Delta(rows, VersionVector.EMPTY, 0)
+                : new Delta(rows, issued.end(), issued.after()));
+      }
     }
     touched.clear();
     issued = null;

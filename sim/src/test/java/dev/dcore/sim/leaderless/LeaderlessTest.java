@@ -663,9 +663,12 @@ class LeaderlessTest {
   @Test
   void aMemberThatLeftLongAgoIsForgottenOnceWritersPileUp() {
     Trio trio = withN3Departed();
-    for (int i = 0; i < 33; i++) {
-      addWriters(trio);
-    }
+    long lineage = writerOfN1(trio).lineage();
+    sendFromN2(
+        trio,
+        IntStream.range(0, 130)
+            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
+            .toList());
     trio.await("writers are retired", () -> trio.status(trio.n1).writers() < 20);
     assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
   }
@@ -686,14 +689,52 @@ class LeaderlessTest {
     trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
   }
 
-  record SentDelta(List<SavedDot> rows, SavedVector span, long after) {}
-
   @Test
   void aPeerThatClaimsAWritersLastDotDoesNotStopIt() {
     Trio trio = Trio.enrolled(DEFAULT);
-    Writer own = trio.read(trio.n1, MAP, "first", ONE).get().dots().getFirst().writer();
-    var all =
-        new SavedVector(List.of(new SavedDot(own.lineage(), own.epoch(), own.id(), 1L << 62)));
+    Writer own = writerOfN1(trio);
+    SavedDot last = new SavedDot(own.lineage(), own.epoch(), own.id(), 1L << 62);
+    sendFromN2(trio, List.of(SentDelta.of(last)));
+    trio.put(trio.n1, "k", "v");
+    Entry written = trio.read(trio.n1, MAP, "k", ONE).get();
+    assertEquals(1, written.dots().getFirst().counter(), "a new writer continues");
+  }
+
+  @Test
+  void rowsWhoseResidualsOutgrowAMessageAreLeftToRepair() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    var ahead =
+        new SavedVector(IntStream.range(0, 100).mapToObj(i -> new SavedDot(0, i, 0, 1)).toList());
+    List<SentRow> rows =
+        IntStream.range(0, Limits.CHANGES_MAX)
+            .mapToObj(
+                i -> new SentRow(Bytes.utf8("rmap\0Mk" + i), List.of(), new SavedVector(List.of())))
+            .toList();
+    sendFromN2(trio, List.of(new SentDelta(rows, new SavedVector(List.of()), 0, ahead)));
+    assertEquals(rows.size(), trio.status(trio.n1).residualRows());
+    long before = trio.status(trio.n1).counts().bytesSent();
+    trio.applyAll(trio.n1, rows.size(), i -> put("k" + i, ""));
+    assertTrue(trio.status(trio.n1).counts().bytesSent() - before < 1 << 20);
+    trio.await("n3 has the rows", () -> trio.status(trio.n3).entries() == rows.size() + 1);
+  }
+
+  private static Writer writerOfN1(Trio trio) {
+    return trio.read(trio.n1, MAP, "first", ONE).get().dots().getFirst().writer();
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // It is only encoded.
+  record SentRow(byte[] key, List<SavedDot> siblings, SavedVector residual) {}
+
+  /// @param seen goes into the envelope
+  record SentDelta(List<SentRow> rows, SavedVector span, long after, SavedVector seen) {
+    static SentDelta of(SavedDot last) {
+      SavedVector span = new SavedVector(List.of(last));
+      return new SentDelta(List.of(), span, 0, span);
+    }
+  }
+
+  /// Restarts n2 as a program that sends the deltas to all members, and then as a replica again.
+  private static void sendFromN2(Trio trio, List<SentDelta> deltas) {
     var dot =
         RecordCodec.<SavedDot>of("dot")
             .fixed(1, SavedDot::lineage)
@@ -702,30 +743,31 @@ class LeaderlessTest {
             .number(4, SavedDot::counter)
             .build(in -> new SavedDot(in.number(1), in.number(2), in.number(3), in.number(4)));
     var vector = RecordCodec.plain("vector", SavedVector.class, dot);
+    var row = RecordCodec.plain("row", SentRow.class, dot, vector);
     var table =
         new MessageTable.Builder<SentDelta>()
-            .plain(1, "Delta", SentDelta.class, dot, vector)
+            .plain(1, "Delta", SentDelta.class, row, vector, vector)
             .build();
-    byte[] body =
+    var envelope =
         RecordCodec.<SentDelta>of("envelope")
-            .record(1, vector, SentDelta::span)
+            .record(1, vector, SentDelta::seen)
             .oneOf(4, table, delta -> delta)
-            .build(in -> in.oneOf(4, table))
-            .encode(new SentDelta(List.of(), all, 0));
+            .build(in -> in.oneOf(4, table));
     Service.Factory sender =
         host ->
             new Service() {
               @Override
               public void onMember(MemberEvent event) {
-                host.call(event.member().id(), "dcore.crdt", body, Trio.TIMEOUT_NANOS, _ -> {});
+                for (SentDelta each : deltas) {
+                  var _ = host.tell(event.member().id(), "dcore.crdt", envelope.encode(each));
+                }
               }
             };
-    trio.n3.services(List.of(sender));
-    trio.restart(trio.n3);
-    trio.cluster.runFor(Duration.ofSeconds(2));
-    trio.put(trio.n1, "k", "v");
-    Entry written = trio.read(trio.n1, MAP, "k", ONE).get();
-    assertEquals(1, written.dots().getFirst().counter(), "a new writer continues");
+    trio.n2.services(List.of(sender));
+    trio.restart(trio.n2);
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    trio.n2.services(List.of(host -> new Leaderless(host, trio.config)));
+    trio.restart(trio.n2);
   }
 
   /// Leaves more old writers than members, which makes a retirement due.

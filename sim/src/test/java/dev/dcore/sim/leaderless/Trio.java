@@ -41,12 +41,14 @@ final class Trio {
           Duration.ofSeconds(2),
           Duration.ofMinutes(1));
 
+  final LeaderlessConfig config;
   final SimulatedCluster cluster;
   final SimProcess n1;
   final SimProcess n2;
   final SimProcess n3;
 
   Trio(LeaderlessConfig config) {
+    this.config = config;
     cluster = SimulatedCluster.start(1, 3, host -> new Leaderless(host, config));
     n1 = cluster.nodes().get(0);
     n2 = cluster.nodes().get(1);
