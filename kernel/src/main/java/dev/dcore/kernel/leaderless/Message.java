@@ -18,8 +18,7 @@ sealed interface Message {
   /// @param seen the sender's vector, which is the context of all rows in the message
   /// @param epochMin see [Retirement]
   /// @param enrolled the size of the sender's roster
-  /// @param caller the run of the node that sent the request; a reply repeats it
-  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message, long caller) {}
+  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message) {}
 
   /// Rows that the sender has just updated; answered by [Rows] without any.
   ///

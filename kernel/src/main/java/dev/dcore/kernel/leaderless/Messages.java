@@ -66,15 +66,13 @@ final class Messages {
           .number(2, Envelope::epochMin)
           .number(3, Envelope::enrolled)
           .oneOf(4, TABLE, Envelope::message)
-          .number(5, Envelope::caller)
           .build(
               in ->
                   new Envelope(
                       in.record(1, VECTOR),
                       Formats.bounded(in.number(2)),
                       in.integer(3),
-                      in.oneOf(4, TABLE),
-                      in.number(5)));
+                      in.oneOf(4, TABLE)));
 
   private Messages() {}
 

@@ -122,7 +122,7 @@ final class Parts {
         // Nearly every row would differ, and the asking replica would gain none.
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it has no complete copy yet"));
       } else {
-        peers.reply(envelope, serve(from, theirs, envelope.message()), answer);
+        peers.reply(serve(from, theirs, envelope.message()), answer);
       }
     } catch (MalformedFrame e) {
       peers.dropped(from, e);

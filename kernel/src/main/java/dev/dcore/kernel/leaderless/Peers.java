@@ -1,7 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.VersionVector;
@@ -69,11 +68,6 @@ final class Peers {
   private final BiConsumer<NodeId, Envelope> heard;
   private final Runnable onStranger;
   private final Choice draws;
-
-  /// Differs in every run. A node that starts from a restored directory repeats a boot number, and
-  /// the host may then take a late reply to the earlier run for the reply to a new call.
-  private final long run;
-
   private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
   private @Nullable List<Member> live;
 
@@ -95,7 +89,6 @@ final class Peers {
     this.heard = heard;
     this.onStranger = onStranger;
     this.draws = host.choices().choice("peer");
-    this.run = Mix.combine(host.nowNanos(), host.choices().choice("run").bits()) >>> Integer.SIZE;
   }
 
   // -------------------------------------------------------------------------------------- members
@@ -178,7 +171,7 @@ final class Peers {
   /// Sends a request. Later, exactly one of the callbacks completes.
   <R extends Message> void call(
       NodeId to, Message request, Class<R> type, Replied<R> replied, Runnable failed) {
-    byte[] body = encode(request, run);
+    byte[] body = encode(request);
     storage.whenSaved(() -> send(to, body, type, replied, failed));
   }
 
@@ -186,7 +179,7 @@ final class Peers {
   /// fast writer from overrunning a slow member.
   void broadcast(Message request) {
     if (!live().isEmpty()) {
-      byte[] body = encode(request, run);
+      byte[] body = encode(request);
       storage.whenSaved(() -> live().forEach(member -> stream(member.id(), body)));
     }
   }
@@ -229,9 +222,6 @@ final class Peers {
     if (outcome instanceof Outcome.Ok(byte[] body) && !storage.isStopped()) {
       try {
         Envelope envelope = open(from, body);
-        if (envelope.caller() != run) {
-          return false;
-        }
         if (!type.isInstance(envelope.message())) {
           throw new MalformedFrame("the reply does not match the request");
         }
@@ -271,8 +261,8 @@ final class Peers {
     peer.dotsSeenAtContact = counters.dotsSeen;
   }
 
-  void reply(Envelope request, Message reply, Consumer<Outcome> answer) {
-    byte[] body = encode(reply, request.caller());
+  void reply(Message reply, Consumer<Outcome> answer) {
+    byte[] body = encode(reply);
     if (body.length > RequestMessage.BODY_BYTES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "the reply is too large"));
     } else {
@@ -284,9 +274,8 @@ final class Peers {
     host.trace(new LeaderlessTrace.ReplicaMessageDropped(name(from), why.reason()));
   }
 
-  private byte[] encode(Message message, long caller) {
-    var envelope =
-        new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message, caller);
+  private byte[] encode(Message message) {
+    var envelope = new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message);
     return Messages.ENVELOPE.encode(envelope);
   }
 

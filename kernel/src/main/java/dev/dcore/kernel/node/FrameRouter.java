@@ -1,7 +1,6 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.base.Slice;
 import dev.dcore.kernel.cluster.ClusterMessages;
 import dev.dcore.kernel.cluster.swim.Claim;
@@ -145,11 +144,14 @@ final class FrameRouter {
   }
 
   /// From now on frames carry this identity.
-  void sender(NodeIdentity identity) {
+  ///
+  /// @param random drawn anew at each start
+  void sender(NodeIdentity identity, long random) {
     sender = identity.id();
     boot = identity.boot();
-    // Another node may have been at this address before, and answers to it may still come.
-    lastRequest = (boot << BOOT_SHIFT) + (Mix.combine(sender.high(), sender.low()) >>> BOOT_SHIFT);
+    // Another node may have been at this address before, and answers to it may still come. That
+    // includes a node with this id and boot number, if the data directory was restored from a copy.
+    lastRequest = (boot << BOOT_SHIFT) + (random >>> BOOT_SHIFT);
   }
 
   <M> void datagram(Address to, MessageTable<M> table, M message) {

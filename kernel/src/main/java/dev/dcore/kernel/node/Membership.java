@@ -51,6 +51,7 @@ final class Membership {
   private final Stable stable;
   private final ClusterIdGuard clusterIdGuard;
   private final FrameRouter router;
+  private final long firstRequest;
   private final FrameRouter.Family<StableMessage> stableMessages;
   private final Effects<SwimEffect> swimEffects = this::carryOut;
   private final Effects<StableEffect> stableEffects = this::carryOut;
@@ -84,6 +85,7 @@ final class Membership {
             seals,
             clusterIdGuard,
             (from, reason) -> loop.trace(new RuntimeTrace.FrameDropped(from.toString(), reason)));
+    this.firstRequest = choices.choice("first-request").bits();
     this.stableMessages =
         new FrameRouter.Family<>(
             StableMessages.TABLE,
@@ -116,7 +118,7 @@ final class Membership {
 
   /// The node knows its identity, and may send.
   void prepare(NodeIdentity own) {
-    router.sender(own);
+    router.sender(own, firstRequest);
     toStable(new StableInput.Start(own));
   }
 

@@ -27,7 +27,7 @@ public final class LeaderlessSamples {
   }
 
   static byte[] encode(Message message) {
-    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, 3, message, 4));
+    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, 3, message));
   }
 
   static List<Message> messages() {

@@ -14,6 +14,7 @@ import dev.dcore.kernel.transport.Seals;
 import dev.dcore.kernel.transport.Transport;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +38,11 @@ class FrameRouterTest {
   @Test
   void nodesThatFollowEachOtherAtAnAddressNumberTheirRequestsDifferently() {
     Set<Long> numbers = new HashSet<>();
-    for (int id = 1; id <= 10; id++) {
+    Random draws = new Random(1);
+    for (int copy = 1; copy <= 10; copy++) {
       for (int boot = 1; boot <= 10; boot++) {
         FrameRouter router = wire();
-        router.sender(new NodeIdentity(new NodeId(1, id), boot));
+        router.sender(new NodeIdentity(new NodeId(1, 1), boot), draws.nextLong());
         for (int i = 0; i < 100; i++) {
           numbers.add(router.nextRequest());
         }
