@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import static dev.dcore.node.crdt.CrdtSession.await;
 
-import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.leaderless.Kind;
@@ -25,7 +24,7 @@ import java.util.Objects;
 /// dcore.crdts().map("carts", Cart.class).put("ann", cart, Consistency.MAJORITY);
 /// ```
 ///
-/// A call without a [Consistency] uses only one replica: this node's, or that of the client's
+/// A call without a `Consistency` uses only one replica: this node's, or that of the client's
 /// agent. A write returns once it is durable on as many replicas as it names. No level is
 /// linearizable; for that, use [Dcore#keyValues]. Calls block and throw [DcoreException], except
 /// those that end in `Async`.

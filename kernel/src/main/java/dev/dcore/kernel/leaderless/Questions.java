@@ -1,7 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.service.Question;
 import java.util.List;
@@ -12,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class Questions {
   private Questions() {}
 
-  /// A value, or the reason why there is none. After any code but [ErrorCode#INDETERMINATE], a
-  /// refused call has had no effect.
+  /// A value, or the reason why there is none. After any code but `INDETERMINATE`, a refused call
+  /// has had no effect.
   public record Answer<T>(@Nullable T value, Refusal refusal) {
     static <T> Answer<T> of(T value) {
       return new Answer<>(value, Refusal.NONE);
