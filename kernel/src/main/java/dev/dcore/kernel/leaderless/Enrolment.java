@@ -157,14 +157,34 @@ final class Enrolment {
     }
   }
 
+  /// Stops waiting for a [Welcome], and founds a lineage unless this member can inherit one.
   private void found() {
-    if (!established()) {
-      long lineage = author.unique();
+    if (established()) {
+      return;
+    }
+    long lineage = inherited();
+    if (lineage == 0) {
+      lineage = author.unique();
+      host.trace(new LeaderlessTrace.LineageFounded());
       replica.lineage(lineage);
       enrol(self.name(), self.id());
       replica.retire(lineage, FIRST_EPOCH);
-      adopt(lineage);
     }
+    adopt(lineage);
+  }
+
+  /// Returns the lineage of the replica that enrolled this member, or 0. Its [Welcome] may be lost,
+  /// but a complete copy of the roster says the same.
+  private long inherited() {
+    if (!roster.has(self.name(), self.id())) {
+      return 0;
+    }
+    return replica.get(Roster.key(self.name())).siblings().stream()
+        .filter(entry -> Arrays.equals(entry.value(), Roster.value(self.id())))
+        .mapToLong(entry -> entry.dot().writer().lineage())
+        .filter(lineage -> replica.seen().floor(lineage) > 0)
+        .findFirst()
+        .orElse(0);
   }
 
   private void adopt(long lineage) {

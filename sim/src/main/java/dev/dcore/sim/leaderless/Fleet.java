@@ -38,7 +38,7 @@ final class Fleet implements Observer {
   private final int founders;
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Integer> happened = new LinkedHashMap<>();
-  private final List<Replica> selfEnrolled = new ArrayList<>();
+  private final List<Replica> lineageFounders = new ArrayList<>();
   private boolean founderLost;
   private boolean grown;
   private int anomalies;
@@ -72,9 +72,9 @@ final class Fleet implements Observer {
     return founders;
   }
 
-  /// Returns an upper bound of the lineages: a member that founds one enrols itself.
+  /// Returns an upper bound of the lineages. One can be lost before it spreads.
   int lineagesMax() {
-    return selfEnrolled.size();
+    return lineageFounders.size();
   }
 
   /// Returns whether a lineage may have been lost with its founder's disk. Its writers can then
@@ -109,7 +109,7 @@ final class Fleet implements Observer {
 
   /// @param mark see [Promises#mark]
   void onDiskLost(Replica replica, int mark) {
-    founderLost |= selfEnrolled.contains(replica);
+    founderLost |= lineageFounders.contains(replica);
     discards.onDiskLost(replica);
     promises.onDataLost(replica, mark);
   }
@@ -144,13 +144,8 @@ final class Fleet implements Observer {
 
   private void onTrace(Replica replica, LeaderlessTrace trace) {
     switch (trace) {
-      case LeaderlessTrace.ReplicaEnrolled(String member) -> {
-        if (member.equals(replica.name())) {
-          selfEnrolled.add(replica);
-        }
-        onRosterChanged();
-      }
-      case LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
+      case LeaderlessTrace.LineageFounded _ -> lineageFounders.add(replica);
+      case LeaderlessTrace.ReplicaEnrolled _, LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
         discards.onForgotten(member);

@@ -326,6 +326,27 @@ class LeaderlessTest {
   }
 
   @Test
+  void aMemberThatTheRosterListsFoundsNoLineageForWantOfAWelcome() {
+    Trio trio = new Trio(HASTY);
+    var unwelcomed = trio.n3.disk().image();
+    trio.put(trio.n1, "first", "1");
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.settle();
+    trio.n3.losePower();
+    trio.n3.disk().load(unwelcomed);
+    // Members that have forgotten themselves welcome nobody, but still serve repairs.
+    assertTrue(trio.ask(trio.n1, new Questions.Forget("n1")).ok());
+    assertTrue(trio.ask(trio.n2, new Questions.Forget("n2")).ok());
+    trio.start(trio.n3);
+    trio.await("n3 has a complete copy", () -> trio.status(trio.n3).lineages() == 1);
+
+    trio.put(trio.n3, "second", "2");
+    trio.settle();
+    assertEquals(1, trio.status(trio.n3).lineages());
+    assertEquals(List.of("2"), trio.values(trio.n1, "second"));
+  }
+
+  @Test
   void aMemberThatLeftCountsUntilItHasBeenAbsentForLong() {
     Trio trio = Trio.enrolled(HASTY);
     trio.n3.leave(Duration.ofHours(1).toNanos());
