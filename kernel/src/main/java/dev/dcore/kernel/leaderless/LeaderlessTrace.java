@@ -6,7 +6,8 @@ import dev.dcore.kernel.monitoring.TraceRecord;
 public sealed interface LeaderlessTrace extends TraceRecord {
   record ReplicaEnrolled(String member) implements LeaderlessTrace, Notable {}
 
-  /// This member had to write before any replica gave it a lineage. The new one stays in the vector.
+  /// This member had to write before any replica gave it a lineage. The new one stays in the
+  /// vector.
   record LineageFounded() implements LeaderlessTrace, Notable {}
 
   /// Quorums no longer count a member that left in order long ago.

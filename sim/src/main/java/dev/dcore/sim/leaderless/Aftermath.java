@@ -4,6 +4,7 @@ import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,9 @@ final class Aftermath {
 
   private static final long LOOK_NANOS = Duration.ofMillis(250).toNanos();
 
+  /// A burst can make a hundred keys differ for one reason.
+  private static final int DIFFERENCES_SHOWN = 5;
+
   private final Fleet fleet;
   private final Operator operator;
   private final Workload workload;
@@ -38,13 +42,17 @@ final class Aftermath {
   /// All calls end and all replicas converge, although their wall clocks are still wrong.
   boolean converge() {
     List<Row> key = List.of(new Row(Data.MAP, "last"));
-    return await("all calls are answered", fleet.promises::allAnswered)
+    return await("all calls are answered", this::isIdle)
         && await("the replicas converge", () -> isUnused() || isAtRest(_ -> true))
         && onEach(
             fleet.members(),
             "every member takes an update",
             (member, done) -> workload.put(member, key, 0, Consistency.ONE, done))
-        && await("the last updates spread", () -> isAtRest(_ -> true));
+        && await("the last updates spread", () -> isIdle() && isAtRest(_ -> true));
+  }
+
+  private boolean isIdle() {
+    return workload.isOver() && fleet.promises.allAnswered();
   }
 
   /// The faults may have destroyed every replica that had an update.
@@ -72,14 +80,31 @@ final class Aftermath {
     states.forEach(
         (member, state) -> {
           fleet.history.settled(member.name(), state);
-          Map<Row, List<Long>> heard = new LinkedHashMap<>(member.mirror());
-          heard.values().removeIf(List::isEmpty);
-          if (!heard.equals(state)) {
-            fleet.violate(member.name() + " has " + state + ", but its listener heard " + heard);
-          }
+          compareWithListener(member, state);
           settled = state;
         });
     return fleet.violations().isEmpty();
+  }
+
+  private void compareWithListener(Replica member, Map<Row, List<Long>> state) {
+    Set<Row> keys = new LinkedHashSet<>(state.keySet());
+    keys.addAll(member.mirror().keySet());
+    List<String> differences = new ArrayList<>();
+    for (Row key : keys) {
+      List<Long> has = state.getOrDefault(key, List.of());
+      List<Long> heard = member.mirror().getOrDefault(key, List.of());
+      if (!has.equals(heard)) {
+        differences.add("in " + key + " it has " + has + " and heard " + heard);
+      }
+    }
+    if (!differences.isEmpty()) {
+      int more = differences.size() - DIFFERENCES_SHOWN;
+      fleet.violate(
+          member.name()
+              + " differs from its listener: "
+              + differences.stream().limit(DIFFERENCES_SHOWN).collect(Collectors.joining("; "))
+              + (more > 0 ? "; and in " + more + " more keys" : ""));
+    }
   }
 
   /// Once the writers have aged and the map is empty, nothing is left of deleted keys, of past runs
@@ -103,7 +128,10 @@ final class Aftermath {
             List.of(last),
             "all replicas acknowledge a deletion",
             (_, done) -> workload.delete(last, keys, Consistency.ALL, done))
-        && await("only the counters are left", () -> isAtRest(this::isMinimal));
+        && await("only the counters are left", () -> isAtRest(this::isMinimal))
+        && await(
+            "there are no more lineages than the " + fleet.lineagesMax() + " that were founded",
+            () -> isAtRest(status -> status.lineages() <= fleet.lineagesMax()));
   }
 
   private boolean isMinimal(Status status) {
@@ -113,9 +141,7 @@ final class Aftermath {
         status.writers() <= writersMax
             && status.residualRows() == 0
             && status.siblings() <= (long) counters * (writersMax + status.lineages());
-    return status.entries() == counters
-        && status.lineages() <= fleet.lineagesMax()
-        && (retired || fleet.mayLackLineage(status));
+    return status.entries() == counters && (retired || fleet.mayLackLineage(status));
   }
 
   /// All of it is on every disk.
@@ -153,9 +179,7 @@ final class Aftermath {
     long limit = fleet.simulation.queue().nowNanos() + LIMIT_NANOS;
     while (fleet.violations().isEmpty() && !reached.getAsBoolean()) {
       if (fleet.simulation.queue().nowNanos() > limit) {
-        String statuses =
-            fleet.members().stream().map(Aftermath::describe).collect(Collectors.joining("; "));
-        fleet.violate("after the faults it does not come to hold that " + goal + ": " + statuses);
+        fleet.violate("after the faults it does not come to hold that " + goal + ": " + statuses());
       }
       operator.tend();
       fleet.simulation.runFor(LOOK_NANOS);
@@ -163,15 +187,25 @@ final class Aftermath {
     return fleet.violations().isEmpty();
   }
 
+  /// Members with the same status share a line.
+  private String statuses() {
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    for (Replica member : fleet.members()) {
+      names.computeIfAbsent(describe(member), _ -> new ArrayList<>()).add(member.name());
+    }
+    return names.entrySet().stream()
+        .map(same -> String.join(", ", same.getValue()) + " with " + same.getKey())
+        .collect(Collectors.joining("; "));
+  }
+
   private static String describe(Replica member) {
     Status status = member.status();
     if (status == null) {
-      return member.name() + " has no status";
+      return "no status";
     }
     return String.format(
         Locale.ROOT,
-        "%s has digest %04x, %d entries, %d siblings, %d residual rows, %d writers, %d lineages and roster %s",
-        member.name(),
+        "digest %04x, %d entries, %d siblings, %d residual rows, %d writers, %d lineages and roster %s",
         status.digest() & 0xffff,
         status.entries(),
         status.siblings(),

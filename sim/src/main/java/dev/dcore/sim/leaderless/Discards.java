@@ -13,17 +13,22 @@ import java.util.Set;
 ///
 /// The history gets a pending deletion for each value that is at risk. The deletion stands if the
 /// member reports that it has discarded updates or was forgotten. Otherwise it is rejected in the
-/// end, so a silent discard is a lost update.
+/// end, so a silent discard is a lost update. If the member lost its disk after the write, the
+/// report must come from a member that had the value.
 final class Discards {
   private record Written(Replica author, Row row, long value) {}
 
-  private record Pending(Replica author, Update<Long> deletion) {}
+  private record Pending(Written written, Update<Long> deletion) {}
 
   private final Session<Row, Long> session;
   private final Set<String> forgotten = new LinkedHashSet<>();
   private final Set<String> warned = new LinkedHashSet<>();
   private final List<Written> safe = new ArrayList<>();
   private final List<Pending> pending = new ArrayList<>();
+
+  /// Values whose author has lost its disk since.
+  private final Set<Written> orphans = new LinkedHashSet<>();
+
   private boolean diskLost;
   private boolean retired;
 
@@ -44,12 +49,17 @@ final class Discards {
   /// The warning also covers what the member writes before it has enrolled again.
   void onWarned(Replica member) {
     warned.add(member.name());
+    pending.removeIf(
+        each ->
+            orphans.contains(each.written)
+                && member.hasHeard(each.written.row, each.written.value));
     onReported(member);
   }
 
   /// A member that has lost its disk cannot report anything about it.
   void onDiskLost(Replica member) {
     diskLost = true;
+    safe.stream().filter(each -> each.author == member).forEach(orphans::add);
     onReported(member);
   }
 
@@ -74,7 +84,7 @@ final class Discards {
   }
 
   void onReported(Replica member) {
-    pending.removeIf(each -> each.author == member);
+    pending.removeIf(each -> each.written.author == member);
   }
 
   void rejectUnreported() {
@@ -85,7 +95,7 @@ final class Discards {
   private void endanger(Written written) {
     Update<Long> deletion = session.delete(written.row).replaces(List.of(written.value));
     if (!warned.contains(written.author.name())) {
-      pending.add(new Pending(written.author, deletion));
+      pending.add(new Pending(written, deletion));
     }
   }
 }

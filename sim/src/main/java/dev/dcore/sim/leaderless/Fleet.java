@@ -145,7 +145,8 @@ final class Fleet implements Observer {
   private void onTrace(Replica replica, LeaderlessTrace trace) {
     switch (trace) {
       case LeaderlessTrace.LineageFounded _ -> lineageFounders.add(replica);
-      case LeaderlessTrace.ReplicaEnrolled _, LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
+      case LeaderlessTrace.ReplicaEnrolled _, LeaderlessTrace.ReplicaDeparted _ ->
+          onRosterChanged();
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
         discards.onForgotten(member);

@@ -44,7 +44,7 @@ final class Replica {
   /// What the listener has been told in this run of the process, on top of a first scan.
   private final Map<Row, List<Long>> mirror = new LinkedHashMap<>();
 
-  /// All values that the listener has been told of since the replica last lost its data.
+  /// All values that the listener has found or been told of since the replica last lost its data.
   private final Map<Row, Set<Long>> heard = new LinkedHashMap<>();
 
   Replica(SimProcess process, EventQueue queue, ReplicaHistory<Row, Long> history) {
@@ -81,8 +81,13 @@ final class Replica {
     later(
         () -> {
           Data.OBJECTS.forEach(this::listen);
-          scan(state -> state.forEach(mirror::putIfAbsent));
+          scan(state -> state.forEach(this::onFound));
         });
+  }
+
+  private void onFound(Row key, List<Long> values) {
+    mirror.putIfAbsent(key, values);
+    heard.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
   }
 
   private void listen(ObjectId object) {

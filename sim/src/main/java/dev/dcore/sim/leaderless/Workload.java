@@ -52,6 +52,9 @@ final class Workload {
   private long written;
   private int calls;
 
+  /// When the last call that follows from an earlier one is due.
+  private long dueNanos;
+
   /// The next call often uses the same key, while the last update is still spreading.
   private int lastKey;
 
@@ -73,6 +76,16 @@ final class Workload {
     if (fleet.simulation.queue().nowNanos() + pause < endNanos) {
       fleet.simulation.queue().in(pause, () -> callAndContinue(endNanos));
     }
+  }
+
+  /// Returns whether no call is still to come. Some follow an earlier one after a pause.
+  boolean isOver() {
+    return fleet.simulation.queue().nowNanos() > dueNanos;
+  }
+
+  private void callAfter(long nanos, Replica replica, Runnable call) {
+    dueNanos = Math.max(dueNanos, fleet.simulation.queue().nowNanos() + nanos);
+    replica.after(nanos, call);
   }
 
   /// Passes the replica that next acknowledges an update to the action.
@@ -175,7 +188,8 @@ final class Workload {
     put(replica, keys, draw.chance(0.3) ? draw.below(PADDING_BYTES_MAX) : 0, level, () -> {});
     if (draw.chance(0.5)) {
       List<Row> half = keys.subList(keys.size() / 2, keys.size());
-      replica.after(draw.exponential(TIMEOUT_NANOS), () -> delete(replica, half, level, () -> {}));
+      callAfter(
+          draw.exponential(TIMEOUT_NANOS), replica, () -> delete(replica, half, level, () -> {}));
     }
   }
 
@@ -236,7 +250,7 @@ final class Workload {
     long thinkingNanos = draw.exponential(PAUSE_MEAN_NANOS);
     replica.ask(
         new Questions.Read(Data.MAP, key.bytes(), Consistency.ONE, TIMEOUT_NANOS),
-        (Entry seen) -> replica.after(thinkingNanos, () -> replace(replica, key, seen)));
+        (Entry seen) -> callAfter(thinkingNanos, replica, () -> replace(replica, key, seen)));
   }
 
   private void replace(Replica replica, Row key, Entry seen) {

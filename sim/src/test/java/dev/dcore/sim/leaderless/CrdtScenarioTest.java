@@ -8,6 +8,7 @@ import dev.dcore.sim.Campaign;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,16 @@ class CrdtScenarioTest {
       campaign.scenario(50, replay, seed -> run(seed, nodes, true));
     }
     campaign.assertEveryFaultHappened();
+  }
+
+  @Test
+  void theFinalStateIsReadAfterTheLastDelayedCall() {
+    assertEquals(List.of(), run(100_012, 3, true).violations());
+  }
+
+  @Test
+  void aForgottenMemberReportsTheDiscardForAnAuthorThatLostItsDisk() {
+    assertEquals(List.of(), run(101_748, 3, true).violations());
   }
 
   @Test
