@@ -2,7 +2,6 @@ package dev.dcore.node;
 
 import static dev.dcore.node.crdt.CrdtSession.await;
 
-import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.leaderless.Kind;
@@ -25,14 +24,15 @@ import java.util.Objects;
 /// dcore.crdts().map("carts", Cart.class).put("ann", cart, Consistency.MAJORITY);
 /// ```
 ///
-/// A call without a [Consistency] uses only one replica: this node's, or that of the client's
+/// A call without a `Consistency` uses only one replica: this node's, or that of the client's
 /// agent. A write returns once it is durable on as many replicas as it names. No level is
 /// linearizable; for that, use [Dcore#keyValues]. Calls block and throw [DcoreException], except
 /// those that end in `Async`.
 ///
 /// An object is identified by its type and its name, which has 1 to 128 bytes. It exists from its
 /// first write, and handles cost nothing to create. A key or element has at most 1 KiB. A value has
-/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec.
+/// at most 32 KiB after the [Codec] has encoded it; `byte[]` bypasses the codec. Types that keep
+/// concurrent values divide 384 KiB for each key among the replicas.
 public final class Crdts {
   /// One object in a [#list].
   ///
@@ -129,7 +129,7 @@ public final class Crdts {
   /// member does return, updates that only it had may be lost.
   ///
   /// @param member the name of a member that is not running, or of the caller's own replica just
-  ///   before it stops for good
+  ///   before it stops for good. If that is still running a minute later, it counts again
   /// @return false if the member was not a replica
   public boolean forget(String member) throws DcoreException, InterruptedException {
     return await(session.replica().forget(Texts.requireEncodable(member)));

@@ -3,7 +3,6 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -63,6 +62,7 @@ public final class Leaderless implements Service {
   /// The questions that have no answer yet.
   private final Set<Call<?>> calls = new LinkedHashSet<>();
 
+  private long callsBytes;
   private State state = State.DORMANT;
   private String failure = "";
   private @Nullable NodeIdentity self;
@@ -83,7 +83,6 @@ public final class Leaderless implements Service {
     host.answer(Questions.Size.class, this::onSize);
     host.answer(Questions.Forget.class, this::onForget);
     host.answer(Questions.AskStatus.class, this::onStatus);
-    host.answer(Questions.AskWriter.class, (_, to) -> to.accept(new Writer(0, 0, parts().run())));
     host.answer(
         Questions.Unsubscribe.class,
         (asked, to) -> to.accept(parts().catalog.unsubscribe(asked.subscription())));
@@ -115,6 +114,7 @@ public final class Leaderless implements Service {
   private void onUpdate(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
     Refusal refusal = Rules.object(update.object());
     new Call<>(answer, ErrorCode.INDETERMINATE)
+        .holding(update.changes().stream().mapToLong(Change::bytes).sum())
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
@@ -178,11 +178,17 @@ public final class Leaderless implements Service {
   private final class Call<T> implements Consumer<Answer<T>> {
     private final Consumer<Answer<T>> answer;
     private final ErrorCode ifInterrupted;
+    private long bytes;
     private boolean begun;
 
     Call(Consumer<Answer<T>> answer, ErrorCode ifInterrupted) {
       this.answer = answer;
       this.ifInterrupted = ifInterrupted;
+    }
+
+    Call<T> holding(long keysAndValues) {
+      bytes = keysAndValues;
+      return this;
     }
 
     /// @param ifDormant the answer of a replica that was never used, or null to wake it
@@ -193,11 +199,13 @@ public final class Leaderless implements Service {
         answer.accept(Answer.of(ifDormant));
       } else if (state == State.STOPPED) {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
-      } else if (calls.size() >= Limits.PENDING_MAX) {
-        String why = Limits.PENDING_MAX + " calls on replicated data are pending; retry later";
+      } else if (calls.size() >= Limits.PENDING_MAX
+          || callsBytes + bytes > Limits.PENDING_BYTES_MAX) {
+        String why = calls.size() + " calls on replicated data are pending; retry later";
         answer.accept(Answer.refused(new Refusal(ErrorCode.OVERLOADED, why)));
       } else {
         calls.add(this);
+        callsBytes += bytes;
         whenRunning(
             () -> {
               begun = true;
@@ -217,6 +225,7 @@ public final class Leaderless implements Service {
     @Override
     public void accept(Answer<T> result) {
       if (calls.remove(this)) {
+        callsBytes -= bytes;
         answer.accept(result);
       }
     }

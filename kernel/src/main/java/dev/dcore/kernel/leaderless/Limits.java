@@ -12,7 +12,7 @@ public final class Limits {
   public static final int VALUE_BYTES_MAX = 32 << 10;
 
   /// All siblings of one key, so that a row fits in one atomic write to the disk. A merge cannot be
-  /// refused: beyond this size it drops the oldest siblings, with a warning.
+  /// refused, so each replica may fill only its [Allowance].
   public static final int ROW_BYTES_MAX = 384 << 10;
 
   /// The changes of one update, which the loop applies in one step.
@@ -27,6 +27,9 @@ public final class Limits {
 
   /// Calls that wait for the disk or for a quorum, so that a stall cannot fill the heap.
   public static final int PENDING_MAX = 16_384;
+
+  /// The keys and values of those calls.
+  public static final int PENDING_BYTES_MAX = 64 << 20;
 
   /// The heap that a row takes in addition to its bytes: in the ordered keys and the digest tree.
   public static final int ROW_OVERHEAD_BYTES = 160;

@@ -122,7 +122,7 @@ final class Parts {
         // Nearly every row would differ, and the asking replica would gain none.
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it has no complete copy yet"));
       } else {
-        peers.reply(envelope, serve(from, theirs, envelope.message()), answer);
+        peers.reply(serve(from, theirs, envelope.message()), answer);
       }
     } catch (MalformedFrame e) {
       peers.dropped(from, e);
@@ -149,10 +149,6 @@ final class Parts {
       case Message.Rows _, Message.Differences _, Message.Welcome _, Message.Surveyed _ ->
           throw new MalformedFrame("a reply came as a request");
     };
-  }
-
-  long run() {
-    return author.run();
   }
 
   Status status() {

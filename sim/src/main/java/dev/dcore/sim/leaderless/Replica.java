@@ -2,6 +2,7 @@ package dev.dcore.sim.leaderless;
 
 import static dev.dcore.sim.crdt.SessionGuarantee.MONOTONIC_READS;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
@@ -43,7 +44,7 @@ final class Replica {
   /// What the listener has been told in this run of the process, on top of a first scan.
   private final Map<Row, List<Long>> mirror = new LinkedHashMap<>();
 
-  /// All values that the listener has been told of since the replica last lost its data.
+  /// All values that the listener has found or been told of since the replica last lost its data.
   private final Map<Row, Set<Long>> heard = new LinkedHashMap<>();
 
   Replica(SimProcess process, EventQueue queue, ReplicaHistory<Row, Long> history) {
@@ -80,8 +81,13 @@ final class Replica {
     later(
         () -> {
           Data.OBJECTS.forEach(this::listen);
-          scan(state -> state.forEach(mirror::putIfAbsent));
+          scan(state -> state.forEach(this::onFound));
         });
+  }
+
+  private void onFound(Row key, List<Long> values) {
+    mirror.putIfAbsent(key, values);
+    heard.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
   }
 
   private void listen(ObjectId object) {
@@ -142,6 +148,12 @@ final class Replica {
   /// Returns whether the replica has saved all that it holds. Otherwise it would delay this answer.
   boolean isSaved() {
     return askNow(new Questions.Size(Data.MAP)) != null;
+  }
+
+  /// Returns the saved values of a key, or none if the replica does not answer at once.
+  List<Long> peek(Row key) {
+    Entry entry = askNow(new Questions.Read(key.object(), key.bytes(), Consistency.ONE, 0));
+    return entry == null ? List.of() : Data.values(key.object(), entry);
   }
 
   boolean hasHeard(Row row, long value) {

@@ -51,6 +51,13 @@ final class Workload {
   private int burstsLeft;
   private long written;
   private int calls;
+
+  /// When the last call that follows from an earlier one is due.
+  private long dueNanos;
+
+  /// The next call often uses the same key, while the last update is still spreading.
+  private int lastKey;
+
   private Consumer<Replica> onAcknowledged = _ -> {};
 
   Workload(Fleet fleet) {
@@ -71,9 +78,34 @@ final class Workload {
     }
   }
 
+  /// Returns whether no call is still to come. Some follow an earlier one after a pause.
+  boolean isOver() {
+    return fleet.simulation.queue().nowNanos() > dueNanos;
+  }
+
+  private void callAfter(long nanos, Replica replica, Runnable call) {
+    dueNanos = Math.max(dueNanos, fleet.simulation.queue().nowNanos() + nanos);
+    replica.after(nanos, call);
+  }
+
   /// Passes the replica that next acknowledges an update to the action.
   void onNextAcknowledgement(Consumer<Replica> action) {
     onAcknowledged = action;
+  }
+
+  /// Makes a local write to a key that the random calls do not use.
+  Row writeNewKey(Replica replica) {
+    Row key = new Row(Data.MAP, "new" + written);
+    put(replica, List.of(key), 0, Consistency.ONE, () -> {});
+    return key;
+  }
+
+  void throughMajority(Replica replica, Row key, boolean deletes) {
+    if (deletes) {
+      delete(replica, List.of(key), Consistency.MAJORITY, () -> {});
+    } else {
+      read(replica, key, Consistency.MAJORITY);
+    }
   }
 
   private void callAndContinue(long endNanos) {
@@ -89,7 +121,10 @@ final class Workload {
     Consistency level = level();
     ObjectId counter = Data.COUNTERS.get(draw.below(Data.COUNTERS.size()));
     int cold = HOT_KEYS + calls / CALLS_PER_KEY + draw.below(WINDOW_KEYS);
-    Row key = new Row(Data.MAP, "k" + (draw.chance(0.3) ? draw.below(HOT_KEYS) : cold));
+    if (!draw.chance(0.4)) {
+      lastKey = draw.chance(0.3) ? draw.below(HOT_KEYS) : cold;
+    }
+    Row key = new Row(Data.MAP, "k" + lastKey);
     if (draw.chance(0.3)) {
       read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
     } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
@@ -153,7 +188,8 @@ final class Workload {
     put(replica, keys, draw.chance(0.3) ? draw.below(PADDING_BYTES_MAX) : 0, level, () -> {});
     if (draw.chance(0.5)) {
       List<Row> half = keys.subList(keys.size() / 2, keys.size());
-      replica.after(draw.exponential(TIMEOUT_NANOS), () -> delete(replica, half, level, () -> {}));
+      callAfter(
+          draw.exponential(TIMEOUT_NANOS), replica, () -> delete(replica, half, level, () -> {}));
     }
   }
 
@@ -192,24 +228,21 @@ final class Workload {
     return update;
   }
 
-  /// Makes a call. If the replica has nothing unsaved and applies the call at once, then the call
-  /// replaces exactly what a read finds just before, and the history is told so.
+  /// Makes a call, which replaces at least what a local read finds just before. If the replica has
+  /// nothing unsaved and applies the call at once, it replaces exactly that.
   private void narrowing(
       Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
-    List<Entry> found = new ArrayList<>();
-    for (int i = 0; before != null && i < keys.size(); i++) {
-      replica.ask(
-          new Questions.Read(Data.MAP, keys.get(i).bytes(), Consistency.ONE, 0), found::add);
-    }
+    List<List<Long>> found = keys.stream().map(replica::peek).toList();
     call.run();
     Status after = replica.status();
-    if (before != null
-        && after != null
-        && after.counts().updates() == before.counts().updates() + keys.size()) {
-      for (int i = 0; i < keys.size(); i++) {
-        var _ = updates.get(i).replaces(Data.values(Data.MAP, found.get(i)));
-      }
+    boolean exact =
+        before != null
+            && after != null
+            && after.counts().updates() == before.counts().updates() + keys.size();
+    for (int i = 0; i < keys.size(); i++) {
+      Update<Long> update = updates.get(i);
+      var _ = exact ? update.replaces(found.get(i)) : update.replacesAtLeast(found.get(i));
     }
   }
 
@@ -217,7 +250,7 @@ final class Workload {
     long thinkingNanos = draw.exponential(PAUSE_MEAN_NANOS);
     replica.ask(
         new Questions.Read(Data.MAP, key.bytes(), Consistency.ONE, TIMEOUT_NANOS),
-        (Entry seen) -> replica.after(thinkingNanos, () -> replace(replica, key, seen)));
+        (Entry seen) -> callAfter(thinkingNanos, replica, () -> replace(replica, key, seen)));
   }
 
   private void replace(Replica replica, Row key, Entry seen) {

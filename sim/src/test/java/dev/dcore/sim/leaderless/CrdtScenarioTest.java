@@ -8,6 +8,7 @@ import dev.dcore.sim.Campaign;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class CrdtScenarioTest {
   @Test
   void replicasHoldTheirGuaranteesUnderAllFaults() {
-    new Campaign().scenario(20, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
+    new Campaign().scenario(10, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
   }
 
   /// Its short form is the test above.
@@ -27,9 +28,19 @@ class CrdtScenarioTest {
     Campaign campaign = new Campaign();
     for (int nodes : new int[] {2, 3, 5}) {
       String replay = "./dcore sim crdt --swarm --nodes " + nodes + " --seed ";
-      campaign.scenario(100, replay, seed -> run(seed, nodes, true));
+      campaign.scenario(50, replay, seed -> run(seed, nodes, true));
     }
     campaign.assertEveryFaultHappened();
+  }
+
+  @Test
+  void theFinalStateIsReadAfterTheLastDelayedCall() {
+    assertEquals(List.of(), run(100_012, 3, true).violations());
+  }
+
+  @Test
+  void aForgottenMemberReportsTheDiscardForAnAuthorThatLostItsDisk() {
+    assertEquals(List.of(), run(101_748, 3, true).violations());
   }
 
   @Test

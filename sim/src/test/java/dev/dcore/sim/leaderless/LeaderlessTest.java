@@ -13,7 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeIdentity;
@@ -30,11 +32,13 @@ import dev.dcore.kernel.leaderless.Questions.Page;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -322,7 +326,28 @@ class LeaderlessTest {
   }
 
   @Test
-  void aMemberThatLeftIsForgottenOnlyAfterALongAbsence() {
+  void aMemberThatTheRosterListsFoundsNoLineageForWantOfAWelcome() {
+    Trio trio = new Trio(HASTY);
+    var unwelcomed = trio.n3.disk().image();
+    trio.put(trio.n1, "first", "1");
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.settle();
+    trio.n3.losePower();
+    trio.n3.disk().load(unwelcomed);
+    // Members that have forgotten themselves welcome nobody, but still serve repairs.
+    assertTrue(trio.ask(trio.n1, new Questions.Forget("n1")).ok());
+    assertTrue(trio.ask(trio.n2, new Questions.Forget("n2")).ok());
+    trio.start(trio.n3);
+    trio.await("n3 has a complete copy", () -> trio.status(trio.n3).lineages() == 1);
+
+    trio.put(trio.n3, "second", "2");
+    trio.settle();
+    assertEquals(1, trio.status(trio.n3).lineages());
+    assertEquals(List.of("2"), trio.values(trio.n1, "second"));
+  }
+
+  @Test
+  void aMemberThatLeftCountsUntilItHasBeenAbsentForLong() {
     Trio trio = Trio.enrolled(HASTY);
     trio.n3.leave(Duration.ofHours(1).toNanos());
     trio.cluster.runFor(Duration.ofSeconds(50));
@@ -500,14 +525,58 @@ class LeaderlessTest {
   }
 
   @Test
-  void aRowThatMergesPastItsLimitKeepsTheLatestValues() {
+  void concurrentValuesThatWereAcknowledgedFitWhenTheyMeet() {
     Trio trio = Trio.enrolled(DEFAULT);
-    trio.isolate(trio.n1);
-    for (SimProcess node : List.of(trio.n1, trio.n2)) {
-      byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
-      Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);
-      while (trio.update(node, MAP, ONE, another).isEmpty()) {}
+    trio.cluster.nodes().forEach(trio::isolate);
+    for (SimProcess node : trio.cluster.nodes()) {
+      assertEquals(3, fill(trio, node, MAP));
+      trio.restart(node);
+      assertEquals(0, fill(trio, node, MAP));
     }
+    trio.heal();
+    trio.settle();
+    assertEquals(9, trio.values(trio.n1, "k").size());
+  }
+
+  @Test
+  void theValuesOfOneUpdateCountTogetherAndALargeClusterTakesSmallerOnes() {
+    Trio trio = Trio.enrolled(DEFAULT.withReplicasMin(24));
+    Change another = new Change.Replace(Bytes.utf8("k"), List.of(), new byte[10_000]);
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, another, another).code());
+    Change large = put("k", "v".repeat(20_000));
+    assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, large).code());
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+    trio.apply(trio.n1, new ObjectId("last", Kind.MAP), large);
+  }
+
+  /// Adds concurrent values of the largest size until one is refused, and returns their number.
+  private static int fill(Trio trio, SimProcess node, ObjectId object) {
+    byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
+    Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);
+    int added = 0;
+    while (trio.update(node, object, ONE, another).isEmpty()) {
+      added++;
+    }
+    return added;
+  }
+
+  @Test
+  void valuesThatLoseToTheLastWriterAreNoLoss() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    ObjectId last = new ObjectId("last", Kind.MAP);
+    trio.isolate(trio.n1);
+    assertEquals(22, fill(trio, trio.n1, last) + fill(trio, trio.n2, last));
+    trio.heal();
+    trio.settle();
+    assertFalse(trio.cluster.lately().toString().contains("siblings-dropped"));
+  }
+
+  @Test
+  void aRowThatStrangersFillPastItsLimitKeepsTheLatestValues() {
+    Trio trio = new Trio(DEFAULT);
+    trio.cluster.nodes().forEach(trio::isolate);
+    trio.cluster.runFor(Duration.ofSeconds(60));
+    assertEquals(22, fill(trio, trio.n1, MAP) + fill(trio, trio.n2, MAP));
     trio.heal();
     trio.settle();
 
@@ -554,6 +623,172 @@ class LeaderlessTest {
     trio.put(trio.n2, "k", "unheard");
 
     assertEquals(List.of(List.of("v"), List.of()), heard);
+  }
+
+  @Test
+  void aSubscriberHearsAChangeThatWasOnItsWayToTheDisk() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n2.disk().hang();
+    trio.put(trio.n1, "k", "v");
+    trio.cluster.runFor(Duration.ofMillis(100));
+    List<List<String>> heard = new ArrayList<>();
+    trio.ask(trio.n2, new Questions.Subscribe(MAP, entry -> heard.add(Trio.values(entry))));
+    assertEquals(List.of(), trio.values(trio.n2, "k"));
+    trio.n2.disk().answer();
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    assertEquals(List.of(List.of("v")), heard);
+  }
+
+  @Test
+  void updatesThatWaitForAQuorumAreBoundedInBytes() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n1);
+    Change large = put("", "v".repeat(Limits.VALUE_BYTES_MAX));
+    List<Change> half = Collections.nCopies(Limits.PENDING_BYTES_MAX / large.bytes() / 2, large);
+    for (int i = 0; i < 2; i++) {
+      trio.n1.ask(new Questions.Update(MAP, half, MAJORITY, Trio.TIMEOUT_NANOS), _ -> {});
+    }
+    assertEquals(ErrorCode.OVERLOADED, trio.update(trio.n1, MAP, MAJORITY, large).code());
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    trio.apply(trio.n1, MAP, large);
+  }
+
+  @Test
+  void changesOfOneKeyDoNotPileUpBehindAStalledDisk() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.ask(trio.n1, new Questions.Subscribe(MAP, _ -> {}));
+    trio.n1.disk().hang();
+    List<Change> many = Collections.nCopies(600, put("k", "v".repeat(30_000)));
+    trio.n1.ask(new Questions.Update(MAP, many, ONE, Trio.TIMEOUT_NANOS), _ -> {});
+    assertEquals(ErrorCode.OVERLOADED, trio.update(trio.n1, MAP, ONE, put("k", "v")).code());
+    trio.n1.disk().answer();
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    trio.put(trio.n1, "k", "v");
+  }
+
+  @Test
+  void aMemberThatLeftLongAgoKeepsWhatItWroteWhileCutOff() {
+    Trio trio = withN3Departed();
+    trio.isolate(trio.n3);
+    trio.start(trio.n3);
+    trio.put(trio.n3, "first", "offline");
+    addWriters(trio);
+    trio.cluster.runFor(Duration.ofSeconds(15));
+    trio.heal();
+    trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
+    assertFalse(trio.cluster.lately().toString().contains("forgotten-while-away"));
+    retireAllWriters(trio);
+    assertEquals(List.of("offline"), trio.values(trio.n1, "first"));
+  }
+
+  @Test
+  void aMemberThatLeftLongAgoIsForgottenOnceWritersPileUp() {
+    Trio trio = withN3Departed();
+    long lineage = writerOfN1(trio).lineage();
+    sendFromN2(
+        trio,
+        IntStream.range(0, 130)
+            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
+            .toList());
+    trio.await("writers are retired", () -> trio.status(trio.n1).writers() < 20);
+    assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
+  }
+
+  private static Trio withN3Departed() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.n3.leave(Duration.ofHours(1).toNanos());
+    trio.await("n3 no longer counts", () -> trio.status(trio.n1).replicas() == 2);
+    return trio;
+  }
+
+  @Test
+  void aMemberThatForgetsItselfAndKeepsRunningEnrolsAgain() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    assertTrue(trio.ask(trio.n3, new Questions.Forget("n3")).get());
+    trio.cluster.runFor(Duration.ofSeconds(30));
+    assertEquals(2, trio.status(trio.n1).roster().size());
+    trio.await("n3 enrols again", () -> trio.status(trio.n1).roster().size() == 3);
+  }
+
+  @Test
+  void aPeerThatClaimsAWritersLastDotDoesNotStopIt() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    Writer own = writerOfN1(trio);
+    SavedDot last = new SavedDot(own.lineage(), own.epoch(), own.id(), 1L << 62);
+    sendFromN2(trio, List.of(SentDelta.of(last)));
+    trio.put(trio.n1, "k", "v");
+    Entry written = trio.read(trio.n1, MAP, "k", ONE).get();
+    assertEquals(1, written.dots().getFirst().counter(), "a new writer continues");
+  }
+
+  @Test
+  void rowsWhoseResidualsOutgrowAMessageAreLeftToRepair() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    var ahead =
+        new SavedVector(IntStream.range(0, 100).mapToObj(i -> new SavedDot(0, i, 0, 1)).toList());
+    List<SentRow> rows =
+        IntStream.range(0, Limits.CHANGES_MAX)
+            .mapToObj(
+                i -> new SentRow(Bytes.utf8("rmap\0Mk" + i), List.of(), new SavedVector(List.of())))
+            .toList();
+    sendFromN2(trio, List.of(new SentDelta(rows, new SavedVector(List.of()), 0, ahead)));
+    assertEquals(rows.size(), trio.status(trio.n1).residualRows());
+    long before = trio.status(trio.n1).counts().bytesSent();
+    trio.applyAll(trio.n1, rows.size(), i -> put("k" + i, ""));
+    assertTrue(trio.status(trio.n1).counts().bytesSent() - before < 1 << 20);
+    trio.await("n3 has the rows", () -> trio.status(trio.n3).entries() == rows.size() + 1);
+  }
+
+  private static Writer writerOfN1(Trio trio) {
+    return trio.read(trio.n1, MAP, "first", ONE).get().dots().getFirst().writer();
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // It is only encoded.
+  record SentRow(byte[] key, List<SavedDot> siblings, SavedVector residual) {}
+
+  /// @param seen goes into the envelope
+  record SentDelta(List<SentRow> rows, SavedVector span, long after, SavedVector seen) {
+    static SentDelta of(SavedDot last) {
+      SavedVector span = new SavedVector(List.of(last));
+      return new SentDelta(List.of(), span, 0, span);
+    }
+  }
+
+  /// Restarts n2 as a program that sends the deltas to all members, and then as a replica again.
+  private static void sendFromN2(Trio trio, List<SentDelta> deltas) {
+    var dot =
+        RecordCodec.<SavedDot>of("dot")
+            .fixed(1, SavedDot::lineage)
+            .number(2, SavedDot::epoch)
+            .fixed(3, SavedDot::id)
+            .number(4, SavedDot::counter)
+            .build(in -> new SavedDot(in.number(1), in.number(2), in.number(3), in.number(4)));
+    var vector = RecordCodec.plain("vector", SavedVector.class, dot);
+    var row = RecordCodec.plain("row", SentRow.class, dot, vector);
+    var table =
+        new MessageTable.Builder<SentDelta>()
+            .plain(1, "Delta", SentDelta.class, row, vector, vector)
+            .build();
+    var envelope =
+        RecordCodec.<SentDelta>of("envelope")
+            .record(1, vector, SentDelta::seen)
+            .oneOf(4, table, delta -> delta)
+            .build(in -> in.oneOf(4, table));
+    Service.Factory sender =
+        host ->
+            new Service() {
+              @Override
+              public void onMember(MemberEvent event) {
+                for (SentDelta each : deltas) {
+                  var _ = host.tell(event.member().id(), "dcore.crdt", envelope.encode(each));
+                }
+              }
+            };
+    trio.n2.services(List.of(sender));
+    trio.restart(trio.n2);
+    trio.cluster.runFor(Duration.ofSeconds(1));
+    trio.n2.services(List.of(host -> new Leaderless(host, trio.config)));
+    trio.restart(trio.n2);
   }
 
   /// Leaves more old writers than members, which makes a retirement due.

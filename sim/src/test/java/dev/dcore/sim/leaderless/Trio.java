@@ -31,7 +31,7 @@ final class Trio {
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
   static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// Retires writers after 2 seconds, and forgets a member that left after a minute.
+  /// Retires writers after 2 seconds, and counts a member that left for a minute.
   static final LeaderlessConfig HASTY =
       new LeaderlessConfig(
           1,
@@ -41,12 +41,14 @@ final class Trio {
           Duration.ofSeconds(2),
           Duration.ofMinutes(1));
 
+  final LeaderlessConfig config;
   final SimulatedCluster cluster;
   final SimProcess n1;
   final SimProcess n2;
   final SimProcess n3;
 
   Trio(LeaderlessConfig config) {
+    this.config = config;
     cluster = SimulatedCluster.start(1, 3, host -> new Leaderless(host, config));
     n1 = cluster.nodes().get(0);
     n2 = cluster.nodes().get(1);
