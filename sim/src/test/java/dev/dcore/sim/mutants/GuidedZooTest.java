@@ -38,7 +38,7 @@ final class GuidedZooTest {
   /// Runs that load and compile the mutant's classes, and count for neither side.
   private static final int WARM_UP_RUNS = 10;
 
-  /// About ten times what the rarest of [#found] takes on average.
+  /// Several times what the rarest of [#found] was seen to take.
   private static final int RUNS_MAX = 4_000;
 
   /// @param nodes of the cluster; some mistakes are harmless among three
@@ -70,7 +70,7 @@ final class GuidedZooTest {
 
   /// The rare mistakes that a search is known to find.
   static Stream<Case> found() {
-    return HARDEST.subList(3, 5).stream();
+    return Stream.of(HARDEST.get(0), HARDEST.get(3), HARDEST.get(4));
   }
 
   @ParameterizedTest
