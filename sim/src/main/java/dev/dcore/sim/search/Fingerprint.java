@@ -26,7 +26,8 @@ final class Fingerprint {
 
   /// @param constants numbers the immutable objects that have no value; new ones are added
   /// @param shared numbers the objects that are written by name, as their state is kept elsewhere
-  /// @param ofNode whether an object with state outside the heap is an error
+  /// @param ofNode whether every object with state outside the heap is an error. Otherwise one
+  ///   that holds no data, such as a logger, is a constant
   Fingerprint(Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean ofNode) {
     this.constants = constants;
     this.shared = shared;
@@ -90,9 +91,9 @@ final class Fingerprint {
       }
       case ARRAY -> array(object);
       case FOREIGN -> {
-        if (ofNode) {
+        if (ofNode || Shape.holdsData(object)) {
           throw new NotCheckable(
-              "a service keeps a "
+              (ofNode ? "a service keeps a " : "a static field or an object of simulate keeps a ")
                   + object.getClass().getName()
                   + ", whose state the search cannot read");
         }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The state that belongs to no node: whatever the services' factories, the properties and the
-/// clients have captured, and the static fields of the files that declare them. It is usually
+/// clients have captured, and the static fields of the protocol's [OwnClasses]. It is usually
 /// constant. If it changes, as a history variable does, it is a part of every state.
 final class Globals {
   private final Lookup<Object, Integer> constants = Lookup.identity();
@@ -25,13 +25,14 @@ final class Globals {
 
   /// The present values become state 0.
   ///
-  /// @param code further classes whose files' static fields count
+  /// @param code further classes of the protocol
   Globals(List<Object> roots, List<Class<?>> code) {
     Stream.concat(roots.stream().<Class<?>>map(Object::getClass), code.stream())
         .map(Class::getNestHost)
         .filter(type -> !Shape.isJdk(type))
         .distinct()
-        .flatMap(type -> Stream.of(type.getNestMembers()))
+        .flatMap(type -> OwnClasses.around(type).stream())
+        .distinct()
         .forEach(this::addStatics);
     Fingerprint all = new Fingerprint(constants, Lookup.identity(), false);
     roots.forEach(all::add);

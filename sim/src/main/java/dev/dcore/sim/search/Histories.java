@@ -9,6 +9,7 @@ import dev.dcore.sim.history.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,13 +93,18 @@ final class Histories {
     var model = (SequentialModel<?, Object, Object>) subject.clients.model();
     synchronized (nodes) {
       List<Operation<Object, Object>> history = operations(events);
-      return switch (Linearizability.check(model, history)) {
-        case Verdict.Linearizable _ -> null;
-        case Verdict.Violation _ -> new Failure(words(model, history), null);
-        case Verdict.Unknown _ ->
-            throw new NotCheckable("a history is too long to be checked: take fewer operations");
-      };
+      return nodes.evaluate("the clients' model", () -> check(model, history));
     }
+  }
+
+  private static Optional<Failure> check(
+      SequentialModel<?, Object, Object> model, List<Operation<Object, Object>> history) {
+    return switch (Linearizability.check(model, history)) {
+      case Verdict.Linearizable _ -> Optional.empty();
+      case Verdict.Violation _ -> Optional.of(new Failure(words(model, history), null));
+      case Verdict.Unknown _ ->
+          throw new NotCheckable("a history is too long to be checked: take fewer operations");
+    };
   }
 
   /// The index of an event serves as its time.

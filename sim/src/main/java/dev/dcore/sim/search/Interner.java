@@ -24,6 +24,10 @@ final class Interner<K, V> {
     return number;
   }
 
+  boolean hasNumber(K key, int number) {
+    return Integer.valueOf(number).equals(numbers.get(key));
+  }
+
   V get(int number) {
     return values.get(number);
   }

@@ -239,6 +239,7 @@ final class Nodes {
 
   /// Evaluates the goals, in a state in which nothing more can happen.
   synchronized @Nullable Failure judgeGoals(int[] view) {
+    turn.goalsJudged = true;
     return look(
         view,
         () -> firstFalse(subject.goals, "nothing more can happen, and it does not hold that "));
@@ -253,17 +254,36 @@ final class Nodes {
     }
     globals.restore(view[2 * nodes]);
     turn.begin(new int[0]);
-    List<Failure> found = new ArrayList<>();
     subject.visible = hosts;
     try {
-      Throwable thrown = attempt(() -> properties.get().ifPresent(found::add));
-      if (thrown != null) {
-        return new Failure("a property throws " + thrown, thrown);
+      Failure failure = evaluate("a property", properties);
+      for (int node = 0; failure == null && node < nodes; node++) {
+        requireUnchanged(node, view[node]);
       }
-      return found.isEmpty() ? null : found.getFirst();
+      return failure;
     } finally {
       subject.visible = null;
     }
+  }
+
+  /// What a property notes in a node would be undone, so it could never fail because of it. A
+  /// collection that has only cached a view of itself is unchanged.
+  private void requireUnchanged(int node, int local) {
+    if (!local(local).snapshot().isCurrent()
+        && !locals.hasNumber(globals.fingerprint().add(hosts.get(node)).packed(), local)) {
+      throw new NotCheckable(
+          "a property changes a service: keep what it remembers in an object that simulate makes");
+    }
+  }
+
+  /// Runs a check that the user wrote. It also fails if it throws.
+  synchronized @Nullable Failure evaluate(String name, Supplier<Optional<Failure>> check) {
+    List<Failure> found = new ArrayList<>();
+    Throwable thrown = attempt(() -> check.get().ifPresent(found::add));
+    if (thrown != null) {
+      return new Failure(name + " throws " + thrown, thrown);
+    }
+    return found.isEmpty() ? null : found.getFirst();
   }
 
   private static Optional<Failure> firstFalse(List<Subject.Property> properties, String prefix) {

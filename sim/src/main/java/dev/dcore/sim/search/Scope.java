@@ -65,9 +65,9 @@ final class Scope {
     words.add("all members known from the start");
     if (!subject.goals.isEmpty()) {
       words.add(
-          turn.timed
-              ? "eventually is not checked"
-              : "eventually is checked only where nothing more can happen");
+          turn.goalsJudged
+              ? "eventually is checked only where nothing more can happen"
+              : "eventually is not checked");
     }
     return List.copyOf(words);
   }

@@ -11,15 +11,18 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.Buffer;
 import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -76,6 +79,13 @@ record Shape(
           SimProcess.class);
   private static final List<Class<?>> TEXTS =
       List.of(String.class, BigInteger.class, BigDecimal.class, Address.class);
+  private static final List<Class<?>> HOLDERS =
+      List.of(
+          Collection.class,
+          Map.class,
+          ThreadLocal.class,
+          Buffer.class,
+          StringBuffer.class);
   private static final List<Class<?>> CONTAINERS =
       List.of(
           ArrayList.class,
@@ -121,6 +131,11 @@ record Shape(
   static boolean isJdk(Class<?> type) {
     String module = type.getModule().getName();
     return module != null && (module.startsWith("java.") || module.startsWith("jdk."));
+  }
+
+  /// Whether code is likely to read back what it has done to this object.
+  static boolean holdsData(Object object) {
+    return HOLDERS.stream().anyMatch(each -> each.isInstance(object));
   }
 
   /// Whether a snapshot has to look inside.
@@ -188,6 +203,8 @@ record Shape(
       return Kind.VALUE;
     } else if (JDK_LISTS.matcher(name).matches()) {
       return Kind.LIST_VALUE;
+    } else if (ThreadLocal.class.isAssignableFrom(type)) {
+      return Kind.FOREIGN;
     }
     return !isJdk(type) || JDK_OBJECTS.matcher(name).matches() ? Kind.OBJECT : Kind.FOREIGN;
   }

@@ -134,6 +134,16 @@ final class Snapshot {
     }
   }
 
+  /// Returns whether no field has been changed since it was taken or restored.
+  boolean isCurrent() {
+    for (Part part : parts) {
+      if (!part.isCurrent()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private static final class Writer {
     final Lookup<Object, Integer> foreign;
     final Lookup<Object, Part> latest;

@@ -38,6 +38,9 @@ final class Turn implements Shape.Stateless, ChoiceLog, ChoiceLog.Track {
   /// Whether any draw was of 64 bits.
   volatile boolean named;
 
+  /// Whether the goals were evaluated in any state.
+  volatile boolean goalsJudged;
+
   /// Makes the unique names of the node that is taking the step.
   LongSupplier names = () -> 0;
 

@@ -32,8 +32,10 @@ import dev.dcore.sim.service.Trial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -414,6 +416,16 @@ class ModelCheckTest {
   }
 
   @Test
+  void aPropertyThatKeepsItsMemoryInAServiceIsRefused() {
+    Consumer<Trial> simulate =
+        trial -> {
+          SimulatedCluster cluster = start(trial, Carrier.DATAGRAM, _ -> {});
+          cluster.always("noted", () -> cluster.services(Probe.class).getFirst().log.add(1));
+        };
+    assertTrue(refusal(simulate).startsWith("a property changes a service"));
+  }
+
+  @Test
   void aStaticFieldIsPartOfTheStateAndIsRestoredAfterwards() {
     Consumer<Probe> counts = it -> it.host.timers(_ -> it.log.add(++staticCount)).set("count", 1);
     assertEquals("[1] [2] []", logs(TWO, Carrier.STREAM, counts));
@@ -421,6 +433,49 @@ class ModelCheckTest {
     Consumer<Probe> countsInEnum =
         it -> it.host.timers(_ -> it.log.add(++Singleton.ONLY.count)).set("count", 1);
     assertEquals("[1] [2] []", logs(TWO, Carrier.STREAM, countsInEnum));
+  }
+
+  @Test
+  void anExceptionInTheClientsModelIsAViolation() {
+    SequentialModel<Integer, Swap, Integer> broken =
+        new SequentialModel<>() {
+          @Override
+          public Integer initial() {
+            return 0;
+          }
+
+          @Override
+          public Integer apply(Integer state, Swap input, Integer output) {
+            throw new AssertionError("unfinished");
+          }
+        };
+    Consumer<Probe> answers = it -> it.host.answer(Swap.class, (_, answer) -> answer.accept(0));
+    CheckResult result =
+        ModelCheck.run(
+            TWO,
+            trial -> start(trial, Carrier.STREAM, answers).clients(1, _ -> new Swap(1), broken).check());
+    assertEquals(
+        "the clients' model throws java.lang.AssertionError: unfinished", violated(result).why());
+  }
+
+  @Test
+  void aVerdictSaysThatAGoalWasNeverEvaluated() {
+    CheckResult result =
+        ModelCheck.run(
+            TWO,
+            trial ->
+                start(trial, Carrier.STREAM, it -> it.host.every(Duration.ofSeconds(1), () -> {}))
+                    .eventually("never", Duration.ZERO, () -> false));
+    assertTrue(result.within().contains("eventually is not checked"), result::toString);
+  }
+
+  @Test
+  void sharedDataThatTheSearchCannotRestoreIsRefused() {
+    for (Object shared : List.of(new ThreadLocal<>() {}, new LinkedBlockingQueue<>())) {
+      assertTrue(
+          refusal(trial -> start(trial, Carrier.STREAM, _ -> Objects.requireNonNull(shared)))
+              .endsWith("whose state the search cannot read"));
+    }
   }
 
   @Test
