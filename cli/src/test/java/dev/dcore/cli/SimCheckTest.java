@@ -51,6 +51,10 @@ final class SimCheckTest {
           cluster.runWithFaults(java.time.Duration.ofSeconds(1));
         }
       }
+
+      class Seen {
+        static boolean hello;
+      }
       """;
   private static final String ONCE = "cluster.always(\"once\", () -> most.getAsInt() <= 1);";
   private static final String THRICE = "cluster.sometimes(\"thrice\", () -> most.getAsInt() == 3);";
@@ -127,6 +131,22 @@ final class SimCheckTest {
   @Test
   void whatTheSearchCannotFollowIsRefusedWithItsLine() throws IOException {
     assertEnds(1, "Count.java:24: the search cannot", run("check", "cluster.simulation();"));
+  }
+
+  @Test
+  void aStaticFieldOfAnotherClassBelongsToOneRun() throws IOException {
+    String remembers =
+        "cluster.always(\"kept\", () -> (Seen.hello |= most.getAsInt() == 2) == (most.getAsInt() == 2));";
+
+    assertEnds(0, "no violation", run("check", remembers));
+  }
+
+  @Test
+  void codeThatBypassesTheHostIsRefusedWithItsLine() throws IOException {
+    String rare = "cluster.always(\"lucky\", () -> Math.random() > 1e-9);";
+
+    assertEnds(1, "Count.java:24: the search cannot follow Math.random", run("check", rare));
+    assertEnds(1, "cannot follow new Thread", run("check", "new Thread(() -> {}).start();"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.dcore.cli.sim;
 
+import dev.dcore.kernel.base.Mix;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
@@ -9,6 +10,7 @@ import java.lang.classfile.instruction.LabelTarget;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -26,9 +28,16 @@ public final class BranchProbes implements CodeTransform {
   private boolean blockBegins = true;
 
   /// @param places gives each block of the class a number
-  BranchProbes(ClassDesc probed, IntSupplier places) {
+  private BranchProbes(ClassDesc probed, IntSupplier places) {
     this.probed = probed;
     this.places = places;
+  }
+
+  /// Returns the probes for the methods of the class with this name.
+  static CodeTransform of(String name) {
+    AtomicInteger places = new AtomicInteger((int) Mix.combine(0, name));
+    return CodeTransform.ofStateful(
+        () -> new BranchProbes(ClassDesc.of(name), places::incrementAndGet));
   }
 
   /// Executes a run, and passes the blocks that it enters to the listener.

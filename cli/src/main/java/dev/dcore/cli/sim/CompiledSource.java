@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeTransform;
 import java.lang.classfile.instruction.LineNumber;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,11 +29,18 @@ final class CompiledSource {
   private final Map<String, byte[]> classes;
   private final Map<String, byte[]> guarded = new TreeMap<>();
 
-  private CompiledSource(String name, String text, Map<String, byte[]> classes, boolean probed) {
+  /// @param change how to change the methods of a class, by its name
+  private CompiledSource(
+      String name,
+      String text,
+      Map<String, byte[]> classes,
+      Function<String, CodeTransform> change) {
     this.name = name;
     this.text = text;
     this.classes = classes;
-    classes.keySet().forEach(each -> guarded.put(each, LoopGuard.guarded(classes, each, probed)));
+    classes
+        .keySet()
+        .forEach(each -> guarded.put(each, LoopGuard.guarded(classes, each, change.apply(each))));
   }
 
   /// @throws CommandFailed when it does not compile
@@ -41,7 +50,11 @@ final class CompiledSource {
       try {
         SourceCompiler.compileProgram(source, classes);
         String text = TypedText.decode(Files.readAllBytes(source));
-        return new CompiledSource(String.valueOf(source.getFileName()), text, read(classes), false);
+        return new CompiledSource(
+            String.valueOf(source.getFileName()),
+            text,
+            read(classes),
+            _ -> CodeTransform.ACCEPT_ALL);
       } finally {
         PrivateFiles.deleteTree(classes);
       }
@@ -63,7 +76,12 @@ final class CompiledSource {
 
   /// The same classes with [BranchProbes].
   CompiledSource probed() {
-    return new CompiledSource(name, text, classes, true);
+    return new CompiledSource(name, text, classes, BranchProbes::of);
+  }
+
+  /// The same classes in [Confinement].
+  CompiledSource confined() {
+    return new CompiledSource(name, text, classes, _ -> new Confinement());
   }
 
   /// The file's name, without its directory.

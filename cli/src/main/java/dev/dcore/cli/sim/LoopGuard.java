@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim;
 
-import dev.dcore.kernel.base.Mix;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassFile.ClassHierarchyResolverOption;
 import java.lang.classfile.ClassHierarchyResolver;
@@ -18,8 +18,8 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Makes code that can be stopped: each method and each turn of a loop first runs the check of its
 /// [Loader]. A thread in an endless loop would end only with the process otherwise.
@@ -67,6 +67,16 @@ public final class LoopGuard implements CodeTransform {
       }
       return defineClass(name, bytes, 0, bytes.length);
     }
+
+    /// A search reads the class files to find static fields.
+    @Override
+    public @Nullable InputStream getResourceAsStream(String path) {
+      byte[] bytes =
+          path.endsWith(".class")
+              ? classes.get(path.replaceFirst("\\.class$", "").replace('/', '.'))
+              : null;
+      return bytes == null ? super.getResourceAsStream(path) : new ByteArrayInputStream(bytes);
+    }
   }
 
   /// Called by the guarded code of this class.
@@ -78,8 +88,8 @@ public final class LoopGuard implements CodeTransform {
 
   /// @param classes those of one program, by name
   /// @param name of the one to guard
-  /// @param probed whether it also gets [BranchProbes]
-  static byte[] guarded(Map<String, byte[]> classes, String name, boolean probed) {
+  /// @param first a further change of its methods
+  static byte[] guarded(Map<String, byte[]> classes, String name, CodeTransform first) {
     ClassHierarchyResolver own =
         ClassHierarchyResolver.ofResourceParsing(
             wanted -> {
@@ -93,13 +103,10 @@ public final class LoopGuard implements CodeTransform {
             ClassHierarchyResolverOption.of(
                 own.orElse(others).orElse(ClassHierarchyResolver.defaultResolver())));
     ClassDesc type = ClassDesc.of(name);
-    AtomicInteger places = new AtomicInteger((int) Mix.combine(0, name));
     CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
-    CodeTransform probes =
-        CodeTransform.ofStateful(() -> new BranchProbes(type, places::incrementAndGet));
     return file.transformClass(
         file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(probed ? probes.andThen(guard) : guard));
+        ClassTransform.transformingMethodBodies(first.andThen(guard)));
   }
 
   private static String name(ClassDesc type) {

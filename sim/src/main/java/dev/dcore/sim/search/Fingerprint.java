@@ -26,8 +26,8 @@ final class Fingerprint {
 
   /// @param constants numbers the immutable objects that have no value; new ones are added
   /// @param shared numbers the objects that are written by name, as their state is kept elsewhere
-  /// @param ofNode whether every object with state outside the heap is an error. Otherwise one
-  ///   that holds no data, such as a logger, is a constant
+  /// @param ofNode whether every object with state outside the heap is an error. Otherwise one that
+  ///   holds no data, such as a logger, is a constant
   Fingerprint(Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean ofNode) {
     this.constants = constants;
     this.shared = shared;

@@ -80,12 +80,7 @@ record Shape(
   private static final List<Class<?>> TEXTS =
       List.of(String.class, BigInteger.class, BigDecimal.class, Address.class);
   private static final List<Class<?>> HOLDERS =
-      List.of(
-          Collection.class,
-          Map.class,
-          ThreadLocal.class,
-          Buffer.class,
-          StringBuffer.class);
+      List.of(Collection.class, Map.class, ThreadLocal.class, Buffer.class, StringBuffer.class);
   private static final List<Class<?>> CONTAINERS =
       List.of(
           ArrayList.class,

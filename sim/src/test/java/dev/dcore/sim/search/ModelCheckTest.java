@@ -453,7 +453,8 @@ class ModelCheckTest {
     CheckResult result =
         ModelCheck.run(
             TWO,
-            trial -> start(trial, Carrier.STREAM, answers).clients(1, _ -> new Swap(1), broken).check());
+            trial ->
+                start(trial, Carrier.STREAM, answers).clients(1, _ -> new Swap(1), broken).check());
     assertEquals(
         "the clients' model throws java.lang.AssertionError: unfinished", violated(result).why());
   }
