@@ -1,6 +1,5 @@
 package dev.dcore.sim.guided;
 
-import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -10,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
-/// Searches for a failing run. Where [ParallelSeeds] draws independent runs, this search returns to
+/// Searches for a failing run. Where `ParallelSeeds` draws independent runs, this search returns to
 /// the rare states of earlier runs and tries other futures from there. A failure that needs several
 /// rare events in a row then costs about the sum of their odds instead of the product.
 ///
