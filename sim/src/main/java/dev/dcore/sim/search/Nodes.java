@@ -38,6 +38,7 @@ final class Nodes {
   record Change(int from, int to) {}
 
   final Clocks clocks = new Clocks();
+  final Watchdog watchdog = new Watchdog();
   final Turn turn;
 
   private final Subject subject;
@@ -183,7 +184,7 @@ final class Nodes {
   private @Nullable Throwable attempt(Runnable code) {
     Throwable thrown = null;
     try {
-      code.run();
+      watchdog.run(code);
     } catch (NotCheckable | OutOfMemoryError e) {
       throw e;
     } catch (Throwable e) {

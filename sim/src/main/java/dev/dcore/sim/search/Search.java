@@ -24,6 +24,9 @@ public final class Search {
 
   private static final Duration REPORT_PERIOD = Duration.ofMillis(200);
 
+  /// A step takes microseconds. One that lasts for ten seconds of reports never ends.
+  private static final int STEP_REPORTS_MAX = 50;
+
   /// The time for interrupted threads to leave the user's code. One in an endless loop never does.
   private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -33,12 +36,14 @@ public final class Search {
   private final Subject subject;
   private final Bounds bounds;
   private final Effort effort;
+  private final int stepReportsMax;
   private final Globals globals;
   private final long beganNanos = System.nanoTime();
   private Assumptions assumed;
   private volatile Exploration exploration;
 
-  private Search(Subject subject, Bounds given, Effort asked) {
+  private Search(Subject subject, Bounds given, Effort asked, int stepReportsMax) {
+    this.stepReportsMax = stepReportsMax;
     this.subject = subject;
     this.bounds = Scope.resolve(given, subject.faults);
     long heapBytes = Runtime.getRuntime().maxMemory() / 3 * 2;
@@ -52,6 +57,15 @@ public final class Search {
   /// @throws NotCheckable if the subject does something that the search cannot follow
   public static CheckResult run(
       Subject subject, Bounds bounds, Effort effort, Consumer<SearchProgress> progress) {
+    return run(subject, bounds, effort, progress, STEP_REPORTS_MAX);
+  }
+
+  static CheckResult run(
+      Subject subject,
+      Bounds bounds,
+      Effort effort,
+      Consumer<SearchProgress> progress,
+      int stepReportsMax) {
     try {
       RawFields.require();
     } catch (InterruptedException e) {
@@ -60,7 +74,7 @@ public final class Search {
     } catch (IllegalStateException e) {
       throw new NotCheckable(String.valueOf(e.getMessage()));
     }
-    return new Search(subject, bounds, effort).supervise(progress);
+    return new Search(subject, bounds, effort, stepReportsMax).supervise(progress);
   }
 
   /// The services may be declared in other files than their factories, so each is made once to
@@ -121,6 +135,7 @@ public final class Search {
         if (elapsed().compareTo(effort.time()) >= 0) {
           return new CheckResult.Verdict.CutShort("the time is up");
         }
+        exploration.rules().nodes.watchdog.look(stepReportsMax);
         progress.accept(exploration.progress(elapsed()));
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();

@@ -36,9 +36,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ModelCheckTest {
@@ -550,6 +553,27 @@ class ModelCheckTest {
     CheckResult shallow = ModelCheck.run(TWO.withDepth(5), endless);
     assertTrue(shallow.passed() && shallow.within().contains("5 steps"));
     assertEquals(6, shallow.progress().states());
+  }
+
+  @Test
+  void aStepThatNeverReturnsIsRefusedWithItsStack() {
+    Subject subject = new Subject();
+    Semaphore blocked = new Semaphore(0);
+    subject.start(List.of(host -> new Probe(host, Carrier.STREAM, _ -> block(blocked))));
+    NotCheckable refused =
+        assertThrows(
+            NotCheckable.class,
+            () -> Search.run(subject, TWO, PLAIN, _ -> blocked.acquireUninterruptibly(), 2));
+    assertTrue(refused.getMessage().contains("does not return"), refused::getMessage);
+    assertTrue(
+        Stream.of(refused.getStackTrace()).anyMatch(it -> it.getMethodName().equals("block")));
+  }
+
+  private static void block(Semaphore blocked) {
+    blocked.release(Integer.MAX_VALUE);
+    while (!Thread.currentThread().isInterrupted()) {
+      LockSupport.park();
+    }
   }
 
   @Test
