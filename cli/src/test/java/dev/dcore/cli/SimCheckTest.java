@@ -53,7 +53,7 @@ final class SimCheckTest {
       }
 
       class Seen {
-        static boolean hello;
+        static boolean crash;
       }
       """;
   private static final String ONCE = "cluster.always(\"once\", () -> most.getAsInt() <= 1);";
@@ -136,9 +136,15 @@ final class SimCheckTest {
   @Test
   void aStaticFieldOfAnotherClassBelongsToOneRun() throws IOException {
     String remembers =
-        "cluster.always(\"kept\", () -> (Seen.hello |= most.getAsInt() == 2) == (most.getAsInt() == 2));";
+        """
+        cluster.always("only this run counts", () -> {
+          boolean crashed = cluster.nodes().stream().anyMatch(n -> !n.running() || n.starts() > 1);
+          Seen.crash |= crashed;
+          return Seen.crash == crashed;
+        });
+        """;
 
-    assertEnds(0, "no violation", run("check", remembers));
+    assertEnds(0, "no violation", run("check", remembers, "--crashes=1"));
   }
 
   @Test
