@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - what a replica has acknowledged is on its disk after each crash, unless the log was damaged
 ///   and the replica knows it;
-/// - it takes back only what conflicts with what it gets;
+/// - it takes back only what conflicts with what it gets, and installs a state only if its log
+///   lacks the state's last entry;
 /// - voters change only by way of a step in which the old and the new ones decide;
 /// - a vote goes to a candidate that has all entries that the voter has acknowledged, also those
 ///   that the voter has lost, unless others have told it how far a log has to go;
@@ -125,11 +126,16 @@ final class QuorumChecker implements Observer {
   ///
   /// @param voted whether a node has told it that it votes for it
   void elected(SimProcess process, long term, IntPredicate voted) {
-    Configuration voters = replica(process.index()).log.configuration();
-    if (!decide(voters, id -> voted.test(index(id)))) {
+    if (!isMajority(process.index(), voted)) {
+      Configuration voters = replica(process.index()).log.configuration();
       violate.accept(
           process.name() + " leads term " + term + " without the votes of a majority of " + voters);
     }
+  }
+
+  /// Whether these nodes are a majority of the voters that a replica knows.
+  boolean isMajority(int node, IntPredicate nodes) {
+    return decide(replica(node).log.configuration(), id -> nodes.test(index(id)));
   }
 
   @Override
@@ -219,13 +225,15 @@ final class QuorumChecker implements Observer {
     replica.log.append(entry);
   }
 
+  /// A state replaces the whole log, so a replica that has the state's last entry must keep its log
+  /// (figure 5.3). Whether acknowledged entries follow that entry is a matter of timing.
   private void onInstalled(SimProcess process, Replica replica, long index, long term) {
-    if (replica.log.kept() > index && replica.log.has(index, term)) {
+    if (replica.log.has(index, term)) {
       violate.accept(
           process.name()
               + " takes the state of entry "
               + index
-              + " in place of its log, which it has acknowledged up to entry "
+              + " in place of a log that has that entry, and is acknowledged up to entry "
               + replica.log.kept());
     }
     replica.truncatedTerm = replica.term;

@@ -23,6 +23,7 @@ import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,7 +106,9 @@ public final class RaftScenario {
       process.configure(process.config().withGroup(group()));
       process.disk().load(IdentityFiles.of(id(i)));
     }
-    this.workload = new RaftWorkload(simulation, agreed, checker::violate);
+    QuorumChecker quorums = new QuorumChecker(simulation, checker::violate);
+    ReadChecker reads = new ReadChecker(quorums, checker::violate);
+    this.workload = new RaftWorkload(simulation, agreed, checker::violate, reads);
     this.operator = new RaftOperator(simulation, workload, checker);
     FaultPlan plan =
         FaultPlan.ofConsensus(settings.settleNanos, settings.settleNanos + settings.faultNanos);
@@ -118,13 +121,15 @@ public final class RaftScenario {
     this.leaders = new LeaderNemesis(simulation, checker, settings.settleNanos, faultsOver);
     this.tails =
         new TailNemesis(simulation, checker, LOG_DIRECTORY, settings.settleNanos, faultsOver);
-    Observer nemeses = Observer.both(nemesis, Observer.both(leaders, tails));
-    QuorumChecker quorums = new QuorumChecker(simulation, checker::violate);
+    Observer streams = new StreamNemesis(simulation, checker, settings.settleNanos, faultsOver);
+    Observer nemeses =
+        Observer.both(Observer.both(nemesis, leaders), Observer.both(tails, streams));
     PromiseChecker promises = new PromiseChecker(quorums, checker::violate);
-    Observer checkers = Observer.both(checker, Observer.both(promises, quorums));
+    Observer checkers =
+        Observer.both(checker, Observer.both(promises, Observer.both(quorums, reads)));
     simulation.observe(
         Observer.both(checkers, Observer.both(workload, Observer.both(operator, nemeses))));
-    simulation.network().tap(promises);
+    simulation.network().tap(NetworkTap.both(promises, reads));
   }
 
   /// Runs the whole scenario.

@@ -51,7 +51,7 @@ final class RaftWorkload implements Observer {
     void ask(SimProcess process, long ticket, GroupRequest request);
   }
 
-  private static final class OurReplicas implements Replicas {
+  private record OurReplicas(ReadChecker reads) implements Replicas {
     @Override
     public boolean running(SimProcess process) {
       return process.running();
@@ -64,6 +64,7 @@ final class RaftWorkload implements Observer {
 
     @Override
     public void ask(SimProcess process, long ticket, GroupRequest request) {
+      reads.asked(ticket, request);
       process.command(new Command.UseGroup(ticket, request));
     }
   }
@@ -90,8 +91,9 @@ final class RaftWorkload implements Observer {
   private int unknown;
   private @Nullable String picture;
 
-  RaftWorkload(Simulation simulation, AgreedLog agreed, Consumer<String> violations) {
-    this(simulation, agreed, violations, new OurReplicas());
+  RaftWorkload(
+      Simulation simulation, AgreedLog agreed, Consumer<String> violations, ReadChecker reads) {
+    this(simulation, agreed, violations, new OurReplicas(reads));
   }
 
   RaftWorkload(

@@ -220,6 +220,17 @@ public final class SimNetwork {
     }
   }
 
+  /// Resets the connections from and to a running process, as a firewall or a proxy may. Frames in
+  /// flight are lost, and the senders are notified.
+  public void resetStreams(int index) {
+    for (SimStream stream : List.copyOf(streams.values())) {
+      Endpoint receiver = stream.receiver();
+      if (stream.from().index() == index || (receiver != null && receiver.index() == index)) {
+        stream.close("connection reset");
+      }
+    }
+  }
+
   /// Powers off a machine: it sends and receives nothing, and no peer is notified.
   public void powerOff(int index) {
     dark.set(index);

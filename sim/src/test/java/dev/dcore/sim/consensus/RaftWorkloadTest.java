@@ -16,11 +16,13 @@ import org.junit.jupiter.api.Test;
 
 class RaftWorkloadTest {
   private final List<String> violations = new ArrayList<>();
+  private final Simulation simulation = new Simulation(1, RunChoices.plain(), false);
   private final RaftWorkload workload =
       new RaftWorkload(
-          new Simulation(1, RunChoices.plain(), false),
+          simulation,
           new AgreedLog(new ReplicatedState.Config(SessionLimits.DEFAULT, 100, 16 << 10, 1 << 10)),
-          violations::add);
+          violations::add,
+          new ReadChecker(new QuorumChecker(simulation, violations::add), violations::add));
 
   @Test
   void aHistoryThatNoOrderExplainsIsDrawn() {

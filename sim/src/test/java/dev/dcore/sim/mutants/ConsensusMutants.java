@@ -109,7 +109,13 @@ final class ConsensusMutants {
               READS,
               "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round() + 1));",
               "answer(new Waiting(asker, ticket, replica.commit(), 0));",
-              25),
+              1),
+          new Mutant(
+              "read-is-confirmed-by-an-earlier-round",
+              READS,
+              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round() + 1));",
+              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round()));",
+              1),
           new Mutant(
               "new-leader-reads-before-it-has-committed",
               READS,
@@ -166,9 +172,9 @@ final class ConsensusMutants {
               BALLOTS,
               "saved = new Kept(Ballot.LOST, true, null, null, List.of());",
               "saved = new Kept(Ballot.NONE, null);",
-              106));
+              112));
 
-  /// Mistakes that a hundred seeds on three nodes miss. [GuidedZooTest] searches for them.
+  /// Mistakes that a hundred plain seeds on three nodes miss. [GuidedZooTest] searches for them.
   static final List<Mutant> RARE =
       List.of(
           new Mutant(
@@ -196,13 +202,7 @@ final class ConsensusMutants {
               FOLLOWER,
               "if (has(index, message.indexTerm())) {\nif (has(boundary.index(), boundary.term())) {",
               "if (index <= replica.commit()) {\nif (boundary.index() <= replica.commit()) {",
-              1),
-          new Mutant(
-              "read-is-confirmed-by-an-earlier-round",
-              READS,
-              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round() + 1));",
-              "waiting.add(new Waiting(asker, ticket, replica.commit(), replication.round()));",
-              1));
+              14));
 
   private ConsensusMutants() {}
 }

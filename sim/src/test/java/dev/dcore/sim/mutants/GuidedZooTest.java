@@ -81,6 +81,13 @@ final class GuidedZooTest {
     assertNotEquals(source.strip(), MutantCompiler.mutate(mutant, source).strip());
   }
 
+  /// It takes a lost acknowledgement and a snapshot, which plain runs do not bring together.
+  @Tag("slow")
+  @Test
+  void aSnapshotThatReplacesALongerLogIsFoundByASwarm() {
+    System.out.println(Zoo.kill(HARDEST.get(2).mutant(), ConsensusRun.Swarm.class));
+  }
+
   /// Its short form is `GuidedSearchTest`.
   @Tag("slow")
   @Tag("soak-only")

@@ -1,0 +1,167 @@
+package dev.dcore.sim.consensus;
+
+import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.consensus.RaftMessage;
+import dev.dcore.kernel.consensus.RaftMessages;
+import dev.dcore.kernel.consensus.RaftTrace;
+import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.ClientCall;
+import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.transport.Frame;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.transport.NetworkTap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that a linearizable read is served only after a majority has answered heartbeats that the
+/// leader sent after the read arrived (Ongaro's thesis, section 6.4). This looks ahead: a read that
+/// breaks the rule is stale only if another leader has committed a write in the meantime, which is
+/// rare.
+///
+/// Reads are numbered as they arrive, and a round of heartbeats covers those that arrived before
+/// its first heartbeat was sent.
+final class ReadChecker implements NetworkTap, Observer {
+  private static final List<Integer> WATCHED =
+      Stream.of(
+              new RaftMessage.Heartbeat(1, 0, 1),
+              new RaftMessage.HeartbeatAnswered(1, 1, new Abilities(1, 1, List.of())),
+              new RaftMessage.IndexIs(1, 1, 1))
+          .map(RaftMessages.TABLE::typeOf)
+          .toList();
+
+  /// @param covered the last read that each round covers
+  /// @param answered the last read that each node's answers cover
+  private record Leadership(long term, Map<Long, Long> covered, Map<Integer, Long> answered) {}
+
+  private static final class Replica {
+    private @Nullable Leadership leadership;
+
+    /// The last read that it may serve.
+    private long confirmed;
+  }
+
+  private final QuorumChecker quorums;
+  private final Consumer<String> violate;
+  private final Map<Integer, Replica> replicas = new LinkedHashMap<>();
+
+  /// The numbers of unanswered reads, by their tickets.
+  private final Map<Long, Long> pending = new LinkedHashMap<>();
+
+  private long lastRead;
+
+  /// @param quorums knows each replica's voters, so it must see each event first
+  ReadChecker(QuorumChecker quorums, Consumer<String> violate) {
+    this.quorums = quorums;
+    this.violate = violate;
+  }
+
+  /// A node is about to get this request.
+  void asked(long ticket, GroupRequest request) {
+    if (request instanceof GroupRequest.Call(ClientCall.Query query) && query.linearizable()) {
+      pending.put(ticket, ++lastRead);
+    }
+  }
+
+  @Override
+  public void delivered(SimProcess process, Delivery delivery) {
+    if (delivery instanceof Delivery.GroupAnswered(long ticket, GroupAnswer answer)) {
+      Long read = pending.remove(ticket);
+      if (read != null
+          && answer instanceof GroupAnswer.Replied(ClientReply.Answered _)
+          && read > replica(process.index()).confirmed) {
+        violate.accept(
+            process.name()
+                + " serves a read, and no majority has answered a heartbeat that was sent after"
+                + " the read arrived");
+      }
+    }
+  }
+
+  @Override
+  public void traced(SimProcess process, TraceEvent event) {
+    if (event instanceof RaftTrace.RoleChanged changed && changed.role() == Role.LEADER) {
+      replica(process.index()).leadership =
+          new Leadership(changed.term(), new LinkedHashMap<>(), new LinkedHashMap<>());
+    } else if (event instanceof RaftTrace.Appended(Entry entry)
+        && entry.kind() == Entry.Kind.CONFIGURATION) {
+      // The answers so far may be a majority of the new voters.
+      confirm(process.index(), entry.term());
+    }
+  }
+
+  @Override
+  public void streamFrame(int from, int to, byte[] frame) {
+    RaftMessage message = watched(from, frame);
+    if (message instanceof RaftMessage.Heartbeat heartbeat) {
+      Leadership leadership = leadership(from, heartbeat.term());
+      if (leadership != null) {
+        leadership.covered().putIfAbsent(heartbeat.round(), lastRead);
+      }
+    } else if (message instanceof RaftMessage.IndexIs index && index.index() > 0) {
+      // A follower relies on what its leader has confirmed.
+      replica(to).confirmed = Math.max(replica(to).confirmed, replica(from).confirmed);
+    }
+  }
+
+  @Override
+  public void streamFramePassed(int from, int to, byte[] frame, long sentNanos, long arrivedNanos) {
+    if (arrivedNanos != LOST
+        && watched(from, frame) instanceof RaftMessage.HeartbeatAnswered answer) {
+      Leadership leadership = leadership(to, answer.term());
+      if (leadership != null) {
+        long covered = leadership.covered().getOrDefault(answer.round(), 0L);
+        leadership.answered().merge(from, covered, Math::max);
+        confirm(to, answer.term());
+      }
+    }
+  }
+
+  private void confirm(int leader, long term) {
+    Leadership leadership = leadership(leader, term);
+    if (leadership == null) {
+      return;
+    }
+    Replica replica = replica(leader);
+    Map<Integer, Long> answered = leadership.answered();
+    for (long read : answered.values()) {
+      if (read > replica.confirmed
+          && quorums.isMajority(
+              leader, voter -> voter == leader || answered.getOrDefault(voter, 0L) >= read)) {
+        replica.confirmed = read;
+      }
+    }
+  }
+
+  /// Null unless the node was last elected in that term.
+  private @Nullable Leadership leadership(int node, long term) {
+    Leadership last = replica(node).leadership;
+    return last != null && last.term() == term ? last : null;
+  }
+
+  private @Nullable RaftMessage watched(int from, byte[] frame) {
+    int type = Frame.type(frame);
+    try {
+      return WATCHED.contains(type)
+          ? RaftMessages.TABLE.decode(type, Frame.ofStreamFrame(frame).body())
+          : null;
+    } catch (MalformedFrame e) {
+      violate.accept(RaftScenario.name(from) + " sends what cannot be read: " + e.reason());
+      return null;
+    }
+  }
+
+  private Replica replica(int node) {
+    return replicas.computeIfAbsent(node, _ -> new Replica());
+  }
+}
