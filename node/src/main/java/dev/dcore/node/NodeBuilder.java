@@ -556,7 +556,8 @@ public final class NodeBuilder {
   }
 
   private int crdtReplicasMin() {
-    return crdtReplicas > 0 ? crdtReplicas : Math.max(expected, voters == null ? 1 : voters.size());
+    int counted = Math.max(expected, voters == null ? 0 : voters.size());
+    return crdtReplicas > 0 ? crdtReplicas : Math.max(1, counted);
   }
 
   private Node begin(Node node, @Nullable Faults faults) throws NodeFailed, InterruptedException {
