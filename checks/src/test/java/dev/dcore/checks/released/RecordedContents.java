@@ -43,6 +43,9 @@ record RecordedContents(Calls calls, JsonObject facts) {
       if (!fromBackup || OF_NODES.stream().noneMatch(question::startsWith)) {
         JsonObject recorded = new JsonObject(answers.object(question));
         recorded.remove("position"); // That of the whole store.
+        if (fromBackup) {
+          endAttempts(question, recorded);
+        }
         Set<String> changing =
             CHANGING.entrySet().stream()
                 .filter(each -> question.startsWith(each.getKey()))
@@ -51,6 +54,22 @@ record RecordedContents(Calls calls, JsonObject facts) {
                 .orElse(Set.of());
         assertContains(question, recorded, calls.get(question), changing);
       }
+    }
+  }
+
+  /// A restore ends the attempts that were running, and hides their jobs until they time out.
+  private static void endAttempts(String question, JsonObject recorded) throws IOException {
+    if (question.startsWith("/v1/queue/jobs")) {
+      List<JsonObject> jobs = recorded.list("jobs").stream().map(JsonObject::new).toList();
+      jobs.forEach(job -> job.replace("state", "taken", "delayed"));
+      recorded.put("jobs", jobs);
+    } else if (question.equals("/v1/queue")) {
+      List<JsonObject> queues = recorded.list("queues").stream().map(JsonObject::new).toList();
+      for (JsonObject counts : queues) {
+        counts.put("delayed", Math.toIntExact(counts.number("delayed") + counts.number("taken")));
+        counts.put("taken", 0);
+      }
+      recorded.put("queues", queues);
     }
   }
 
@@ -89,7 +108,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
   void storeWorks(boolean fromBackup) throws Exception {
     for (String age : AGES) {
       keysWork(age + "/", fromBackup);
-      jobsWork(age);
+      jobsWork(age, fromBackup);
       topicWorks(age, fromBackup);
     }
   }
@@ -112,7 +131,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
     assertTrue(calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease") > lease);
   }
 
-  private void jobsWork(String queue) throws IOException {
+  private void jobsWork(String queue, boolean fromBackup) throws IOException {
     for (String id : List.of("done", "dead", "in-flight", "retried", "ready", "delayed")) {
       JsonObject put = calls.send("POST", "/v1/queue/put", id, "queue", queue, "id", id);
       assertFalse(put.flag("added"), "the id " + id + " is known");
@@ -122,7 +141,9 @@ record RecordedContents(Calls calls, JsonObject facts) {
     assertEquals(List.of("2", "1"), values(due, "attempt"));
 
     String receipt = facts.text(queue + "Receipt");
-    assertTrue(calls.post("/v1/queue/ack", "queue", queue, "receipt", receipt).flag("acked"));
+    // A restore voids the receipt, because it may have undone what the attempt wrote.
+    JsonObject acked = calls.post("/v1/queue/ack", "queue", queue, "receipt", receipt);
+    assertEquals(!fromBackup, acked.flag("acked"));
     assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
     assertEquals(List.of("dead"), values(calls.take(queue, 10), "body"));
     long newest = due.getLast().number("job");
