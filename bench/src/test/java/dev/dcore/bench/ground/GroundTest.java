@@ -35,7 +35,7 @@ class GroundTest {
     assertEquals(2, failure.exitCode());
     assertEquals(
         "there is no benchmark \"sky\"; there are: all, ground, membership, wal, kv, messaging,"
-            + " coordination, resources, redis, dashboard",
+            + " coordination, crdt, resources, redis, dashboard",
         failure.getMessage());
   }
 

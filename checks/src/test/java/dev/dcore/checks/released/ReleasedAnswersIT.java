@@ -113,6 +113,8 @@ class ReleasedAnswersIT {
     dcore.run(Transcript.ANY_EXIT, "sim crash --no-matrix --runs=20");
     dcore.run("sim show membership" + brief);
     dcore.run("sim new Lease.java");
+    dcore.run("sim new --from=two-phase-commit Commit.java");
+    dcore.run("sim check Commit.java --nodes=2 --crashes=0");
     Files.writeString(directory.resolve("Fragile.java"), FRAGILE);
     dcore.run(1, "sim run Fragile.java --nodes=2 --seed=3 --shrink");
     dcore.run("sim script " + dcore.run("sim script list").json().texts("scripts").getFirst());
