@@ -1,6 +1,8 @@
 package dev.dcore.sim.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
@@ -123,6 +125,7 @@ final class Aftermath {
     Replica last = members.getLast();
     List<Row> keys =
         settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();
+    List<Dot> earlier = counters(last).stream().flatMap(each -> each.dots().stream()).toList();
     Data.COUNTERS.forEach(counter -> workload.add(last, counter, Consistency.ONE));
     return onEach(
             List.of(last),
@@ -130,18 +133,44 @@ final class Aftermath {
             (_, done) -> workload.delete(last, keys, Consistency.ALL, done))
         && await("only the counters are left", () -> isAtRest(this::isMinimal))
         && await(
+            "the counters have folded the shares of retired writers",
+            () -> isAtRest(status -> areFolded(status, counters(last), earlier)))
+        && await(
             "there are no more lineages than the " + fleet.lineagesMax() + " that were founded",
             () -> isAtRest(status -> status.lineages() <= fleet.lineagesMax()));
   }
 
   private boolean isMinimal(Status status) {
-    int counters = Data.COUNTERS.size();
     int writersMax = status.roster().size() + 1;
-    boolean retired =
-        status.writers() <= writersMax
-            && status.residualRows() == 0
-            && status.siblings() <= (long) counters * (writersMax + status.lineages());
-    return status.entries() == counters && (retired || fleet.mayLackLineage(status));
+    boolean retired = status.writers() <= writersMax && status.residualRows() == 0;
+    return status.entries() == Data.COUNTERS.size() && (retired || fleet.mayLackLineage(status));
+  }
+
+  private static List<Entry> counters(Replica member) {
+    return Data.COUNTERS.stream()
+        .map(counter -> member.entry(new Row(counter, "")))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /// @param earlier the counters' dots before the last additions
+  private boolean areFolded(Status status, List<Entry> counters, List<Dot> earlier) {
+    for (Entry counter : counters) {
+      List<List<Dot>> folds = Data.folds(counter);
+      int shares = counter.siblings().size() - folds.stream().mapToInt(List::size).sum();
+      if ((shares > status.roster().size() + 1 && !fleet.mayLackLineage(status))
+          || !folds.stream().allMatch(same -> same.size() == 1 || mayBeConcurrent(same, earlier))) {
+        return false;
+      }
+    }
+    return counters.size() == Data.COUNTERS.size();
+  }
+
+  /// A fold replaces all that its writer has seen, and the last additions have seen everything.
+  private boolean mayBeConcurrent(List<Dot> folds, List<Dot> earlier) {
+    return earlier.containsAll(folds)
+        && folds.size() <= fleet.all().size()
+        && folds.stream().map(Dot::writer).distinct().count() == folds.size();
   }
 
   /// All of it is on every disk.

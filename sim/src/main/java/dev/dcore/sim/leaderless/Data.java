@@ -3,13 +3,17 @@ package dev.dcore.sim.leaderless;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The scenario's objects, and how their entries become the keys and values of a history.
 ///
@@ -26,6 +30,9 @@ final class Data {
   static final int ADDITIONS_MAX = 31;
 
   private static final int BASE = -4;
+
+  /// A fold is a sum, a lineage and a floor. A share is only a sum.
+  private static final int FOLD_BYTES = 3 * Long.BYTES;
 
   /// One key of an object.
   record Row(ObjectId object, String name) {
@@ -51,6 +58,18 @@ final class Data {
 
   static long amount(int addition) {
     return Math.powExact((long) BASE, addition);
+  }
+
+  /// Returns the dots of a counter's folds, for each lineage that has some.
+  static List<List<Dot>> folds(Entry counter) {
+    Map<Long, List<Dot>> folds = new LinkedHashMap<>();
+    for (Sibling each : counter.siblings()) {
+      if (each.value().length == FOLD_BYTES) {
+        long lineage = Bytes.getLong(each.value(), Long.BYTES);
+        folds.computeIfAbsent(lineage, _ -> new ArrayList<>()).add(each.dot());
+      }
+    }
+    return List.copyOf(folds.values());
   }
 
   /// Returns the numbers of the writes or additions that the entry includes.

@@ -152,8 +152,13 @@ final class Replica {
 
   /// Returns the saved values of a key, or none if the replica does not answer at once.
   List<Long> peek(Row key) {
-    Entry entry = askNow(new Questions.Read(key.object(), key.bytes(), Consistency.ONE, 0));
+    Entry entry = entry(key);
     return entry == null ? List.of() : Data.values(key.object(), entry);
+  }
+
+  /// Returns the saved entry, or null if the replica does not answer at once.
+  @Nullable Entry entry(Row key) {
+    return askNow(new Questions.Read(key.object(), key.bytes(), Consistency.ONE, 0));
   }
 
   boolean hasHeard(Row row, long value) {

@@ -44,6 +44,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void concurrentFoldsOfACounterMayStay() {
+    assertEquals(List.of(), run(200_480, 3, true).violations());
+  }
+
+  @Test
   void aSeedIsOneRun() {
     String first = run(1, 3, false).traceHash();
     assertEquals(first, run(1, 3, false).traceHash());

@@ -37,7 +37,7 @@ class CrdtMutantsTest {
               PACKAGE + "Author.java",
               "writer = new Writer(lineage, epoch, unique());",
               "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
-              9),
+              12),
           new Mutant(
               "advances-its-vector-over-a-lost-delta",
               PACKAGE + "Deltas.java",
@@ -63,6 +63,12 @@ class CrdtMutantsTest {
               PACKAGE + "Shares.java",
               "folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);",
               "folds.put(folds.containsKey(lineage(each)) ? -lineage(each) : lineage(each), each);",
+              9),
+          new Mutant(
+              "keeps-what-a-fold-replaces",
+              PACKAGE + "Author.java",
+              "siblings.removeIf(sibling -> Shares.below(floor, sibling));",
+              "siblings.removeIf(each -> Shares.below(floor, each) && each.value().length == 8);",
               9),
           new Mutant(
               "counts-only-the-living-in-a-quorum",
