@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ final class Deltas {
     issued = null;
   }
 
-  /// @return whether the delta has revealed a new gap in its writer's dots
+  /// @return whether the delta has revealed a new gap in its writer's dots, or a missing floor
   boolean onDelta(VersionVector theirs, Delta delta) throws MalformedFrame {
     if (!theirs.covers(delta.span())) {
       throw new MalformedFrame("a delta has dots that its sender lacks");
@@ -77,6 +78,9 @@ final class Deltas {
     var _ = replica.merge(theirs, delta.rows(), true);
     if (delta.span().size() == 0) {
       return false;
+    }
+    if (delta.rows().stream().anyMatch(this::foldsAhead)) {
+      return true;
     }
     Dot last = delta.span().dots().getFirst();
     Interval earlier = detached.remove(last.writer());
@@ -87,6 +91,13 @@ final class Deltas {
     Interval interval =
         new Interval(earlier != null && continues ? earlier.after() : delta.after(), last);
     return !attach(interval) && !continues;
+  }
+
+  /// The vector must not cover a fold before its floor, since a missing floor proves that the fold
+  /// was never seen.
+  private boolean foldsAhead(Row row) {
+    return row.key().kind().equals(Optional.of(Kind.COUNTER))
+        && row.siblings().stream().anyMatch(each -> Shares.foldsBeyond(each, replica.seen()));
   }
 
   /// A repair has advanced the vector, perhaps up to deltas that arrived meanwhile.

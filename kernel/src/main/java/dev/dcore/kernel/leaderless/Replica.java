@@ -138,7 +138,12 @@ final class Replica {
     }
     return !row.key().kind().equals(Optional.of(Kind.COUNTER))
         || other.siblings().stream()
-            .noneMatch(late -> late.dot().equals(dot) && Shares.replacesAny(late, row.siblings()));
+            .noneMatch(late -> late.dot().equals(dot) && neverSeen(vector, row, late));
+  }
+
+  private static boolean neverSeen(VersionVector vector, Row counter, Sibling late) {
+    return Shares.replacesAny(late, counter.siblings())
+        || (Shares.foldsBeyond(late, vector) && Shares.foldsBeyond(late, counter.residual()));
   }
 
   private static boolean covers(VersionVector vector, Row row, Dot dot) {

@@ -62,6 +62,12 @@ final class Shares {
     return others.stream().anyMatch(other -> follows(sibling, other) || folds(sibling, other));
   }
 
+  /// Returns whether the sibling is a fold at a floor that the vector lacks. Whoever has seen a
+  /// fold has seen its floor.
+  static boolean foldsBeyond(Sibling sibling, VersionVector vector) {
+    return isFold(sibling) && floor(sibling) > vector.floor(lineage(sibling));
+  }
+
   private static boolean follows(Sibling sibling, Sibling share) {
     return isShareOf(sibling.dot().writer(), share)
         && share.dot().counter() < sibling.dot().counter();

@@ -306,6 +306,32 @@ class LeaderlessTest {
   }
 
   @Test
+  void aRestoredMemberThatRetiresAloneKeepsTheFoldOfALineageThatItNeverKnew() {
+    Trio trio = new Trio(HASTY);
+    trio.isolate(trio.n1);
+    trio.put(trio.n1, "alone", "1");
+    var backup = trio.n1.disk().image();
+    trio.apply(trio.n3, COUNTER, new Change.Add(100));
+    trio.heal();
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    retireAllWriters(trio);
+    trio.apply(trio.n1, COUNTER, new Change.Add(0));
+    trio.settle();
+
+    trio.isolate(trio.n1);
+    trio.n1.losePower();
+    trio.n1.disk().load(backup);
+    trio.cluster.runFor(HASTY.writerAge().multipliedBy(2));
+    trio.start(trio.n1);
+    trio.put(trio.n1, "alone", "2");
+    trio.await("n1 retires its writers", () -> trio.status(trio.n1).writers() == 0);
+    trio.heal();
+    trio.settle();
+
+    assertEquals(100, trio.read(trio.n1, COUNTER, "", ONE).get().count());
+  }
+
+  @Test
   void membersThatHaveNeverMetKeepTheirDataThroughRetirements() {
     Trio trio = new Trio(HASTY);
     trio.isolate(trio.n3);
