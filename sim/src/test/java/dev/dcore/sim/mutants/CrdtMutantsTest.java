@@ -43,7 +43,7 @@ class CrdtMutantsTest {
               PACKAGE + "Deltas.java",
               "if (replica.seen().counter(writer) >= interval.after() || replica.seen().retired(writer)) {",
               "if (true) {",
-              1),
+              2),
           new Mutant(
               "advances-its-vector-before-a-repair-is-complete",
               PACKAGE + "Repair.java",
