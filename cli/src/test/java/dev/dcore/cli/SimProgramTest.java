@@ -221,7 +221,7 @@ final class SimProgramTest {
     List<String> failures =
         drawn().stream().filter(line -> line.contains("application shop")).toList();
     assertEquals(3, failures.size(), failures.toString());
-    assertTrue(drawn().getFirst().endsWith("\tOutput"), "the page opens with this protocol");
+    assertTrue(drawn().getFirst().endsWith("\tOutput\ts"), "the page opens with this protocol");
     failures.forEach(line -> assertTrue(line.matches("WARNING\t0\t.*\tOutput\t.*"), line));
   }
 
