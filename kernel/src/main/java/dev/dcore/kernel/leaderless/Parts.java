@@ -54,8 +54,7 @@ final class Parts {
     author = new Author(host, identity, storage, replica, deltas, clock, counters);
     repair = new Repair(host, replica, peers, deltas, counters);
     enrolment = new Enrolment(host, self, replica, roster, author, peers, config.absenceMax());
-    retirement =
-        new Retirement(host, self.id(), replica, roster, peers, repair, config.writerAge());
+    retirement = new Retirement(host, self.id(), replica, roster, peers, repair, config);
     quorums = new Quorums(host, self.name(), replica, roster, peers, config.replicasMin());
     operations =
         new Operations(

@@ -6,7 +6,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.Message.Survey;
 import dev.dcore.kernel.leaderless.Message.Surveyed;
 import dev.dcore.kernel.service.Host;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +34,7 @@ final class Retirement {
   private final Peers peers;
   private final Repair repair;
   private final long ageMillis;
+  private final int replicasMin;
   private boolean running;
   private int pause;
 
@@ -45,14 +45,15 @@ final class Retirement {
       Roster roster,
       Peers peers,
       Repair repair,
-      Duration writerAge) {
+      LeaderlessConfig config) {
     this.host = host;
     this.self = self;
     this.replica = replica;
     this.roster = roster;
     this.peers = peers;
     this.repair = repair;
-    this.ageMillis = writerAge.toMillis();
+    this.ageMillis = config.writerAge().toMillis();
+    this.replicasMin = config.replicasMin();
   }
 
   void onPeriod() {
@@ -68,9 +69,11 @@ final class Retirement {
     return roster.size() > 0 && roster.members().firstEntry().getValue().equals(self);
   }
 
-  /// A running member that has yet to enrol may hold updates too.
+  /// A running member that has yet to enrol may hold updates too. So may the members that are
+  /// missing from a short roster, such as that of a directory restored from before they enrolled.
   private boolean allLive() {
-    return roster.departed().isEmpty()
+    return roster.size() >= replicasMin
+        && roster.departed().isEmpty()
         && roster.members().values().stream().allMatch(peers::isLive)
         && peers.live().size() == roster.size() - 1;
   }

@@ -332,6 +332,30 @@ class LeaderlessTest {
   }
 
   @Test
+  void aRestoredMemberRetiresNothingUntilItKnowsAsManyReplicasAsAreConfigured() {
+    Trio trio = new Trio(HASTY.withReplicasMin(3));
+    trio.isolate(trio.n1);
+    trio.put(trio.n1, "alone", "1");
+    var backup = trio.n1.disk().image();
+    trio.heal();
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.put(trio.n1, "later", "kept");
+    trio.settle();
+
+    trio.isolate(trio.n1);
+    trio.n1.losePower();
+    trio.n1.disk().load(backup);
+    trio.cluster.runFor(HASTY.writerAge().multipliedBy(2));
+    trio.start(trio.n1);
+    trio.put(trio.n1, "alone", "2");
+    trio.cluster.runFor(HASTY.writerAge().multipliedBy(5));
+    trio.heal();
+    trio.settle();
+
+    assertEquals(List.of("kept"), trio.values(trio.n2, "later"));
+  }
+
+  @Test
   void membersThatHaveNeverMetKeepTheirDataThroughRetirements() {
     Trio trio = new Trio(HASTY);
     trio.isolate(trio.n3);
