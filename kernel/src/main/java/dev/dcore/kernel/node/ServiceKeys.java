@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private static final String LOG = "wal";
 
+  /// The wait before a write is offered again. Replaying a long log takes many times as long.
+  private static final long RETRY_NANOS = 10_000_000;
+
   private record Write(List<Edit> edits, int bytes, Consumer<String> saved) {}
 
   private final Loop loop;
@@ -52,6 +55,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private boolean open;
   private boolean leads;
   private String stopped = "";
+  private long retryAtNanos = Long.MAX_VALUE;
 
   /// @param onLoaded runs when [#kept] is known
   ServiceKeys(
@@ -184,6 +188,11 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
       inFlight = List.of();
       saved.forEach(each -> each.saved().accept(""));
       save();
+    } else if (answer instanceof GroupAnswer.Replied(ClientReply.NotLeader _)) {
+      // Nothing was written: after a restart, too much of the log may still wait to be applied.
+      inFlight.reversed().forEach(waiting::addFirst);
+      inFlight = List.of();
+      retryAtNanos = loop.nowNanos() + RETRY_NANOS;
     } else {
       // A group of one leads until it stops.
       end(answer instanceof GroupAnswer.Replied(ClientReply reply) ? reply.reason() : "");
@@ -203,12 +212,16 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   }
 
   long deadlineNanos() {
-    return replica == null ? Long.MAX_VALUE : replica.deadlineNanos();
+    return replica == null ? Long.MAX_VALUE : Math.min(retryAtNanos, replica.deadlineNanos());
   }
 
   void onWoken() {
     if (replica != null) {
       replica.onWoken(loop.nowNanos());
+    }
+    if (loop.nowNanos() >= retryAtNanos) {
+      retryAtNanos = Long.MAX_VALUE;
+      save();
     }
   }
 
