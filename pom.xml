@@ -26,6 +26,8 @@
     <module>doors/etcd</module>
     <module>cli</module>
     <module>testbed</module>
+    <module>doors/spring-boot-starter</module>
+    <module>doors/vertx</module>
     <module>bench</module>
     <module>checks</module>
   </modules>

@@ -46,6 +46,16 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-vertx</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,0 +1,144 @@
+package dev.dcore.testbed.maven;
+
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// A Maven project in a directory outside the checkout. It sees our libraries as `./dcore install`
+/// would leave them, but in a repository of its own. For all other artifacts that repository links
+/// to the user's, so nothing is downloaded twice.
+public final class OutsideProject {
+  /// Enough for a first build that downloads a framework.
+  private static final Duration BUILD_MAX = Duration.ofMinutes(4);
+
+  private static final String JVM_FLAGS =
+      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow";
+
+  private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
+  private static final Pattern VERSION = Pattern.compile("<version>(.+?)</version>");
+
+  private final Path scratch;
+
+  private OutsideProject(Path scratch) {
+    this.scratch = scratch;
+  }
+
+  /// Creates an empty project that can use the modules that are packaged by now.
+  ///
+  /// @param scratch an empty directory, which the caller deletes without following links
+  public static OutsideProject in(Path scratch) throws IOException {
+    OutsideProject project = new OutsideProject(scratch.toAbsolutePath());
+    Files.createDirectories(project.directory());
+    Path users = usersRepository();
+    link(users, project.repository(), "dev");
+    link(users.resolve("dev"), project.repository().resolve("dev"), "dcore");
+    project.install(checkout());
+    return project;
+  }
+
+  /// Returns the root of the checkout that contains the working directory.
+  public static Path checkout() {
+    for (Path each = Path.of("").toAbsolutePath(); each != null; each = each.getParent()) {
+      if (Files.exists(each.resolve("bom/pom.xml"))) {
+        return each;
+      }
+    }
+    throw new IllegalStateException("the working directory is not in a checkout");
+  }
+
+  /// Returns the directory of the project's `pom.xml`.
+  public Path directory() {
+    return scratch.resolve("project");
+  }
+
+  /// Writes a file of the project, and creates the directories above it.
+  public Path write(String name, String text) throws IOException {
+    Path file = directory().resolve(name);
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text);
+  }
+
+  /// Runs Maven in the project on this JDK, and returns all that it printed.
+  ///
+  /// @throws TestbedFailed if Maven fails; the message contains its output
+  public String maven(String... arguments)
+      throws IOException, InterruptedException, TestbedFailed {
+    List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-Dstyle.color=never"));
+    command.add("-Dmaven.repo.local=" + repository());
+    command.addAll(List.of(arguments));
+    Path output = scratch.resolve("maven.log");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(directory().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("MAVEN_OPTS", JVM_FLAGS);
+    Process process = builder.start();
+    try {
+      if (!process.waitFor(BUILD_MAX) || process.exitValue() != 0) {
+        throw new TestbedFailed(
+            "mvn " + String.join(" ", arguments) + " failed:\n" + Files.readString(output));
+      }
+      return Files.readString(output);
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+  }
+
+  private Path repository() {
+    return scratch.resolve("repository");
+  }
+
+  private void install(Path checkout) throws IOException {
+    String parent = Files.readString(checkout.resolve("pom.xml"));
+    Matcher version = VERSION.matcher(parent);
+    if (!version.find()) {
+      throw new IOException("the pom.xml of " + checkout + " has no version");
+    }
+    install(checkout, "dcore-parent", version.group(1));
+    for (Matcher module = MODULE.matcher(parent); module.find(); ) {
+      Path directory = checkout.resolve(module.group(1));
+      install(directory, "dcore-" + directory.getFileName(), version.group(1));
+    }
+  }
+
+  private void install(Path module, String artifact, String version) throws IOException {
+    Path folder = repository().resolve("dev/dcore").resolve(artifact).resolve(version);
+    Files.createDirectories(folder);
+    String name = artifact + "-" + version;
+    Files.copy(module.resolve("pom.xml"), folder.resolve(name + ".pom"));
+    Path jar = module.resolve("target").resolve(artifact + ".jar");
+    if (Files.exists(jar)) {
+      Files.copy(jar, folder.resolve(name + ".jar"));
+    }
+  }
+
+  /// Surefire tells a test which repository the build uses.
+  private static Path usersRepository() {
+    String usual = Path.of(System.getProperty("user.home"), ".m2", "repository").toString();
+    return Path.of(System.getProperty("localRepository", usual));
+  }
+
+  private static void link(Path from, Path to, String except) throws IOException {
+    Files.createDirectories(to);
+    if (!Files.isDirectory(from)) {
+      return;
+    }
+    try (Stream<Path> entries = Files.list(from)) {
+      for (Path entry : entries.toList()) {
+        if (!entry.endsWith(except)) {
+          Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
+        }
+      }
+    }
+  }
+}
