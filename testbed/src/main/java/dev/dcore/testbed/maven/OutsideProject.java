@@ -68,8 +68,7 @@ public final class OutsideProject {
   /// Runs Maven in the project on this JDK, and returns all that it printed.
   ///
   /// @throws TestbedFailed if Maven fails; the message contains its output
-  public String maven(String... arguments)
-      throws IOException, InterruptedException, TestbedFailed {
+  public String maven(String... arguments) throws IOException, InterruptedException, TestbedFailed {
     List<String> command = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-Dstyle.color=never"));
     command.add("-Dmaven.repo.local=" + repository());
     command.addAll(List.of(arguments));

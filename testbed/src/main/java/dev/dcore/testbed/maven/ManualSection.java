@@ -1,0 +1,48 @@
+package dev.dcore.testbed.maven;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// A section of the manual, whose code blocks a test builds as a project.
+///
+/// Open a block of Java with the word `Java`, capitalized. It is highlighted like `java`, but the
+/// manual's own test, which lacks the frameworks, does not run it.
+public record ManualSection(String text) {
+  private static final Pattern FENCED =
+      Pattern.compile("^```([^\n]+)\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
+
+  /// Reads a section with its subsections.
+  ///
+  /// @param page the name of a file in `docs`, without `.md`
+  /// @param heading the words after `## `
+  public static ManualSection of(String page, String heading) throws IOException {
+    String text = Files.readString(OutsideProject.checkout().resolve("docs/" + page + ".md"));
+    int start = text.indexOf("\n## " + heading + "\n");
+    if (start < 0) {
+      throw new IOException("docs/" + page + ".md has no section \"" + heading + "\"");
+    }
+    int end = text.indexOf("\n## ", start + 1);
+    return new ManualSection(text.substring(start, end < 0 ? text.length() : end));
+  }
+
+  /// Returns the contents of the blocks whose opening fence has these words, in order.
+  public List<String> blocks(String words) {
+    return FENCED
+        .matcher(text)
+        .results()
+        .filter(block -> block.group(1).strip().equals(words))
+        .map(block -> block.group(2))
+        .toList();
+  }
+
+  /// Returns the first of the [#blocks].
+  public String block(String words) {
+    List<String> blocks = blocks(words);
+    if (blocks.isEmpty()) {
+      throw new IllegalArgumentException("the section has no block \"" + words + "\"");
+    }
+    return blocks.getFirst();
+  }
+}
