@@ -103,7 +103,7 @@ final class Project {
   }
 
   private static List<Path> directories() {
-    return Pattern.compile("<module>([a-z/]+)</module>")
+    return Pattern.compile("<module>([a-z/-]+)</module>")
         .matcher(text(ROOT.resolve("pom.xml")))
         .results()
         .map((MatchResult module) -> Path.of(module.group(1)))

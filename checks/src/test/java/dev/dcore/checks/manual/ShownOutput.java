@@ -10,13 +10,14 @@ import java.util.stream.Stream;
 ///
 /// | where `…` is | what it matches |
 /// |---|---|
-/// | within a line | one value, such as an id, a port or a time: no space, comma or quote |
+/// | within a line | one value, such as an id, a port or a time: no space or quote, and a comma only as a thousands separator |
 /// | at the end of a line | the rest of that line |
 /// | on a line by itself | any number of lines |
 ///
 /// An output of which only ellipses and punctuation are shown is refused: it would match anything.
 record ShownOutput(String text) {
   private static final String ELLIPSIS = "…";
+  private static final String VALUE = "(?:\\d{1,3}(?:,\\d{3})+|[^ ,\"]+)";
   private static final Pattern SAYS_SOMETHING = Pattern.compile("[\\p{L}\\p{N}]");
 
   ShownOutput {
@@ -50,7 +51,7 @@ record ShownOutput(String text) {
     return Pattern.compile(
         Stream.of(closed.split(ELLIPSIS, -1))
             .map(Pattern::quote)
-            .collect(Collectors.joining("[^ ,\"]+", "", open ? ".+" : "")));
+            .collect(Collectors.joining(VALUE, "", open ? ".+" : "")));
   }
 
   private static List<String> lines(String text) {
