@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// A cluster of nodes `n1` to `nN` in this JVM, with one replicated store, for tests and
 /// experiments. Its data is in a temporary directory, which [#close] deletes.
@@ -49,6 +50,9 @@ public final class LocalCluster implements AutoCloseable {
   private final Consumer<NodeBuilder> more;
   private final RecentEvents events = new RecentEvents();
   private final List<Node> nodes = new ArrayList<>();
+
+  /// The numbers of the nodes that are starting. The simulator restarts several at a time.
+  private final Set<Integer> starting = new TreeSet<>();
 
   /// Those under way, by the id that the nodes know them by.
   private final SortedMap<String, Fault> faults = new TreeMap<>();
@@ -88,6 +92,7 @@ public final class LocalCluster implements AutoCloseable {
     try {
       for (int i = 1; i <= count; i++) {
         cluster.nodes.add(cluster.startNode(i));
+        cluster.endStart(i);
       }
       for (Node node : cluster.nodes) {
         cluster.awaitMembers(node, System.nanoTime() + START.toNanos());
@@ -115,10 +120,31 @@ public final class LocalCluster implements AutoCloseable {
     String name = "n" + number;
     NodeBuilder builder =
         Node.builder().name(name).dataDirectory(directory(number)).voters(voters).chaos(true);
-    running().stream().findFirst().ifPresent(node -> builder.seeds(node.address().toString()));
     builder.historyBytes(HistoryLimits.SHARE_BYTES_MIN); // The nodes share one heap.
-    more.accept(builder);
-    return builder.tracer(events.of(name, builder.tracer())).start();
+    try {
+      more.accept(builder.seeds(seedsOf(number)));
+      return builder.tracer(events.of(name, builder.tracer())).start();
+    } catch (NodeFailed | InterruptedException | RuntimeException e) {
+      endStart(number);
+      throw e;
+    }
+  }
+
+  /// All other nodes, also stopped ones: after a power loss a node may remember no member, and any
+  /// single seed may fail again. The first node to return gets none, so that it need not wait.
+  private synchronized String[] seedsOf(int number) {
+    starting.add(number);
+    if (running().isEmpty() && starting.size() == 1) {
+      return new String[0];
+    }
+    return IntStream.rangeClosed(1, nodes.size())
+        .filter(other -> other != number)
+        .mapToObj(other -> node(other).address().toString())
+        .toArray(String[]::new);
+  }
+
+  private synchronized void endStart(int number) {
+    starting.remove(number);
   }
 
   private void allowCrashes(int number) {
@@ -127,6 +153,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private synchronized Node replace(int number, Node node) {
     nodes.set(number - 1, node);
+    endStart(number);
     faults.forEach((id, fault) -> node.chaos().join(id, fault, FAULT_LASTS));
     return node;
   }
@@ -159,6 +186,7 @@ public final class LocalCluster implements AutoCloseable {
   public void kill(int number) {
     Node node = node(number);
     boolean runs = !node.whenDown().isDone();
+    endStart(number);
     node.platform.crash();
     if (runs) {
       events.add(node.name(), "killed");

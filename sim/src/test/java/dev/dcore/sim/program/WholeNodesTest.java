@@ -70,6 +70,13 @@ final class WholeNodesTest {
     Simulated.run(seed, 3, _ -> {}, WholeNodesTest::writeAndRead);
   }
 
+  /// With this seed all nodes lose power before they have saved their lists of members, and two of
+  /// them restart at the same moment.
+  @Test
+  void nodesThatRememberNobodyFindEachOther() {
+    Simulated.run(264109287, 3, _ -> {}, WholeNodesTest::writeAndRead);
+  }
+
   @Seeds(5)
   void seedRepeatsItsRun(long seed) {
     assertEquals(
