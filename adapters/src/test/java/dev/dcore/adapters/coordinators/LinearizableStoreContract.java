@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.dcore.io.coordinators.Contender;
+import dev.dcore.io.coordinators.FencedReadWriteLock;
 import dev.dcore.io.coordinators.FencedResource;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.KvStore;
@@ -91,6 +92,29 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
       assertTrue(second.fencingToken() > first.fencingToken());
     }
     assertEquals(List.of(), one.lock("a/b").contenders());
+  }
+
+  @Test
+  @SuppressWarnings("LockNotBeforeTry") // The order of the calls is what is tested.
+  void aJavaLockIsReentrantAndCanBeDowngraded() throws Exception {
+    FencedReadWriteLock mine = one.readWriteLock("l");
+    FencedReadWriteLock theirs = two.readWriteLock("l");
+    mine.writeLock().lock();
+    assertTrue(one.lock("l").asJavaLock().tryLock());
+    long token = mine.writeLock().fencingToken();
+    mine.readLock().lock();
+    mine.writeLock().unlock();
+    assertFalse(theirs.readLock().tryLock());
+
+    mine.writeLock().unlock();
+
+    assertFalse(theirs.writeLock().tryLock());
+    assertTrue(theirs.readLock().tryLock(LONG.toSeconds(), TimeUnit.SECONDS));
+    theirs.readLock().unlock();
+    mine.readLock().unlock();
+    theirs.writeLock().lock();
+    assertTrue(theirs.writeLock().fencingToken() > token);
+    theirs.writeLock().unlock();
   }
 
   /// `a` would see the contenders of `a/b`.

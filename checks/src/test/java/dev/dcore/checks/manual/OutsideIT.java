@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The libraries and the archive serve in an empty directory outside the checkout, by what the
-/// tutorial says and nothing else.
+/// manual says and nothing else.
 @Tag("slow")
 @Tag("soak")
 @Tag("turn-3")
@@ -67,10 +67,23 @@ class OutsideIT {
 
   @Test
   void theTutorialsProjectRunsOnTheJarsOfTheArchive() throws Exception {
-    Files.writeString(directory.resolve("Hello.java"), hello().code());
+    runOnTheJars(hello());
+  }
+
+  @Test
+  void theManualsJavaLockRunsOnTheJarsOfTheArchive() throws Exception {
+    runOnTheJars(
+        page("coordination").blocks(Kind.JAVA).stream()
+            .filter(block -> block.code().contains("asJavaLock()"))
+            .findFirst()
+            .orElseThrow());
+  }
+
+  private void runOnTheJars(ManualPage.Block program) throws Exception {
+    Files.writeString(directory.resolve("Hello.java"), program.code());
     String java = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-    hello().compare(run(java + " -cp '" + archive.resolve("lib") + "/*' Hello.java", directory));
+    program.compare(run(java + " -cp '" + archive.resolve("lib") + "/*' Hello.java", directory));
   }
 
   @Test
@@ -173,7 +186,11 @@ class OutsideIT {
   }
 
   private static ManualPage tutorial() throws IOException {
-    return ManualPage.parse("tutorial", Files.readString(ROOT.resolve("docs/tutorial.md")));
+    return page("tutorial");
+  }
+
+  private static ManualPage page(String name) throws IOException {
+    return ManualPage.parse(name, Files.readString(ROOT.resolve("docs/" + name + ".md")));
   }
 
   /// The snippet to paste, as both the command and the tutorial show it.

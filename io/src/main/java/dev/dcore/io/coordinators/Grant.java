@@ -19,15 +19,29 @@ public final class Grant implements AutoCloseable {
 
   private final SessionLoop loop;
   private final SessionLoop.Open session;
-  private final ProtocolRunner claim;
+  private final byte[] key;
   private final long token;
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private volatile ProtocolRunner claim;
   private volatile boolean closed;
 
-  Grant(SessionLoop loop, SessionLoop.Open session, ProtocolRunner claim, long token) {
+  Grant(SessionLoop loop, SessionLoop.Open session, ProtocolRunner claim, byte[] key, long token) {
     this.loop = loop;
     this.session = session;
     this.claim = claim;
+    this.key = key;
     this.token = token;
+    endWith(claim);
+  }
+
+  private void endWith(ProtocolRunner current) {
+    var _ =
+        current.ended.thenAccept(
+            reason -> {
+              if (claim == current) {
+                ended.complete(reason);
+              }
+            });
   }
 
   /// Returns the fencing token, which increases with each grant of the same lock. Concurrent
@@ -40,12 +54,16 @@ public final class Grant implements AutoCloseable {
   /// Returns whether the grant is still held. Check it before each step that only the holder may
   /// take.
   public boolean held() {
-    return !closed && !claim.ended.isDone() && session.lasts();
+    return !isOver() && session.lasts();
   }
 
   /// Returns how long the grant is certain to remain held, even if the store stops responding.
   public Duration remaining() {
-    return closed || claim.ended.isDone() ? Duration.ZERO : session.remaining();
+    return isOver() ? Duration.ZERO : session.remaining();
+  }
+
+  private boolean isOver() {
+    return closed || ended.isDone();
   }
 
   /// Registers a listener that is called, on its own thread, if the grant is lost without being
@@ -54,7 +72,7 @@ public final class Grant implements AutoCloseable {
   public void onLoss(Runnable listener) {
     Platform caller = Platform.current();
     var _ =
-        claim.ended.thenAccept(
+        ended.thenAccept(
             reason -> {
               if (!reason.isEmpty() && !closed) {
                 Thread _ =
@@ -75,7 +93,39 @@ public final class Grant implements AutoCloseable {
 
   /// Done with the reason when it is over.
   CompletableFuture<String> ended() {
-    return claim.ended;
+    return ended;
+  }
+
+  String whyEnded() {
+    return closed ? "its grant was closed" : ended.getNow("");
+  }
+
+  SessionLoop.Open session() {
+    return session;
+  }
+
+  /// The key with which it was granted.
+  byte[] key() {
+    return key;
+  }
+
+  /// Continues with another claim of the same session, and releases the present one. The token and
+  /// the listeners stay.
+  void moveTo(ProtocolRunner next) {
+    ProtocolRunner last = claim;
+    claim = next;
+    endWith(next);
+    loop.leave(last);
+    if (isOver()) {
+      loop.leave(next); // Whatever ended the grant may have seen only the last claim.
+    }
+  }
+
+  /// Releases the grant as a loss, without waiting for the store.
+  void forfeit(String reason) {
+    if (ended.complete(reason)) {
+      boolean _ = loop.beginToLeave(claim);
+    }
   }
 
   /// Releases the grant. Never fails: if the store does not respond, the grant is released later.

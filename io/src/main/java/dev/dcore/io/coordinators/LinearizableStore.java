@@ -66,14 +66,18 @@ public final class LinearizableStore implements Registry, AutoCloseable {
   /// @param name 1 to 200 characters, like the names of all other primitives
   public Lock lock(String name) {
     String prefix = Names.prefix("lock", name);
-    return new Lock(loop, name, this.name, new Lock.Queue(prefix + "w/", prefix, prefix, 1), null);
+    return new Lock(loop, name, this.name, Lock.Queue.ofWriters(prefix), null);
   }
 
   /// Returns the shared side of the lock with this name. Several readers can hold it concurrently.
   public Lock readLock(String name) {
     String prefix = Names.prefix("lock", name);
-    return new Lock(
-        loop, name, this.name, new Lock.Queue(prefix + "r/", prefix + "w/", prefix, 1), null);
+    return new Lock(loop, name, this.name, Lock.Queue.ofReaders(prefix, 0), null);
+  }
+
+  /// Returns [#readLock] and [#lock] with this name as the JDK's `ReadWriteLock`.
+  public FencedReadWriteLock readWriteLock(String name) {
+    return new FencedReadWriteLock(readLock(name).asJavaLock(), lock(name).asJavaLock());
   }
 
   /// Returns a semaphore that `permits` contenders can hold at a time. It is independent of the

@@ -15,11 +15,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A distributed lock or semaphore. Contenders acquire it in order of arrival. If one program has
 /// many contenders, they queue locally and only the first few wait in the store, so they do not
 /// starve other programs. Thread-safe.
 public final class Lock {
+  private static final Logger LOG = LoggerFactory.getLogger(Lock.class);
+
+  /// A caller without a timeout would otherwise never learn why it gets no session.
+  private static final long WARN_NANOS = 30_000_000_000L;
+
   /// A store that answers has said by then whether it is free.
   private static final long LOOK_NANOS = 2_000_000_000L;
 
@@ -53,6 +60,15 @@ public final class Lock {
   /// @param all prefix of the keys of all contenders
   /// @param permits how many may hold it at a time
   record Queue(String own, String ahead, String all, int permits) {
+    static Queue ofWriters(String prefix) {
+      return new Queue(prefix + "w/", prefix, prefix, 1);
+    }
+
+    /// @param writers how many writers may be ahead of a reader that holds the lock
+    static Queue ofReaders(String prefix, int writers) {
+      return new Queue(prefix + "r/", prefix + "w/", prefix, writers + 1);
+    }
+
     /// Whether its contenders wait for each other.
     boolean competes() {
       return own.startsWith(ahead);
@@ -76,11 +92,66 @@ public final class Lock {
   /// @throws IllegalArgumentException if others hold the semaphore with a different number of
   ///   permits
   public Grant acquire(Duration atMost) throws KvStoreFailed, InterruptedException {
-    long end = SessionLoop.after(atMost);
-    try (LocalQueues.Turn turn = loop.callers().join(queue.all + queue.permits, queue.competes())) {
+    return acquireBy(SessionLoop.after(atMost));
+  }
+
+  /// Returns this lock as a `java.util.concurrent.locks.Lock`, which is reentrant and belongs to a
+  /// thread. For a semaphore, each thread holds one permit, however often it locks. A grant from
+  /// [#acquire] belongs to no thread, so it counts as another holder.
+  public FencedLock asJavaLock() {
+    return new FencedLock(this, loop.holds());
+  }
+
+  String name() {
+    return name;
+  }
+
+  /// The same for all handles of one lock, and for both of its sides.
+  String id() {
+    return queue.all + queue.permits;
+  }
+
+  /// Whether this is the side of the readers.
+  boolean isShared() {
+    return !queue.competes();
+  }
+
+  Grant acquireBy(long end) throws KvStoreFailed, InterruptedException {
+    try (LocalQueues.Turn turn = loop.callers().join(id(), queue.competes())) {
       awaitAdmission(turn, end);
       return acquire(turn, end);
     }
+  }
+
+  /// Turns a writer's grant into a reader's, if its own key is the only writer ahead of a new
+  /// reader. A writer that is already waiting would not wait for that reader, so the grant then
+  /// stays exclusive. It also does if the store does not answer.
+  void downgrade(Grant grant) throws InterruptedException {
+    long end = System.nanoTime() + LOOK_NANOS;
+    Claim.Place place = place(Queue.ofReaders(queue.all, 1), grant.session().holder.held.join());
+    ProtocolRunner reader = loop.claim(grant.session(), new Claim(place, grant.session().claims()));
+    boolean moved = false;
+    try {
+      if (SessionLoop.isDoneBy(reader.looked, end)
+          && reader.looked.join()
+          && isStillQueued(grant, end)) {
+        moved = true;
+        grant.moveTo(reader);
+      }
+    } finally {
+      if (!moved) {
+        boolean _ = loop.beginToLeave(reader);
+      }
+    }
+  }
+
+  /// If an operator has deleted the grant's key, the one writer ahead is another holder.
+  private boolean isStillQueued(Grant grant, long end) throws InterruptedException {
+    var answer = loop.store().ask(new KvQuery.Get(grant.key(), 0), ReadLevel.LINEARIZABLE);
+    return SessionLoop.isDoneBy(answer, end)
+        && !answer.isCompletedExceptionally()
+        && answer.join() instanceof KvAnswer.Found found
+        && !found.items().isEmpty();
   }
 
   /// A caller whose time is over waits on while enough is free for it and those ahead of it, who
@@ -219,20 +290,7 @@ public final class Lock {
   private Grant enterQueue(SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
-    if (!loop.awaitDone(session.holder.held, look)) {
-      throw unanswered(session.holder.trouble);
-    }
-    long lease = StoreCalls.await(session.holder.held);
-    String id = loop.contenderId(lease);
-    Claim.Place place =
-        new Claim.Place(
-            Bytes.utf8(queue.own + id),
-            Bytes.utf8(Names.GUARD + Long.toHexString(lease)),
-            Bytes.utf8(holder),
-            KeyRange.ofPrefix(Bytes.utf8(queue.ahead)),
-            queue.permits,
-            lease,
-            loop.store().guarantees().readsInWrites());
+    Claim.Place place = place(queue, awaitLease(session, look));
     ProtocolRunner own = loop.claim(session, new Claim(place, session.claims()));
     turn.entered();
     boolean granted = false;
@@ -243,7 +301,7 @@ public final class Lock {
       if (!loop.awaitDone(own.held, end)) {
         throw taken();
       }
-      Grant grant = new Grant(loop, session, own, StoreCalls.await(own.held));
+      Grant grant = new Grant(loop, session, own, place.key(), StoreCalls.await(own.held));
       granted = grant.held();
       if (!granted) {
         throw new KvStoreFailed(ErrorCode.UNAVAILABLE, "the session has ended");
@@ -256,15 +314,37 @@ public final class Lock {
     }
   }
 
+  private long awaitLease(SessionLoop.Open session, long end)
+      throws KvStoreFailed, InterruptedException {
+    while (!loop.awaitDone(session.holder.held, Math.min(end, System.nanoTime() + WARN_NANOS))) {
+      if (System.nanoTime() >= end) {
+        throw unanswered(session.holder.trouble);
+      }
+      LOG.warn("{} is still waiting for a session: {}", name, orSilence(session.holder.trouble));
+    }
+    return StoreCalls.await(session.holder.held);
+  }
+
+  private Claim.Place place(Queue in, long lease) {
+    return new Claim.Place(
+        Bytes.utf8(in.own + loop.contenderId(lease)),
+        Bytes.utf8(Names.GUARD + Long.toHexString(lease)),
+        Bytes.utf8(holder),
+        KeyRange.ofPrefix(Bytes.utf8(in.ahead)),
+        in.permits,
+        lease,
+        loop.store().guarantees().readsInWrites());
+  }
+
   private NotGranted taken() {
     return new NotGranted(name + " was not granted in time: others hold it", true);
   }
 
   private NotGranted unanswered(String detail) {
-    return new NotGranted(
-        name
-            + " was not granted in time: "
-            + (detail.isEmpty() ? "the store does not answer" : detail),
-        false);
+    return new NotGranted(name + " was not granted in time: " + orSilence(detail), false);
+  }
+
+  private static String orSilence(String trouble) {
+    return trouble.isEmpty() ? "the store does not answer" : trouble;
   }
 }

@@ -56,6 +56,7 @@ final class SessionLoop implements AutoCloseable {
 
   private final AtomicLong contenders = new AtomicLong();
   private final LocalQueues callers = new LocalQueues();
+  private final ThreadHolds holds = new ThreadHolds(this);
   private final SharedWatches watches;
 
   /// Done when it begins to close.
@@ -103,6 +104,10 @@ final class SessionLoop implements AutoCloseable {
 
   LocalQueues callers() {
     return callers;
+  }
+
+  ThreadHolds holds() {
+    return holds;
   }
 
   /// Names a contender as no other, also no earlier one.
@@ -174,9 +179,14 @@ final class SessionLoop implements AutoCloseable {
 
   /// Ends a claim, and waits for a moment until the store knows.
   void leave(ProtocolRunner claim) {
-    if (run(() -> claim.step(new HolderInput.End()))) {
+    if (beginToLeave(claim)) {
       await(claim.ended);
     }
+  }
+
+  /// @return whether it is not closed
+  boolean beginToLeave(ProtocolRunner claim) {
+    return run(() -> claim.step(new HolderInput.End()));
   }
 
   /// On the loop.
@@ -199,6 +209,15 @@ final class SessionLoop implements AutoCloseable {
           });
     } catch (RejectedExecutionException _) {
       return false;
+    }
+  }
+
+  /// Runs a step later, unless this closes first.
+  void runAfter(Duration delay, Runnable step) {
+    try {
+      var _ = platform.within(() -> loop.schedule(step, delay.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (RejectedExecutionException _) {
+      // It is closed.
     }
   }
 

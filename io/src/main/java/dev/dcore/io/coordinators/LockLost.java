@@ -1,0 +1,11 @@
+package dev.dcore.io.coordinators;
+
+/// Tells a thread that it has lost a [FencedLock] without unlocking it. Another holder may have run
+/// since, so the thread must not rely on what it read under the lock.
+public final class LockLost extends IllegalMonitorStateException {
+  private static final long serialVersionUID = 1;
+
+  LockLost(String name, String reason) {
+    super("the lock " + name + " was lost: " + reason);
+  }
+}

@@ -1,0 +1,139 @@
+package dev.dcore.io.coordinators;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records which threads of a program hold which [FencedLock]s, and how many times. A lock that no
+/// thread holds has no entry. Thread-safe.
+final class ThreadHolds {
+  private static final Logger LOG = LoggerFactory.getLogger(ThreadHolds.class);
+
+  /// How long a thread that has ended can keep other holders waiting.
+  private static final Duration SWEEP = Duration.ofSeconds(1);
+
+  /// A thread that knows of its loss may never call `unlock`, so its entry is dropped after this
+  /// many sweeps. A later `unlock` still throws, but cannot name the reason.
+  private static final int REPORTED_SWEEPS_MAX = 600;
+
+  private record Key(Thread thread, String lock) {}
+
+  private final SessionLoop loop;
+
+  // Guarded by this. Ordered, so that a simulated run does not depend on the hashes of threads.
+  private final Map<Key, Hold> holds = new LinkedHashMap<>();
+  private boolean sweeping;
+
+  ThreadHolds(SessionLoop loop) {
+    this.loop = loop;
+  }
+
+  /// One thread's hold on both sides of a lock, which share a grant. Only that thread calls it.
+  static final class Hold {
+    private final Key key;
+    private final String name;
+    private final Grant grant;
+    private int reads;
+    private int writes;
+    private volatile boolean lossReported;
+
+    /// Confined to the loop.
+    private int reportedSweeps;
+
+    private Hold(Key key, String name, Grant grant) {
+      this.key = key;
+      this.name = name;
+      this.grant = grant;
+    }
+
+    Grant grant() {
+      return grant;
+    }
+
+    int count(boolean shared) {
+      return shared ? reads : writes;
+    }
+
+    void add(boolean shared, int change) {
+      if (shared) {
+        reads = Math.addExact(reads, change);
+      } else {
+        writes = Math.addExact(writes, change);
+      }
+    }
+
+    boolean isUnlocked() {
+      return reads == 0 && writes == 0;
+    }
+
+    /// A late renewal can revive a session whose time was over. A loss must be final, so this gives
+    /// up a grant that it finds lost.
+    boolean isLost() {
+      if (grant.held()) {
+        return false;
+      }
+      grant.forfeit(grant.session().holder.ended.getNow("the store did not answer in time"));
+      return true;
+    }
+
+    /// Like [#isLost], for a caller that passes the result on to the thread.
+    boolean reportLoss() {
+      boolean lost = isLost();
+      lossReported = lost;
+      return lost;
+    }
+
+    boolean isLossReported() {
+      return lossReported;
+    }
+  }
+
+  /// Returns the calling thread's hold on a lock.
+  synchronized @Nullable Hold find(String lock) {
+    return holds.get(new Key(Thread.currentThread(), lock));
+  }
+
+  /// Records a grant of the calling thread, with counts of zero.
+  ///
+  /// @param name of the lock, for people
+  synchronized Hold begin(String lock, String name, Grant grant) {
+    Hold hold = new Hold(new Key(Thread.currentThread(), lock), name, grant);
+    holds.put(hold.key, hold);
+    if (!sweeping) {
+      sweeping = true;
+      loop.runAfter(SWEEP, this::sweep);
+    }
+    return hold;
+  }
+
+  synchronized void remove(Hold hold) {
+    holds.remove(hold.key, hold);
+  }
+
+  synchronized int size() {
+    return holds.size();
+  }
+
+  private synchronized void sweep() {
+    for (Hold hold : List.copyOf(holds.values())) {
+      Thread thread = hold.key.thread();
+      if (!thread.isAlive()) {
+        remove(hold);
+        if (hold.grant.held()) {
+          LOG.warn("the lock {} is released: {} ended without unlocking it", hold.name, thread);
+        }
+        hold.grant.forfeit("its thread has ended");
+      } else if (hold.lossReported && ++hold.reportedSweeps > REPORTED_SWEEPS_MAX) {
+        remove(hold);
+      }
+    }
+    sweeping = !holds.isEmpty();
+    if (sweeping) {
+      loop.runAfter(SWEEP, this::sweep);
+    }
+  }
+}
