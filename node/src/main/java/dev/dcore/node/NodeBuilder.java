@@ -447,7 +447,8 @@ public final class NodeBuilder {
   /// the cluster.
   ///
   /// @throws NodeFailed if the node cannot start, for example because a port is in use or the data
-  ///   directory is unusable
+  ///   directory is unusable. For a port or directory in use, one of its causes is a
+  ///   [java.net.BindException] or a [dev.dcore.io.persistence.DirectoryInUse]
   /// @throws IllegalArgumentException if a setting is invalid
   /// @throws InterruptedException if the caller is interrupted; no node is left running
   public Node start() throws NodeFailed, InterruptedException {

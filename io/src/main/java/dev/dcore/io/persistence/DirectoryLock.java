@@ -43,7 +43,8 @@ public final class DirectoryLock {
 
   /// Locks the directory, creating it if necessary.
   ///
-  /// @throws IOException if the directory is in use or cannot be locked
+  /// @throws DirectoryInUse if the directory is in use
+  /// @throws IOException if it cannot be locked
   public static DirectoryLock acquire(Path path) throws IOException {
     Path directory = create(path);
     if (!hold(directory)) {
@@ -185,7 +186,7 @@ public final class DirectoryLock {
   }
 
   private static IOException taken(Path path, String owner) {
-    return new IOException(
+    return new DirectoryInUse(
         "data directory "
             + path
             + " is in use by process "

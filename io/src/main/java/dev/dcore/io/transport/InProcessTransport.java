@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class InProcessTransport implements NodeTransport {
         return node;
       }
       if (!any) {
-        throw new IOException(
+        throw new BindException(
             "another node of this process has port " + port + ": choose another port");
       }
     }

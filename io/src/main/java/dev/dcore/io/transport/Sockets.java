@@ -96,14 +96,13 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
   private static IOException refused(InetSocketAddress where, String kind, Throwable cause) {
     String reason = NettyTransport.reason(cause);
     String at = where.getAddress().getHostAddress() + ":" + where.getPort();
-    return isInUse(cause)
-        ? new IOException(
-            kind
-                + " port "
-                + at
-                + " is in use: stop the program that listens there, or choose another port",
-            cause)
-        : new IOException("cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
+    if (!isInUse(cause)) {
+      return new IOException("cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
+    }
+    String remedy = "stop the program that listens there, or choose another port";
+    IOException inUse = new BindException(kind + " port " + at + " is in use: " + remedy);
+    inUse.initCause(cause);
+    return inUse;
   }
 
   /// By the system's number: its words are in the language of its user.

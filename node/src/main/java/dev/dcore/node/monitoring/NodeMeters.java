@@ -11,6 +11,7 @@ import dev.dcore.node.RequestListener;
 import dev.dcore.node.Subscription;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -83,6 +86,11 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   private final Set<String> refused = new HashSet<>();
   private final List<Subscription> subscriptions;
 
+  /// All but the gauges.
+  private final Queue<Meter> registered = new ConcurrentLinkedQueue<>();
+
+  private volatile boolean removed;
+
   NodeMeters(Node node, MeterRegistry registry) {
     this.node = node;
     this.registry = registry;
@@ -93,8 +101,8 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
     }
     Map<Metric, Number> read = totals; // The registry must not keep the node alive.
     TOTALS.forEach(each -> function(each, _ -> read.getOrDefault(each, 0).doubleValue()));
-    this.probeFailures = counter(Metric.PROBE_FAILURES, registry);
-    this.syncs = timer(Metric.DISK_SYNC, registry);
+    this.probeFailures = own(counter(Metric.PROBE_FAILURES, registry));
+    this.syncs = own(timer(Metric.DISK_SYNC, registry));
     traffic("sent", "datagram", Traffic::datagramsSent);
     traffic("received", "datagram", Traffic::datagramsReceived);
     traffic("sent", "frame", Traffic::framesSent);
@@ -145,15 +153,26 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   }
 
   private void function(Metric metric, ToDoubleFunction<Node> value, String... labels) {
-    FunctionCounter.builder(metric.id(), node, value)
+    own(FunctionCounter.builder(metric.id(), node, value)
         .description(metric.meaning())
         .baseUnit(metric.unit().isEmpty() ? null : metric.unit())
         .tags(tags(metric, labels))
-        .register(registry);
+        .register(registry));
+  }
+
+  private <M extends Meter> M own(M meter) {
+    registered.add(meter);
+    if (removed) {
+      registry.remove(meter); // An event was under way on the node's loop.
+    }
+    return meter;
   }
 
   /// Asks the node how it is, for at most some seconds. A gauge whose value is not known has none.
   synchronized void refresh() {
+    if (removed) {
+      return;
+    }
     Readings readings = Readings.of(node);
     Map<String, AtomicReference<Number>> now = new HashMap<>();
     gauges.forEach(
@@ -186,7 +205,7 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
     switch (event) {
       case SwimTrace.ProbeAnswered answered ->
           probes
-              .computeIfAbsent(answered.path(), path -> timer(Metric.PROBES, registry, path))
+              .computeIfAbsent(answered.path(), path -> own(timer(Metric.PROBES, registry, path)))
               .record(Duration.ofNanos(answered.rttNanos()));
       case SwimTrace.ProbeFailed _ -> probeFailures.increment();
       case DiskTrace.DiskSynced(String _, long nanos) -> syncs.record(Duration.ofNanos(nanos));
@@ -201,7 +220,7 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   private void count(String event) {
     boolean fits = events.containsKey(event) || events.size() < EVENTS_MAX;
     events
-        .computeIfAbsent(fits ? event : OTHERS, name -> counter(Metric.EVENTS, registry, name))
+        .computeIfAbsent(fits ? event : OTHERS, name -> own(counter(Metric.EVENTS, registry, name)))
         .increment();
   }
 
@@ -215,8 +234,16 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
           case Outcome.Indeterminate _ -> "unknown";
         };
     requests
-        .computeIfAbsent(kind + " " + end, _ -> timer(Metric.STORE_REQUESTS, registry, kind, end))
+        .computeIfAbsent(kind + " " + end, _ -> own(timer(Metric.STORE_REQUESTS, registry, kind, end)))
         .record(Duration.ofNanos(tookNanos));
+  }
+
+  /// Like [#close], and takes all meters out of the registry.
+  synchronized void remove() {
+    close();
+    removed = true;
+    gauges.values().forEach(gauge -> gauge.register(List.of()));
+    registered.forEach(registry::remove);
   }
 
   @Override

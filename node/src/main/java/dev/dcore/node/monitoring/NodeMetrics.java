@@ -4,6 +4,7 @@ import dev.dcore.node.Node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,11 +16,12 @@ import java.util.concurrent.TimeoutException;
 /// ```
 ///
 /// It registers every [Metric] except those of the admin API. Counters start at the time of
-/// binding. Gauges are updated every ten seconds until the node stops.
-public final class NodeMetrics implements MeterBinder {
+/// binding. Gauges are updated every ten seconds, and a last time when the node stops. Thread-safe.
+public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private final Node node;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   public NodeMetrics(Node node) {
     this.node = node;
@@ -28,22 +30,43 @@ public final class NodeMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     NodeMeters meters = new NodeMeters(node, registry);
-    meters.refresh();
-    Thread.ofVirtual().name("dcore-metrics").start(() -> refresh(meters));
+    var _ = closed.thenRun(meters::remove);
+    refresh(meters);
+    Thread.ofVirtual().name("dcore-metrics").start(() -> keepFresh(meters));
   }
 
-  private void refresh(NodeMeters meters) {
+  private void keepFresh(NodeMeters meters) {
+    CompletableFuture<?> over = CompletableFuture.anyOf(node.whenDown(), closed);
     try (meters) {
-      while (true) {
-        try {
-          node.whenDown().get(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-          return;
-        } catch (TimeoutException _) {
-          meters.refresh();
-        }
+      for (boolean last = false; !last; refresh(meters)) {
+        last = isDoneWithinPeriod(over);
       }
-    } catch (ExecutionException | InterruptedException _) {
-      // The node has stopped by itself, or the program ends.
+    } catch (InterruptedException _) {
+      // The program ends.
     }
+  }
+
+  private static boolean isDoneWithinPeriod(CompletableFuture<?> over) throws InterruptedException {
+    try {
+      over.get(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      // The future says which.
+    }
+    return over.isDone();
+  }
+
+  private static void refresh(NodeMeters meters) {
+    try {
+      meters.refresh();
+    } catch (IllegalStateException _) {
+      // The node is overloaded or stopping, and the gauges keep their values until the next period.
+    }
+  }
+
+  /// Removes the meters from all registries that they were bound to, so that another node's can
+  /// take their place.
+  @Override
+  public void close() {
+    closed.complete(null);
   }
 }

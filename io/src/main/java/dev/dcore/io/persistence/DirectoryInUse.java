@@ -1,0 +1,12 @@
+package dev.dcore.io.persistence;
+
+import java.io.IOException;
+
+/// Another node or log, in this process or another, has locked the directory.
+public final class DirectoryInUse extends IOException {
+  private static final long serialVersionUID = 1;
+
+  DirectoryInUse(String sentence) {
+    super(sentence);
+  }
+}
