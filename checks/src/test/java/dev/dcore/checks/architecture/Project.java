@@ -17,8 +17,11 @@ final class Project {
   /// The directory of each module, relative to the root.
   private static final List<Path> DIRECTORIES = directories();
 
+  /// Named like their packages, by the first word of the directory.
   static final List<String> MODULES =
-      DIRECTORIES.stream().map(each -> each.getFileName().toString()).toList();
+      DIRECTORIES.stream()
+          .map(each -> each.getFileName().toString().replaceFirst("-.*", ""))
+          .toList();
 
   private Project() {}
 

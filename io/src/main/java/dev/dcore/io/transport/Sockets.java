@@ -97,7 +97,8 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
     String reason = NettyTransport.reason(cause);
     String at = where.getAddress().getHostAddress() + ":" + where.getPort();
     if (!isInUse(cause)) {
-      return new IOException("cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
+      return new IOException(
+          "cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
     }
     String remedy = "stop the program that listens there, or choose another port";
     IOException inUse = new BindException(kind + " port " + at + " is in use: " + remedy);

@@ -153,11 +153,12 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   }
 
   private void function(Metric metric, ToDoubleFunction<Node> value, String... labels) {
-    own(FunctionCounter.builder(metric.id(), node, value)
-        .description(metric.meaning())
-        .baseUnit(metric.unit().isEmpty() ? null : metric.unit())
-        .tags(tags(metric, labels))
-        .register(registry));
+    own(
+        FunctionCounter.builder(metric.id(), node, value)
+            .description(metric.meaning())
+            .baseUnit(metric.unit().isEmpty() ? null : metric.unit())
+            .tags(tags(metric, labels))
+            .register(registry));
   }
 
   private <M extends Meter> M own(M meter) {
@@ -234,7 +235,8 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
           case Outcome.Indeterminate _ -> "unknown";
         };
     requests
-        .computeIfAbsent(kind + " " + end, _ -> own(timer(Metric.STORE_REQUESTS, registry, kind, end)))
+        .computeIfAbsent(
+            kind + " " + end, _ -> own(timer(Metric.STORE_REQUESTS, registry, kind, end)))
         .record(Duration.ofNanos(tookNanos));
   }
 

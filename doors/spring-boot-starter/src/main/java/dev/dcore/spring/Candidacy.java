@@ -1,0 +1,139 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.coordinators.Election;
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.TooManyRequests;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stands in one election on its own thread, term after term, until it resigns. A grant is released
+/// only after the work of its term has returned. Thread-safe.
+final class Candidacy {
+  private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
+
+  /// After a failure. About as long as the store takes to elect a leader.
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// Finds the election, which takes a call to an agent on a client.
+  @FunctionalInterface
+  interface Lookup {
+    Election election() throws DcoreException;
+  }
+
+  private final String name;
+  private final Lookup lookup;
+  private final Consumer<Term> serve;
+  private final Thread thread;
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+  // Guarded by this.
+  private @Nullable Term term;
+  private boolean resigned;
+
+  /// @param serve called at the start of each term, on the candidacy's thread
+  Candidacy(String name, Lookup lookup, Consumer<Term> serve) {
+    this.name = name;
+    this.lookup = lookup;
+    this.serve = serve;
+    // Not virtual: the application's code runs here, and may compute for a long time.
+    this.thread = Thread.ofPlatform().daemon().name("dcore-" + name).unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (!hasResigned()) {
+        if (!standOnce()) {
+          Thread.sleep(RETRY);
+        }
+      }
+    } catch (InterruptedException _) {
+      // It has resigned.
+    } catch (RuntimeException e) {
+      if (!hasResigned()) {
+        LOG.error("This instance is no longer a candidate for {}", name, e);
+      }
+    } finally {
+      over.complete(null);
+    }
+  }
+
+  /// @return false after a failure
+  private boolean standOnce() throws InterruptedException {
+    try (Grant grant = lookup.election().lead(ChronoUnit.FOREVER.getDuration())) {
+      Term won = new Term(grant);
+      return !begin(won) || serve(won, grant);
+    } catch (DcoreException | TooManyRequests e) {
+      LOG.debug("The election of {} failed, and is retried", name, e);
+      return false;
+    } finally {
+      synchronized (this) {
+        term = null;
+      }
+    }
+  }
+
+  private synchronized boolean begin(Term won) {
+    boolean _ = Thread.interrupted(); // It would cut the release short.
+    term = won;
+    return !resigned;
+  }
+
+  private boolean serve(Term won, Grant grant) {
+    LOG.info("This instance leads {}, with the fencing token {}", name, won.fencingToken());
+    grant.onLoss(
+        () -> {
+          won.abort();
+          LOG.warn("This instance has lost the leadership of {}", name);
+        });
+    try {
+      serve.accept(won);
+      return true;
+    } catch (Throwable e) {
+      won.end();
+      LOG.error("This instance gives up the leadership of {} after a failure", name, e);
+      return false;
+    } finally {
+      won.awaitEnd();
+      boolean _ = Thread.interrupted(); // Only a resignation may end the candidacy.
+    }
+  }
+
+  private synchronized boolean hasResigned() {
+    return resigned;
+  }
+
+  /// Withdraws from the election. A leader hands over once its running work has returned.
+  synchronized void resign() {
+    resigned = true;
+    if (term == null) {
+      thread.interrupt();
+    } else {
+      term.end();
+    }
+  }
+
+  /// Like [#resign], and interrupts running work.
+  synchronized void abort() {
+    resign();
+    if (term != null) {
+      term.abort();
+    }
+  }
+
+  /// Returns a future that completes when all have resigned and released their grants.
+  static CompletableFuture<Void> whenOver(Collection<Candidacy> all) {
+    return CompletableFuture.allOf(
+        all.stream().map(each -> each.over).toArray(CompletableFuture<?>[]::new));
+  }
+}

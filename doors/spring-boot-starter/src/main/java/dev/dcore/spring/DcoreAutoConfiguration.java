@@ -1,0 +1,144 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Application;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import dev.dcore.node.client.DcoreClient;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
+
+/// Provides the bean `dcore`, a [Node] or a [DcoreClient], unless the application has its own
+/// [Dcore].
+///
+/// The bean is closed when beans are destroyed, not in a lifecycle phase. By then the web server,
+/// schedulers and listeners have stopped, and so have all beans that depend on it.
+@AutoConfiguration
+@EnableConfigurationProperties(DcoreProperties.class)
+public final class DcoreAutoConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(DcoreAutoConfiguration.class);
+
+  private static final String BEAN = "dcore";
+
+  DcoreAutoConfiguration() {}
+
+  /// @param all makes Spring close this bean before them
+  @Bean
+  Elections dcoreElections(
+      DcoreProperties properties, ObjectProvider<Dcore> primary, List<Dcore> all) {
+    if (!properties.leader().roles().isEmpty()
+        && !ClassUtils.isPresent("org.springframework.integration.leader.Candidate", null)) {
+      throw new Misconfigured(
+          "dcore.leader.roles needs Spring Integration", "add spring-boot-starter-integration");
+    }
+    return new Elections(primary.getIfUnique(), all.size(), properties.leader().lease());
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean(Dcore.class)
+  @ConditionalOnProperty(name = "dcore.enabled", havingValue = "true", matchIfMissing = true)
+  @Conditional(IsMember.class)
+  static class Member {
+    @Bean
+    TemporaryDirectory dcoreTemporaryDirectory() {
+      return new TemporaryDirectory();
+    }
+
+    @Bean(BEAN)
+    @Lazy(false) // The other members count on this one, whether or not a bean uses it.
+    Node dcore(
+        DcoreProperties properties,
+        List<Application> applications,
+        List<NodeCustomizer> customizers,
+        TemporaryDirectory temporary,
+        ConfigurableListableBeanFactory beans)
+        throws InterruptedException {
+      prepare(beans);
+      NodeCustomizer all =
+          builder -> {
+            applications.forEach(builder::application);
+            customizers.forEach(each -> each.customize(builder));
+          };
+      Node node = new MemberStart(properties, all, temporary).start();
+      LOG.info(
+          "The member {} listens on {}, with its data in {}",
+          node.name(),
+          node.address(),
+          node.dataDirectory().toAbsolutePath());
+      return Readiness.await(node, properties.startTimeout());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean(Dcore.class)
+  @ConditionalOnProperty(name = "dcore.enabled", havingValue = "true", matchIfMissing = true)
+  @Conditional(IsClient.class)
+  static class Client {
+    @Bean(BEAN)
+    DcoreClient dcore(DcoreProperties properties, ConfigurableListableBeanFactory beans)
+        throws InterruptedException {
+      prepare(beans);
+      if (beans.getBeanNamesForType(Application.class, true, false).length > 0) {
+        throw new Misconfigured(
+            "dcore.client makes this instance a client, but only a member runs an Application",
+            "remove either dcore.client or the beans of that type");
+      }
+      return Readiness.await(ClientStart.start(properties), properties.startTimeout());
+    }
+  }
+
+  private static void prepare(ConfigurableListableBeanFactory beans) {
+    requireSupported(SpringBootVersion.getVersion());
+    // An executor that awaits its tasks at shutdown does so only when it is destroyed.
+    for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
+      beans.registerDependentBean(BEAN, executor);
+    }
+  }
+
+  /// Earlier versions manage Netty 4.1, with which a node fails to link.
+  static void requireSupported(String bootVersion) {
+    if (bootVersion.matches("[123]\\..*")) {
+      throw new Misconfigured(
+          "The dcore starter does not work with Spring Boot " + bootVersion,
+          "use Spring Boot 4.0 or later");
+    }
+  }
+
+  private static boolean isClient(ConditionContext context) {
+    return Binder.get(context.getEnvironment())
+        .bind("dcore.client", DcoreProperties.Client.class)
+        .map(DcoreProperties.Client::chosen)
+        .orElseGet(() -> false);
+  }
+
+  static final class IsClient implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return isClient(context);
+    }
+  }
+
+  static final class IsMember implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return !isClient(context);
+    }
+  }
+}

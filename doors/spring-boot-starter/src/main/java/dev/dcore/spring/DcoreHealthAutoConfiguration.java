@@ -1,0 +1,33 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.CompositeHealthContributorConfiguration;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthContributor;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+
+/// Provides Actuator's health indicator `dcore`, with one component for each [Dcore] if there are
+/// several. It joins no probe's group: a restart does not bring back a majority, and the first
+/// instance of a new cluster could not become ready before the others have started.
+@AutoConfiguration(after = DcoreAutoConfiguration.class)
+@ConditionalOnClass(HealthIndicator.class)
+@ConditionalOnBean(Dcore.class)
+@ConditionalOnEnabledHealthIndicator("dcore")
+public final class DcoreHealthAutoConfiguration
+    extends CompositeHealthContributorConfiguration<HealthIndicator, Dcore> {
+  DcoreHealthAutoConfiguration() {
+    super(DcoreHealthIndicator::new);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(name = {"dcoreHealthIndicator", "dcoreHealthContributor"})
+  HealthContributor dcoreHealthContributor(ConfigurableListableBeanFactory beans) {
+    return createContributor(beans, Dcore.class);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import java.util.List;
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+
+/// Reports `UP` while the cluster is usable, `OUT_OF_SERVICE` while it is not, and `DOWN` once the
+/// member has stopped.
+final class DcoreHealthIndicator extends AbstractHealthIndicator {
+  private final Dcore dcore;
+
+  DcoreHealthIndicator(Dcore dcore) {
+    super("The health check of dcore failed");
+    this.dcore = dcore;
+  }
+
+  @Override
+  protected void doHealthCheck(Health.Builder health) throws InterruptedException {
+    health.withDetail("name", dcore.name());
+    if (dcore instanceof Node node) {
+      health.withDetail("address", node.address().toString());
+      if (node.whenDown().isDone()) {
+        String detail = node.phaseDetail();
+        health.down().withDetail("reasons", List.of(detail.isEmpty() ? "it has stopped" : detail));
+        return;
+      }
+    }
+    List<String> problems = Readiness.problems(dcore);
+    if (problems.isEmpty()) {
+      health.up();
+    } else {
+      health.outOfService().withDetail("reasons", problems);
+    }
+  }
+}

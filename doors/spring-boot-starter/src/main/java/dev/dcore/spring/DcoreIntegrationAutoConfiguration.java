@@ -1,0 +1,52 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/// Provides Spring Integration's [LockRegistry], and runs an election for each of
+/// `dcore.leader.roles`. A [Candidate] bean with such a role is called too.
+@AutoConfiguration(after = DcoreAutoConfiguration.class)
+@ConditionalOnClass(LockRegistry.class)
+public final class DcoreIntegrationAutoConfiguration {
+  DcoreIntegrationAutoConfiguration() {}
+
+  @Bean
+  @ConditionalOnSingleCandidate(Dcore.class)
+  @ConditionalOnMissingBean(LockRegistry.class)
+  DcoreLockRegistry dcoreLockRegistry(Dcore dcore) {
+    return new DcoreLockRegistry(dcore);
+  }
+
+  /// Candidates for other roles are left alone, because they may belong to another initiator.
+  @Bean
+  LeaderRoles dcoreLeaderRoles(
+      DcoreProperties properties,
+      Elections elections,
+      ObjectProvider<Candidate> beans,
+      ObjectProvider<LeaderEventPublisher> publisher,
+      ApplicationEventPublisher events) {
+    List<Candidate> candidates = new ArrayList<>();
+    for (String role : properties.leader().roles().stream().distinct().toList()) {
+      Misconfigured.check("dcore.leader.roles", () -> Elections.requireName(role));
+      List<Candidate> own = beans.stream().filter(each -> each.getRole().equals(role)).toList();
+      candidates.addAll(own.isEmpty() ? List.of(new DefaultCandidate(role, role)) : own);
+    }
+    return new LeaderRoles(
+        elections,
+        candidates,
+        publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(events)));
+  }
+}

@@ -1,0 +1,22 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Node;
+import dev.dcore.node.monitoring.NodeMetrics;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+
+/// Provides the member's meters as a `MeterBinder`, which Spring Boot binds to the application's
+/// registries. They are removed when the context closes.
+@AutoConfiguration(after = DcoreAutoConfiguration.class)
+@ConditionalOnSingleCandidate(Node.class)
+public final class DcoreMetricsAutoConfiguration {
+  DcoreMetricsAutoConfiguration() {}
+
+  @Bean
+  @ConditionalOnMissingBean
+  NodeMetrics dcoreMetrics(Node node) {
+    return new NodeMetrics(node);
+  }
+}

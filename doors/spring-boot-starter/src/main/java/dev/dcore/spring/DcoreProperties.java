@@ -1,0 +1,129 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.runtime.TransportKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/// The properties below `dcore`. IDEs show the descriptions as plain text.
+///
+/// @param enabled Whether to start a member or a client.
+/// @param name Name of this instance, unique in the cluster. A member's default is the host name
+///   and its port; a client's is random.
+/// @param seeds HOST:PORT of members to join through. The list may include this instance, and a
+///   host name stands for all of its addresses.
+/// @param expect Number of instances that bootstrap the replicated store. Required with seeds,
+///   unless another coordinator is set. 0 leaves the choice of voters to a NodeCustomizer.
+/// @param bind HOST:PORT to listen on. The default is the port of the seeds, at the address from
+///   which this machine reaches them.
+/// @param advertise HOST:PORT at which other members reach this one, if it differs from the bind
+///   address.
+/// @param dataDirectory Directory for the member's identity and data, which must persist. The
+///   default is .dcore/NAME.
+/// @param cluster Label of the cluster. Members with different labels do not join each other.
+/// @param transport Transport between members, the same on all of them.
+/// @param storageEngine Storage engine of the replica: memory, or rocksdb with dcore-adapters. The
+///   default is the engine used last, at first memory.
+/// @param tags Tags that this member publishes to the others.
+/// @param admin HOST:PORT at which to serve the admin API, which the dcore command uses. Port 0
+///   picks a free port. Off by default.
+/// @param credentials Directory with this member's certificate, its key, and the certificate of the
+///   authority.
+/// @param joinToken Token from "dcore join-token create", with which this member obtains a
+///   certificate from a seed.
+/// @param insecure Whether to allow non-loopback addresses without a certificate. Anyone on the
+///   network can then read and forge messages.
+/// @param coordinator System that stores keys and locks. etcd and zookeeper need dcore-adapters.
+/// @param endpoints HOST:PORT of each server of the coordinator etcd or zookeeper.
+/// @param startTimeout How long startup waits for the cluster to be ready. The application then
+///   starts anyway, so that instances can start one after another.
+/// @param stopTimeout How long a member waits at shutdown for running handlers before it interrupts
+///   them.
+@ConfigurationProperties(prefix = "dcore", ignoreUnknownFields = false)
+public record DcoreProperties(
+    @DefaultValue("true") boolean enabled,
+    @Nullable String name,
+    @DefaultValue List<String> seeds,
+    @Nullable Integer expect,
+    @Nullable String bind,
+    @Nullable String advertise,
+    @Nullable String dataDirectory,
+    @DefaultValue(CLUSTER) String cluster,
+    @DefaultValue("tcp") TransportKind transport,
+    @Nullable String storageEngine,
+    @DefaultValue Map<String, String> tags,
+    @Nullable String admin,
+    @Nullable String credentials,
+    @Nullable String joinToken,
+    @DefaultValue("false") boolean insecure,
+    @DefaultValue(RAFT) String coordinator,
+    @DefaultValue List<String> endpoints,
+    @DefaultValue("10s") Duration startTimeout,
+    @DefaultValue("15s") Duration stopTimeout,
+    @DefaultValue Client client,
+    @DefaultValue Leader leader) {
+  static final String CLUSTER = "dcore";
+  static final String RAFT = "raft";
+
+  /// An empty value counts as absent, because a profile cannot remove a property.
+  public DcoreProperties {
+    name = given(name);
+    bind = given(bind);
+    advertise = given(advertise);
+    dataDirectory = given(dataDirectory);
+    storageEngine = given(storageEngine);
+    admin = given(admin);
+    credentials = given(credentials);
+    joinToken = given(joinToken);
+  }
+
+  /// Any of these properties makes the application a client instead of a member.
+  ///
+  /// @param agents HOST:PORT of the admin API of each agent. Makes the application a client.
+  /// @param token Token from "dcore access grant", which the client presents to the agents.
+  /// @param authority File with the certificate of the cluster's authority, authority.pem. Required
+  ///   for agents on other machines.
+  /// @param directory Data directory of agents on this machine, such as .dcore. Makes the
+  ///   application a client.
+  public record Client(
+      @DefaultValue List<String> agents,
+      @Nullable String token,
+      @Nullable String authority,
+      @Nullable String directory) {
+    public Client {
+      token = given(token);
+      authority = given(authority);
+      directory = given(directory);
+    }
+
+    boolean chosen() {
+      return !agents.isEmpty() || token != null || authority != null || directory != null;
+    }
+
+    /// Omits the token.
+    @Override
+    public String toString() {
+      return "Client[agents=" + agents + ", directory=" + directory + "]";
+    }
+  }
+
+  /// The elections of roles and scheduled methods.
+  ///
+  /// @param roles Spring Integration roles for which this instance is a candidate.
+  /// @param lease Time after which another instance takes over the roles and scheduled methods of
+  ///   one that has died or is cut off. At least 2s.
+  public record Leader(@DefaultValue List<String> roles, @DefaultValue("10s") Duration lease) {}
+
+  private static @Nullable String given(@Nullable String value) {
+    return value == null || value.isBlank() ? null : value.strip();
+  }
+
+  /// Omits the tokens.
+  @Override
+  public String toString() {
+    return "DcoreProperties[name=" + name + ", seeds=" + seeds + ", client=" + client + "]";
+  }
+}

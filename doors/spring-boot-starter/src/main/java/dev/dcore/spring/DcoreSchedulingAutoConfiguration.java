@@ -1,0 +1,57 @@
+package dev.dcore.spring;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.SchedulingConfiguration;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+
+/// Makes [OnOneInstance] work. It applies even without a `Dcore` bean, so that such methods then
+/// run nowhere instead of everywhere.
+@AutoConfiguration(after = DcoreAutoConfiguration.class)
+public final class DcoreSchedulingAutoConfiguration {
+  private static final String PROCESSOR =
+      TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
+
+  DcoreSchedulingAutoConfiguration() {}
+
+  @Bean
+  ScheduledJobs dcoreScheduledJobs(ApplicationContext context) {
+    return new ScheduledJobs(context);
+  }
+
+  @Bean
+  static OneInstanceCheck dcoreOneInstanceCheck(ListableBeanFactory beans) {
+    return new OneInstanceCheck(beans);
+  }
+
+  @Bean
+  static BeanDefinitionRegistryPostProcessor dcoreOneInstanceRegistrar() {
+    return DcoreSchedulingAutoConfiguration::replaceProcessor;
+  }
+
+  private static void replaceProcessor(BeanDefinitionRegistry registry) {
+    if (registry.containsBeanDefinition(PROCESSOR)
+        && isSprings(registry.getBeanDefinition(PROCESSOR))) {
+      RootBeanDefinition ours = new RootBeanDefinition(OneInstanceProcessor.class);
+      ours.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+      registry.removeBeanDefinition(PROCESSOR);
+      registry.registerBeanDefinition(PROCESSOR, ours);
+    }
+  }
+
+  /// Whether `@EnableScheduling` or its XML form has defined it, and not the application.
+  private static boolean isSprings(BeanDefinition processor) {
+    return processor instanceof AnnotatedBeanDefinition annotated
+        ? annotated.getMetadata().getClassName().equals(SchedulingConfiguration.class.getName())
+        : ScheduledAnnotationBeanPostProcessor.class.getName().equals(processor.getBeanClassName())
+            && !processor.hasPropertyValues();
+  }
+}

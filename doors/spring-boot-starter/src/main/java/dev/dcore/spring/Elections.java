@@ -1,0 +1,141 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The elections of the application's roles and scheduled methods. They have a session of their
+/// own, so that its lease can be configured, and left to expire if their work outlives the context.
+/// Thread-safe.
+final class Elections implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
+
+  /// A shorter lease would end whenever the store elects a leader.
+  private static final Duration LEASE_MIN = Duration.ofSeconds(2);
+
+  /// For interrupted work to return. It already had the timeout of its shutdown phase.
+  private static final Duration CLEANUP = Duration.ofSeconds(3);
+
+  /// The limit of [LinearizableStore#election].
+  private static final int NAME_LENGTH_MAX = 200;
+
+  private final @Nullable Dcore dcore;
+  private final int beans;
+  private final Duration lease;
+  private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
+
+  // Guarded by this.
+  private @Nullable LinearizableStore session;
+  private boolean closed;
+
+  /// @param dcore the only or primary bean, or null
+  /// @param beans the number of beans of that type
+  Elections(@Nullable Dcore dcore, int beans, Duration lease) {
+    if (lease.compareTo(LEASE_MIN) < 0) {
+      throw new Misconfigured(
+          "dcore.leader.lease is only " + lease.toMillis() + "ms",
+          "set it to " + LEASE_MIN.toSeconds() + "s or more");
+    }
+    this.dcore = dcore;
+    this.beans = beans;
+    this.lease = lease;
+  }
+
+  /// Checks a name at startup, when a client cannot ask its store yet.
+  static String requireName(String name) {
+    if (name.isBlank() || name.length() > NAME_LENGTH_MAX) {
+      throw new IllegalArgumentException(
+          "the election \"" + name + "\" must have 1 to " + NAME_LENGTH_MAX + " characters");
+    }
+    return name;
+  }
+
+  /// Makes this instance a candidate.
+  ///
+  /// @return empty if the application has no [Dcore]. It then never leads
+  Optional<Candidacy> enter(String name, Consumer<Term> serve) {
+    if (beans == 0) {
+      LOG.warn("There is no Dcore bean, so this instance never leads {}", name);
+      return Optional.empty();
+    }
+    if (dcore == null) {
+      throw new Misconfigured(
+          "The election of " + name + " cannot choose among " + beans + " Dcore beans",
+          "mark one of them @Primary");
+    }
+    if (dcore instanceof Node node && !node.sharesKeyValues()) {
+      throw new Misconfigured(
+          "The election of " + name + " needs a store that the members share",
+          "set dcore.expect, or dcore.coordinator to etcd or zookeeper");
+    }
+    Candidacy candidacy = new Candidacy(name, () -> session().election(name), serve);
+    candidacies.add(candidacy);
+    var _ = Candidacy.whenOver(List.of(candidacy)).thenRun(() -> candidacies.remove(candidacy));
+    candidacy.start();
+    return Optional.of(candidacy);
+  }
+
+  /// Returns the bean in which the elections take place. Call it only during a term.
+  Dcore dcore() {
+    return Objects.requireNonNull(dcore);
+  }
+
+  private LinearizableStore session() throws DcoreException {
+    KvStore store = dcore().locks().store(); // On a client it may block, so it holds no lock.
+    synchronized (this) {
+      if (closed) {
+        throw new IllegalStateException("the application is closed");
+      }
+      if (session == null) {
+        LinearizableStore opened = new LinearizableStore(store, dcore().name(), lease);
+        if (dcore instanceof Node node) {
+          var _ = node.whenDown().whenComplete((_, _) -> opened.abandon());
+        }
+        session = opened;
+      }
+      return session;
+    }
+  }
+
+  @Override
+  public void close() {
+    candidacies.forEach(Candidacy::abort);
+    boolean over = awaitOver();
+    synchronized (this) {
+      closed = true;
+      if (session != null && over) {
+        session.close();
+      } else if (session != null) {
+        LOG.warn("Work still runs after its interrupt, so its leadership is left to expire");
+        session.abandon();
+      }
+    }
+  }
+
+  private boolean awaitOver() {
+    try {
+      Candidacy.whenOver(candidacies).get(CLEANUP.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException | TimeoutException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.dcore.spring;
+
+import org.springframework.integration.leader.Context;
+
+/// One term as the leader of a role. It is the context of Spring Integration's `OnGrantedEvent` and
+/// `OnRevokedEvent`. Thread-safe.
+public final class LeaderContext implements Context {
+  private final String role;
+  private final Term term;
+
+  LeaderContext(String role, Term term) {
+    this.role = role;
+    this.term = term;
+  }
+
+  /// Returns the fencing token, which is higher than that of every earlier leader of the role.
+  public long fencingToken() {
+    return term.fencingToken();
+  }
+
+  /// Returns whether this term still lasts. A later term of this instance has another context.
+  @Override
+  public boolean isLeader() {
+    return term.isOpen();
+  }
+
+  /// Ends this term. The instance becomes a candidate again, behind those that are waiting.
+  @Override
+  public void yield() {
+    term.abort();
+  }
+
+  @Override
+  public String getRole() {
+    return role;
+  }
+
+  @Override
+  public String toString() {
+    return "LeaderContext[role=" + role + ", fencingToken=" + fencingToken() + "]";
+  }
+}

@@ -1,0 +1,210 @@
+package dev.dcore.spring;
+
+import static dev.dcore.spring.Misconfigured.check;
+
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.persistence.DirectoryInUse;
+import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Coordinators;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.NodeFailed;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Starts a member from its properties.
+final class MemberStart {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
+
+  private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
+
+  /// What differs between instances that share their properties.
+  private record Place(String bind, String name, Path directory) {}
+
+  private final DcoreProperties properties;
+  private final NodeCustomizer customizer;
+  private final TemporaryDirectory temporary;
+
+  MemberStart(DcoreProperties properties, NodeCustomizer customizer, TemporaryDirectory temporary) {
+    this.properties = properties;
+    this.customizer = customizer;
+    this.temporary = temporary;
+  }
+
+  Node start() throws InterruptedException {
+    requireConsistent();
+    for (Iterator<String> binds = listenAddresses().iterator(); ; ) {
+      Place place = place(binds.next());
+      try {
+        return builder(place).start();
+      } catch (NodeFailed e) {
+        // Only an attempt can tell, because instances may start at the same moment.
+        boolean ownDirectory = properties.name() == null && properties.dataDirectory() == null;
+        boolean taken =
+            causedBy(e, BindException.class) || (ownDirectory && causedBy(e, DirectoryInUse.class));
+        if (!taken || !binds.hasNext()) {
+          throw explained(e, place);
+        }
+      } catch (IllegalArgumentException e) {
+        throw refused(e, "correct the dcore properties or the NodeCustomizer");
+      }
+    }
+  }
+
+  private void requireConsistent() {
+    Integer expect = properties.expect();
+    boolean seeded = !properties.seeds().isEmpty();
+    if (seeded && expect == null && usesRaft()) {
+      throw new Misconfigured(
+          "dcore.seeds is set, but dcore.expect is not",
+          "set dcore.expect to the number of instances that bootstrap the cluster");
+    }
+    if (!seeded && expect != null && expect > 1 && properties.bind() == null) {
+      throw new Misconfigured(
+          "dcore.expect is " + expect + ", but the instances cannot find each other",
+          "set dcore.seeds");
+    }
+    boolean external = List.of("etcd", "zookeeper").contains(properties.coordinator());
+    if (external == properties.endpoints().isEmpty()) {
+      throw new Misconfigured(
+          "dcore.coordinator is "
+              + properties.coordinator()
+              + (external ? ", but dcore.endpoints is not set" : ", but dcore.endpoints is set"),
+          "set dcore.endpoints only and always with the coordinator etcd or zookeeper");
+    }
+    if (properties.insecure()
+        && (properties.credentials() != null || properties.joinToken() != null)) {
+      throw new Misconfigured(
+          "dcore.insecure contradicts dcore.credentials and dcore.join-token",
+          "remove dcore.insecure, or the other two");
+    }
+  }
+
+  private boolean usesRaft() {
+    return properties.coordinator().equals(DcoreProperties.RAFT);
+  }
+
+  private List<String> listenAddresses() {
+    String bind = properties.bind();
+    if (bind != null || properties.seeds().isEmpty()) {
+      return List.of(Objects.requireNonNullElse(bind, ANY_LOOPBACK_PORT));
+    }
+    List<Address> seeds =
+        check("dcore.seeds", () -> properties.seeds().stream().map(Address::parse).toList());
+    return ThisMachine.listenAddresses(seeds, ThisMachine::sourceFor);
+  }
+
+  private Place place(String bind) {
+    String given = properties.name();
+    String directory = properties.dataDirectory();
+    if (given == null
+        && directory == null
+        && properties.bind() == null
+        && properties.seeds().isEmpty()) {
+      LOG.warn(
+          "dcore.seeds is not set, so this instance forms a cluster of its own with temporary data");
+      String unique = UUID.randomUUID().toString().substring(0, 8);
+      return new Place(bind, "local-" + unique, temporary.path());
+    }
+    int port = check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
+    String name = given != null ? given : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
+    check("dcore.name", () -> MemberName.require("a name", name));
+    return new Place(
+        bind,
+        name,
+        check(
+            "dcore.data-directory",
+            () -> directory == null ? Path.of(".dcore", name) : Path.of(directory)));
+  }
+
+  private NodeBuilder builder(Place place) {
+    NodeBuilder node =
+        Node.builder()
+            .name(place.name())
+            .bind(place.bind())
+            .dataDirectory(place.directory())
+            .transport(properties.transport())
+            .insecure(properties.insecure());
+    set("cluster", properties.cluster(), it -> node.cluster(MemberName.require("a label", it)));
+    set("seeds", properties.seeds().toArray(String[]::new), node::seeds);
+    set("advertise", properties.advertise(), node::advertise);
+    set("storage-engine", properties.storageEngine(), node::storageEngine);
+    set("tags", properties.tags(), it -> node.tags(Metadata.of(it).asMap()));
+    set("admin", properties.admin(), NodeBuilder::listenAddress);
+    set("admin", properties.admin(), node::admin);
+    set("credentials", properties.credentials(), it -> node.credentials(Path.of(it)));
+    set("join-token", properties.joinToken(), node::joinToken);
+    set("stop-timeout", properties.stopTimeout(), node::stopTimeout);
+    int expect = Objects.requireNonNullElse(properties.expect(), usesRaft() ? 1 : 0);
+    set("expect", expect == 0 ? null : expect, node::expect);
+    String[] endpoints = properties.endpoints().toArray(String[]::new);
+    set(
+        "coordinator",
+        usesRaft() ? null : properties.coordinator(),
+        it -> node.coordinator(Coordinators.named(it, endpoints)));
+    customizer.customize(node);
+    return node;
+  }
+
+  private static <T> void set(String property, @Nullable T value, Function<T, Object> setter) {
+    if (value != null) {
+      check("dcore." + property, () -> setter.apply(value));
+    }
+  }
+
+  /// The node's own sentence does not know the names of the properties.
+  private Misconfigured explained(NodeFailed failure, Place place) {
+    String tests = ", or in tests leave it, dcore.name and dcore.seeds empty";
+    if (causedBy(failure, DirectoryInUse.class)) {
+      return new Misconfigured(
+          "Another instance or test context uses the directory " + place.directory(),
+          "give each its own dcore.data-directory" + tests,
+          failure);
+    }
+    if (causedBy(failure, BindException.class)) {
+      return refused(failure, "give each instance its own dcore.bind and dcore.admin");
+    }
+    InetSocketAddress bind = NodeBuilder.listenAddress(place.bind());
+    if (bind.isUnresolved()) {
+      return refused(failure, "correct dcore.bind");
+    }
+    if (bind.getAddress().isAnyLocalAddress() && properties.advertise() == null) {
+      return refused(failure, "set dcore.advertise");
+    }
+    if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(place)) {
+      return new Misconfigured(
+          place.bind() + " is not a loopback address, and this instance has no certificate",
+          "set dcore.credentials or dcore.join-token, or dcore.insecure=true on a trusted network",
+          failure);
+    }
+    return refused(failure, "check the dcore properties and the directory " + place.directory());
+  }
+
+  private boolean lacksCertificate(Place place) {
+    return !properties.insecure()
+        && !properties.seeds().isEmpty()
+        && properties.credentials() == null
+        && properties.joinToken() == null
+        && !Credentials.areIn(place.directory().resolve(Credentials.DIRECTORY));
+  }
+
+  private static Misconfigured refused(Exception failure, String remedy) {
+    return new Misconfigured(
+        "The member cannot start (" + failure.getMessage() + ")", remedy, failure);
+  }
+
+  private static boolean causedBy(@Nullable Throwable failure, Class<?> type) {
+    return failure != null && (type.isInstance(failure) || causedBy(failure.getCause(), type));
+  }
+}

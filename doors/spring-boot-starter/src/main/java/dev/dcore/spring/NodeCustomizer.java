@@ -1,0 +1,12 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.NodeBuilder;
+
+/// A bean that configures the member beyond its properties, for example with a state machine or a
+/// codec. Customizers run after the properties are applied, in their `@Order`.
+///
+/// A customizer is called again, with a new builder, if the default port turns out to be in use.
+@FunctionalInterface
+public interface NodeCustomizer {
+  void customize(NodeBuilder node);
+}

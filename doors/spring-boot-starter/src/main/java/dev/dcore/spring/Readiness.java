@@ -1,0 +1,89 @@
+package dev.dcore.spring;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeFailed;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.monitoring.Health;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Whether a member or client can use its cluster.
+final class Readiness {
+  private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+
+  /// Probes of Kubernetes wait for a second by default.
+  private static final Duration CLIENT_TIMEOUT = Duration.ofMillis(800);
+
+  /// A replica does not announce that it has caught up, so it is asked again.
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /// The key need not exist: reading it takes a leader.
+  private static final String ANY_KEY = "dcore/health";
+
+  private Readiness() {}
+
+  /// Returns why it is not ready, one sentence each, or nothing if it is ready.
+  static List<String> problems(Dcore dcore) throws InterruptedException {
+    if (dcore instanceof Node node) {
+      return Health.ready(node).reasons();
+    }
+    Dcore impatient = dcore instanceof DcoreClient client ? client.within(CLIENT_TIMEOUT) : dcore;
+    // A client tries its agents one after another, which takes longer than a probe waits.
+    FutureTask<?> read = new FutureTask<>(() -> impatient.keyValues().get(ANY_KEY));
+    Thread.ofVirtual().name("dcore-health").start(read);
+    try {
+      read.get(CLIENT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return List.of();
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause();
+      return List.of(cause instanceof DcoreException known ? known.sentence() : "" + cause);
+    } catch (TimeoutException _) {
+      return List.of("no agent answers a read: they are unreachable, or their store has no leader");
+    } finally {
+      read.cancel(true);
+    }
+  }
+
+  /// Waits until a new member or client is ready, and closes it if the wait fails. A timeout is not
+  /// a failure, because the instances that it waits for may start only after this one has.
+  static <T extends Dcore> T await(T dcore, Duration timeout) throws InterruptedException {
+    long start = System.nanoTime();
+    try {
+      while (timeout.isPositive()) {
+        List<String> problems = problems(dcore);
+        if (problems.isEmpty()) {
+          break;
+        }
+        requireRunning(dcore);
+        if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
+          LOG.warn("The application starts before its cluster is ready: {}", problems.getFirst());
+          break;
+        }
+        Thread.sleep(POLL);
+      }
+      return dcore;
+    } catch (InterruptedException | RuntimeException e) {
+      dcore.close();
+      throw e;
+    }
+  }
+
+  private static void requireRunning(Dcore dcore) {
+    if (dcore instanceof Node node && node.whenDown().state() == Future.State.FAILED) {
+      NodeFailed failure = NodeFailed.of(new ExecutionException(node.whenDown().exceptionNow()));
+      throw new Misconfigured(
+          "The member has stopped (" + failure.getMessage() + ")",
+          "check the dcore properties and the directory " + node.dataDirectory(),
+          failure);
+    }
+  }
+}

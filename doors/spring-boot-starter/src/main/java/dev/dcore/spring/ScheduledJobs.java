@@ -1,0 +1,138 @@
+package dev.dcore.spring;
+
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.function.SingletonSupplier;
+
+/// The application's [OnOneInstance] methods. This instance is a candidate for them exactly while
+/// its scheduler runs. Thread-safe.
+final class ScheduledJobs implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+  private static final class Entry {
+    final String bean;
+    final String method;
+    final ScheduledJob job;
+    @Nullable Candidacy candidacy;
+
+    Entry(String bean, String method, ScheduledJob job) {
+      this.bean = bean;
+      this.method = method;
+      this.job = job;
+    }
+
+    void resign() {
+      if (candidacy != null) {
+        candidacy.resign();
+      }
+    }
+  }
+
+  private final ApplicationContext context;
+
+  /// Looked up late, because the member may depend on a bean that has a scheduled method.
+  private final SingletonSupplier<Elections> elections;
+
+  private volatile Clock clock = Clock.system(ZoneId.systemDefault());
+
+  // Guarded by this.
+  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private boolean running;
+
+  ScheduledJobs(ApplicationContext context) {
+    this.context = context;
+    this.elections = SingletonSupplier.of(() -> context.getBean(Elections.class));
+  }
+
+  /// Returns the job of a method, which is the same for each of its schedules.
+  synchronized ScheduledJob job(String name, String bean, String method) {
+    Entry entry = entries.get(name);
+    if (entry == null) {
+      ScheduledJob job =
+          Misconfigured.check(
+              "@OnOneInstance of " + bean + "." + method,
+              () -> new ScheduledJob(name, () -> elections.obtain().dcore().keyValues()));
+      entry = new Entry(bean, method, job);
+      entries.put(name, entry);
+      if (running) {
+        enter(entry);
+      }
+    } else if (!entry.bean.equals(bean) || !entry.method.equals(method)) {
+      throw new Misconfigured(
+          "%s.%s and %s.%s are both @OnOneInstance(\"%s\")"
+              .formatted(entry.bean, entry.method, bean, method, name),
+          "give each method its own name");
+    }
+    return entry.job;
+  }
+
+  /// Hands over the methods of a bean that is being destroyed.
+  synchronized void remove(String bean) {
+    entries.values().stream().filter(each -> each.bean.equals(bean)).forEach(Entry::resign);
+    entries.values().removeIf(each -> each.bean.equals(bean));
+  }
+
+  /// Returns the clock by which the scheduler plans cron ticks.
+  Clock clock() {
+    return clock;
+  }
+
+  @Override
+  public void start() {
+    context.getBeanProvider(TaskScheduler.class).ifUnique(only -> clock = only.getClock());
+    Elections _ = elections.obtain();
+    synchronized (this) {
+      running = true;
+      entries.values().forEach(this::enter);
+    }
+  }
+
+  private void enter(Entry entry) {
+    entry.candidacy = elections.obtain().enter(entry.job.election(), entry.job::lead).orElse(null);
+  }
+
+  /// Schedulers stop calling at this event, long before their phase if the web server is draining.
+  @Override
+  public synchronized void onApplicationEvent(ContextClosedEvent event) {
+    if (event.getApplicationContext().equals(context)) {
+      entries.values().forEach(Entry::resign);
+    }
+  }
+
+  @Override
+  public synchronized void stop(Runnable callback) {
+    running = false;
+    List<Candidacy> candidacies = new ArrayList<>();
+    for (Entry entry : entries.values()) {
+      entry.resign();
+      if (entry.candidacy != null) {
+        candidacies.add(entry.candidacy);
+      }
+    }
+    var _ = Candidacy.whenOver(candidacies).thenRun(callback);
+  }
+
+  @Override
+  public void stop() {
+    stop(() -> {});
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return running;
+  }
+
+  @Override
+  public int getPhase() {
+    return ExecutorConfigurationSupport.DEFAULT_PHASE;
+  }
+}

@@ -1,0 +1,33 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.persistence.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// The data directory of a member that belongs to no cluster. It is created on first use. The
+/// member's bean depends on this one, so the directory is deleted after the member has stopped.
+final class TemporaryDirectory implements AutoCloseable {
+  private @Nullable Path path;
+
+  synchronized Path path() {
+    if (path == null) {
+      try {
+        path = Files.createTempDirectory("dcore-");
+      } catch (IOException e) {
+        throw new Misconfigured(
+            "A temporary directory cannot be created (" + e + ")", "set dcore.data-directory", e);
+      }
+    }
+    return path;
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    if (path != null) {
+      PrivateFiles.deleteTree(path);
+      path = null;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.coordinators.Grant;
+import org.jspecify.annotations.Nullable;
+
+/// The time for which this instance leads one election, and the work that runs in it. Thread-safe.
+final class Term {
+  private final Grant grant;
+
+  // Guarded by this.
+  private @Nullable Thread worker;
+  private boolean ended;
+  private boolean interrupted;
+
+  Term(Grant grant) {
+    this.grant = grant;
+  }
+
+  long fencingToken() {
+    return grant.fencingToken();
+  }
+
+  /// Whether no other instance can be the leader yet, even if this term has ended.
+  boolean held() {
+    return grant.held();
+  }
+
+  /// Whether new work may begin.
+  synchronized boolean isOpen() {
+    return !ended && grant.held();
+  }
+
+  /// Runs work on the calling thread, if the term is open. Only one thread may call it at a time.
+  void run(Runnable work) {
+    synchronized (this) {
+      if (!isOpen()) {
+        return;
+      }
+      worker = Thread.currentThread();
+    }
+    try {
+      work.run();
+    } finally {
+      finish();
+    }
+  }
+
+  private synchronized void finish() {
+    worker = null;
+    if (interrupted) {
+      boolean _ = Thread.interrupted(); // It was not meant for the thread's next task.
+    }
+    notifyAll();
+  }
+
+  /// Lets no new work begin.
+  synchronized void end() {
+    ended = true;
+    notifyAll();
+  }
+
+  /// Like [#end], and interrupts running work.
+  synchronized void abort() {
+    end();
+    if (worker != null && !interrupted && !worker.equals(Thread.currentThread())) {
+      interrupted = true;
+      worker.interrupt();
+    }
+  }
+
+  /// Waits until the term has ended and its work has returned. It ignores interrupts, because the
+  /// caller releases the grant next.
+  synchronized void awaitEnd() {
+    while (!ended || worker != null) {
+      try {
+        wait();
+      } catch (InterruptedException _) {
+        // Work on this thread has left it behind.
+      }
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.dcore.spring;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+/// Application contexts with the starter, which are closed after each test.
+final class Apps implements AfterEachCallback {
+  /// Only a failing test waits this long.
+  static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  private static final Class<?>[] STARTER =
+      Configurations.getClasses(
+          AutoConfigurations.of(
+              DcoreAutoConfiguration.class,
+              DcoreHealthAutoConfiguration.class,
+              DcoreIntegrationAutoConfiguration.class,
+              DcoreMetricsAutoConfiguration.class,
+              DcoreSchedulingAutoConfiguration.class));
+
+  /// Registers an application's own beans.
+  interface Beans extends Consumer<AnnotationConfigApplicationContext> {
+    Beans NONE = _ -> {};
+
+    static Beans of(Class<?>... classes) {
+      return context -> context.register(classes);
+    }
+
+    /// The context does not close it.
+    static Beans of(String name, Dcore dcore) {
+      return context -> context.getBeanFactory().registerSingleton(name, dcore);
+    }
+
+    default <T> Beans and(Class<T> type, T bean) {
+      return and(context -> context.registerBean(type, () -> bean));
+    }
+
+    default Beans and(Beans more) {
+      return context -> andThen(more).accept(context);
+    }
+
+    default Beans lazily() {
+      return and(
+          context ->
+              context.addBeanFactoryPostProcessor(
+                  new LazyInitializationBeanFactoryPostProcessor()));
+    }
+  }
+
+  private final List<AnnotationConfigApplicationContext> started = new ArrayList<>();
+
+  AnnotationConfigApplicationContext start(String... properties) {
+    return start(Beans.NONE, properties);
+  }
+
+  AnnotationConfigApplicationContext start(Beans beans, String... properties) {
+    var context = new AnnotationConfigApplicationContext();
+    context.setAllowBeanDefinitionOverriding(false); // As Spring Boot does.
+    TestPropertyValues.of("dcore.start-timeout=" + PATIENCE).and(properties).applyTo(context);
+    beans.accept(context);
+    context.register(STARTER);
+    context.refresh();
+    started.add(context);
+    return context;
+  }
+
+  /// Returns what Spring Boot prints for an application that must not start.
+  String refusal(Beans beans, String... properties) {
+    RuntimeException failure = assertThrows(RuntimeException.class, () -> start(beans, properties));
+    FailureAnalysis analysis = new MisconfiguredAnalyzer().analyze(failure);
+    if (analysis == null) {
+      throw failure;
+    }
+    return analysis.getDescription() + " " + analysis.getAction();
+  }
+
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    Child.await(
+        what,
+        PATIENCE,
+        List.of(),
+        () -> {
+          try {
+            return condition.call() ? Optional.of(true) : Optional.empty();
+          } catch (Exception e) {
+            throw new TestbedFailed(e.toString(), e);
+          }
+        });
+  }
+
+  static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  /// All at once, so that each member has a majority while it leaves.
+  void closeAll() throws InterruptedException {
+    for (Thread each : started.stream().map(it -> Thread.ofPlatform().start(it::close)).toList()) {
+      each.join();
+    }
+    started.clear();
+  }
+
+  @Override
+  public void afterEach(ExtensionContext test) throws InterruptedException {
+    closeAll();
+  }
+}

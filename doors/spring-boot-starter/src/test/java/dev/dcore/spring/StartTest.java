@@ -1,0 +1,279 @@
+package dev.dcore.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.kernel.applications.ApplicationSpec;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.transport.Address;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.monitoring.Metric;
+import dev.dcore.spring.Apps.Beans;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+
+/// Properties, life cycle, health and metrics.
+class StartTest {
+  @TempDir static Path directory;
+  @RegisterExtension final Apps apps = new Apps();
+
+  @Test
+  void instancesWithTheSameTwoPropertiesStartOneAfterAnotherAndKeepTheirIdentity()
+      throws Exception {
+    int port = Apps.freePort();
+    String[] properties = {
+      "dcore.seeds=127.0.0.1:" + port, "dcore.expect=3", "dcore.start-timeout=1ms"
+    };
+    var first = apps.start(properties);
+    HealthIndicator health = first.getBean(HealthIndicator.class);
+    assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+    var second = apps.start(properties);
+    List<Node> nodes =
+        Stream.of(first, second, apps.start(properties)).map(it -> it.getBean(Node.class)).toList();
+    try {
+      Apps.await("readiness", () -> nodes.stream().allMatch(node -> Health.ready(node).ok()));
+      Apps.await("health", () -> health.health().getStatus().equals(Status.UP));
+      String name = ThisMachine.hostName() + "-" + port;
+      assertThat(nodes.getFirst().name()).isEqualTo(name);
+      assertThat(nodes.getFirst().dataDirectory()).endsWith(Path.of(".dcore", name));
+      nodes.getLast().keyValues().put("greeting", "hello");
+
+      var id = nodes.get(1).members().getFirst().id();
+      second.close();
+      Node again = apps.start(properties[0], properties[1]).getBean(Node.class);
+      assertThat(again.members().getFirst().id()).isEqualTo(id);
+      assertThat(again.keyValues().get("greeting")).contains("hello");
+    } finally {
+      apps.closeAll();
+      for (Node node : nodes) {
+        PrivateFiles.deleteTree(node.dataDirectory());
+      }
+    }
+  }
+
+  @Test
+  void contextsWithoutSeedsShareNothingAndLeaveNothing() throws Exception {
+    var context = apps.start("dcore.seeds=", "dcore.expect=1", "dcore.name=");
+    Node one = context.getBean(Node.class);
+    one.keyValues().put("owner", "one");
+    assertThat(apps.start().getBean(Dcore.class).keyValues().get("owner")).isEmpty();
+
+    context.close();
+    assertThat(one.dataDirectory()).doesNotExist();
+  }
+
+  @Test
+  void aDirectoryOrPortInUseIsExplained() {
+    String shared = "dcore.data-directory=" + directory.resolve("shared");
+    Node node = apps.start(shared, "dcore.start-timeout=0").getBean(Node.class);
+
+    assertThat(apps.refusal(Beans.NONE, shared))
+        .contains("test context uses the directory", "its own dcore.data-directory");
+    assertThat(
+            apps.refusal(
+                Beans.NONE,
+                "dcore.bind=" + node.address(),
+                "dcore.data-directory=" + directory.resolve("other")))
+        .contains("is in use", "its own dcore.bind");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          seeds=127.0.0.1:PORT                           | dcore.expect is not
+          expect=3                                       | Set dcore.seeds
+          expect=99 seeds=127.0.0.1:PORT data-directory=DIR | dcore.expect is invalid
+          seeds=127.0.0.1:port expect=3                  | dcore.seeds is invalid
+          name=a/b                                       | dcore.name is invalid
+          join-token=none                                | dcore.join-token is invalid
+          coordinator=consul                             | dcore.coordinator is invalid
+          coordinator=etcd                               | dcore.endpoints is not set
+          insecure=true credentials=DIR                  | dcore.insecure contradicts
+          leader.lease=1s enabled=false                  | dcore.leader.lease is only
+          bind=0.0.0.0:0 data-directory=DIR              | Set dcore.advertise
+          client.directory=DIR expect=3 bind=127.0.0.1:0 | only a member has dcore.bind, dcore.expect
+          client.directory=DIR                           | correct dcore.client.directory
+          client.directory=DIR client.token=t            | already supplies
+          client.agents=127.0.0.1:PORT                   | dcore.client.token
+          client.agents=0.0.0.0:PORT client.token=t start-timeout=0 | Set dcore.client.authority
+          bind=0.0.0.0:0 advertise=127.0.0.1:PORT seeds=127.0.0.1:PORT expect=3 data-directory=DIR \
+            | Set dcore.credentials or dcore.join-token, or dcore.insecure=true
+          """)
+  void wrongPropertiesAreNamed(String given, String expected) throws Exception {
+    String port = Integer.toString(Apps.freePort());
+    String[] properties =
+        Stream.of(given.split(" +"))
+            .map(each -> "dcore." + each.replace("PORT", port))
+            .map(each -> each.replace("DIR", directory.resolve("unused").toString()))
+            .toArray(String[]::new);
+    assertThat(apps.refusal(Beans.NONE, properties)).containsIgnoringCase(expected);
+  }
+
+  @Test
+  void aMistypedPropertyIsNamed() {
+    assertThatThrownBy(() -> apps.start("dcore.seed=127.0.0.1:1"))
+        .rootCause()
+        .hasMessageContaining("dcore.seed");
+  }
+
+  @Test
+  void anOlderSpringBootIsRefused() {
+    DcoreAutoConfiguration.requireSupported("4.0.10");
+    assertThatThrownBy(() -> DcoreAutoConfiguration.requireSupported("3.5.16"))
+        .hasMessageEndingWith("3.5.16: use Spring Boot 4.0 or later");
+  }
+
+  @Test
+  void onANetworkAMemberListensWhereItReachesTheSeeds() {
+    List<Address> seeds = List.of(Address.parse("192.0.2.1:7000"), Address.parse("192.0.2.2:7001"));
+    assertThat(ThisMachine.listenAddresses(seeds, _ -> InetAddress.ofLiteral("192.0.2.2")))
+        .containsExactly("192.0.2.2:7001");
+    assertThat(ThisMachine.listenAddresses(seeds, _ -> InetAddress.ofLiteral("192.0.2.9")))
+        .containsExactly("192.0.2.9:7000");
+  }
+
+  @Test
+  void customizersAndApplicationsReachTheMemberEvenIfBeansAreLazy() {
+    CompletableFuture<Node> ranOn = new CompletableFuture<>();
+    Application application =
+        new Application() {
+          @Override
+          public ApplicationSpec spec() {
+            return ApplicationSpec.of("greeter");
+          }
+
+          @Override
+          public ApplicationRun start(ApplicationContext context) {
+            ranOn.complete(context.node());
+            return () -> {};
+          }
+        };
+    apps.start(
+        Beans.NONE
+            .and(Application.class, application)
+            .and(NodeCustomizer.class, node -> node.name("custom"))
+            .lazily(),
+        "dcore.tags.zone=b");
+
+    assertThat(ranOn.join().name()).isEqualTo("custom");
+    assertThat(ranOn.join().tags()).containsAllEntriesOf(Map.of("zone", "b"));
+  }
+
+  @Test
+  void aClientUsesItsAgentAndIsOutOfServiceWithoutIt() throws Exception {
+    Path home = directory.resolve("agent");
+    Node agent =
+        apps.start("dcore.data-directory=" + home, "dcore.admin=127.0.0.1:0").getBean(Node.class);
+    var local = apps.start("dcore.client.directory=" + home, "dcore.name=shop");
+    var remote =
+        apps.start(
+            "dcore.client.agents=" + AgentFacts.read(home).orElseThrow().admin(),
+            "dcore.client.token=" + Files.readString(home.resolve("token")));
+    local.getBean(DcoreClient.class).keyValues().put("from", local.getBean(Dcore.class).name());
+    assertThat(remote.getBean(Dcore.class).keyValues().get("from")).contains("shop");
+    HealthIndicator health = remote.getBean(HealthIndicator.class);
+    Apps.await("health", () -> health.health().getStatus().equals(Status.UP));
+
+    agent.halt();
+    assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+  }
+
+  @Test
+  void theApplicationsOwnBeansWinAndEachHasItsHealth() {
+    Node one = apps.start("dcore.start-timeout=0").getBean(Node.class);
+    Node other = apps.start("dcore.start-timeout=0").getBean(Node.class);
+    other.halt();
+
+    var context = apps.start(Beans.of("one", one).and(Beans.of("other", other)));
+
+    assertThat(context.getBeansOfType(Dcore.class)).containsOnlyKeys("one", "other");
+    var health = context.getBean(CompositeHealthContributor.class);
+    assertThat(((HealthIndicator) health.getContributor("other")).health().getStatus())
+        .isEqualTo(Status.DOWN);
+    assertThat(health.getContributor("one")).isNotNull();
+  }
+
+  @Test
+  void metersAreInTheApplicationsRegistryUntilItCloses() throws Exception {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    var context =
+        apps.start(Beans.of(MetricsAutoConfiguration.class).and(MeterRegistry.class, registry));
+    context.getBean(Dcore.class).keyValues().put("a", "1");
+    assertThat(registry.get("dcore.members").tag("state", "alive").gauge().value()).isEqualTo(1);
+    Apps.await("a timer", () -> registry.find(Metric.STORE_REQUESTS.id()).timer() != null);
+
+    context.close();
+    assertThat(registry.getMeters()).noneMatch(it -> it.getId().getName().startsWith("dcore"));
+  }
+
+  record Farewell(Node node, CompletableFuture<Phase> seen) implements DisposableBean {
+    @Override
+    public void destroy() {
+      seen.complete(node.phase());
+    }
+  }
+
+  @Test
+  void theMemberLeavesAfterItsUsersAndAfterExecutorsHaveDrained() {
+    CountDownLatch draining = new CountDownLatch(1);
+    ThreadPoolTaskExecutor executor =
+        new ThreadPoolTaskExecutor() {
+          @Override
+          public void destroy() {
+            draining.countDown();
+            super.destroy();
+          }
+        };
+    executor.setWaitForTasksToCompleteOnShutdown(true);
+    executor.setAwaitTerminationMillis(Apps.PATIENCE.toMillis());
+    CompletableFuture<Phase> seen = new CompletableFuture<>();
+    var context =
+        apps.start(
+            Beans.NONE
+                .and(ThreadPoolTaskExecutor.class, executor)
+                .and(CompletableFuture.class, seen)
+                .and(Beans.of(Farewell.class)));
+    Node node = context.getBean(Node.class);
+    var lastWrite =
+        executor.submitCompletable(
+            () -> {
+              draining.await();
+              node.keyValues().put("last", "words");
+              return node.phase();
+            });
+
+    context.close();
+    assertThat(lastWrite).isCompletedWithValue(Phase.UP);
+    assertThat(seen).isCompletedWithValue(Phase.UP);
+    assertThat(node.whenDown()).isDone();
+  }
+}
