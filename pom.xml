@@ -60,6 +60,8 @@
 
     <!-- What tests, benchmarks and the compiler use. -->
     <curator.version>5.9.0</curator.version>
+    <!-- The last release whose open-source edition has the CP subsystem. -->
+    <hazelcast.version>5.4.0</hazelcast.version>
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <jazzer.version>0.30.0</jazzer.version>

@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft; its etcd API,"
           + " against etcd; its queues, against beanstalkd and NATS JetStream.",
       "messaging: messages between two nodes, against Netty, gRPC, JGroups and Artery.",
-      "coordination: locks, elections and watches, against etcd, ZooKeeper and their clients.",
+      "coordination: locks, elections and watches, against etcd, ZooKeeper, Curator and Hazelcast.",
       "crdt: the replicated data types, against Pekko Distributed Data.",
       "resources: placement of many resources, and requests during a rolling replacement.",
       "redis: the Redis example, against redis-server.",
@@ -101,7 +101,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "wal: appends, application, recovery, large, checkpoint, crashes. kv: load, "
               + "client, etcd, queues, failures, state, monitoring. "
               + "messaging: requests, messages. "
-              + "coordination: load, failover, handovers. "
+              + "coordination: load, locks, failover, handovers. "
               + "crdt: updates, join, large, simulated. "
               + "resources: plans, restarts. redis: load. dashboard: death, tasks.")
   private List<String> parts = new ArrayList<>();

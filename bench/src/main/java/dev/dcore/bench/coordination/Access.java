@@ -1,24 +1,38 @@
 package dev.dcore.bench.coordination;
 
-import dev.dcore.bench.kv.DcoreClient;
 import dev.dcore.bench.kv.KvKind;
+import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.io.coordinators.KvServers;
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.client.DcoreClient;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /// Ways of a program to a coordinator.
 enum Access {
   RAFT("embedded Raft", KvKind.DCORE),
+  CLIENT("Raft by our client", KvKind.DCORE),
   ETCD("etcd by our adapter", KvKind.ETCD),
   JETCD("etcd by jetcd", KvKind.ETCD),
   ZOOKEEPER("ZooKeeper by our adapter", KvKind.ZOOKEEPER),
-  CURATOR("ZooKeeper by Curator", KvKind.ZOOKEEPER);
+  CURATOR("ZooKeeper by Curator", KvKind.ZOOKEEPER),
+  HAZELCAST_CLIENT("Hazelcast (nothing on disk) by its client", KvKind.HAZELCAST),
+  HAZELCAST_MEMBER("Hazelcast (nothing on disk) by a lite member", KvKind.HAZELCAST);
 
   private final String title;
   private final KvKind servers;
+
+  /// A process's connection to a coordinator.
+  ///
+  /// @param keys the loads of keys and watches that it supports
+  /// @param another opens a second session, as another program would have
+  record Connection(Map<Load, Turn> keys, Locks locks, Callable<Locks> another) {}
 
   Access(String title, KvKind servers) {
     this.title = title;
@@ -35,44 +49,58 @@ enum Access {
     return servers;
   }
 
+  /// What [#connect] needs to know to reach the leader.
+  List<String> known(KvSystem system) throws TestbedFailed, InterruptedException {
+    return this == CLIENT ? List.of(system.home(system.leader()).toString()) : system.knownLeader();
+  }
+
   /// Connects this process.
-  ///
-  /// @param known by [dev.dcore.bench.kv.KvSystem#knownLeader]
-  /// @return the loads that are measured through it
-  Map<Load, Turn> connect(List<String> known) throws Exception {
+  Connection connect(List<String> known) throws Exception {
     return switch (this) {
       // With a replica that has no vote: only nodes with a replica can watch.
       case RAFT ->
-          ours(DcoreClient.node(known, NodeBuilder::voters).coordination(Coordinators.raft()));
+          ours(
+              dev.dcore.bench.kv.DcoreClient.node(known, NodeBuilder::voters)
+                  .coordination(Coordinators.raft()));
+      case CLIENT ->
+          locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
       case ETCD, ZOOKEEPER -> {
         List<String> endpoints = known.stream().map(each -> each.replace("http://", "")).toList();
         KvServers all = KvServers.of(endpoints, "bench");
         yield ours(new LinearizableStore(Coordinators.connect(servers.word(), all), title));
       }
-      case JETCD -> {
-        KeyTurns keys = new KeyTurns(servers.client(known));
-        yield Map.of(
-            Load.PUTS, keys::puts, Load.GETS, keys::gets, Load.LOCKS, EtcdLocks.connect(known));
-      }
+      case JETCD ->
+          new Connection(
+              keys(new KeyTurns(servers.client(known))),
+              EtcdLocks.connect(known),
+              () -> EtcdLocks.connect(known));
       case CURATOR -> {
         CuratorClient curator = new CuratorClient(known);
-        KeyTurns keys = new KeyTurns(curator);
-        yield Map.of(
-            Load.PUTS, keys::puts, Load.GETS, keys::gets, Load.LOCKS, new LockTurns(curator));
+        yield new Connection(keys(new KeyTurns(curator)), curator, () -> new CuratorClient(known));
       }
+      case HAZELCAST_CLIENT -> locksOnly(() -> HazelcastLocks.client(known));
+      case HAZELCAST_MEMBER -> locksOnly(() -> HazelcastLocks.member(known));
     };
   }
 
-  private static Map<Load, Turn> ours(LinearizableStore store) {
-    KeyTurns keys = new KeyTurns(new StoreClient(store.store()));
-    return Map.of(
-        Load.PUTS,
-        keys::puts,
-        Load.GETS,
-        keys::gets,
-        Load.LOCKS,
-        new LockTurns(name -> store.lock(name).acquire(LockTurns.LIMIT).close()),
-        Load.WATCHES,
-        new WatchTurns(store.store()));
+  private static Connection locksOnly(Callable<Locks> session) throws Exception {
+    return new Connection(Map.of(), session.call(), session);
+  }
+
+  private static Map<Load, Turn> keys(KeyTurns keys) {
+    return Map.of(Load.PUTS, keys::puts, Load.GETS, keys::gets);
+  }
+
+  private static Connection ours(LinearizableStore session) {
+    KvStore store = session.store();
+    KeyTurns keys = new KeyTurns(new StoreClient(store));
+    return new Connection(
+        Map.of(Load.PUTS, keys::puts, Load.GETS, keys::gets, Load.WATCHES, new WatchTurns(store)),
+        locks(session),
+        () -> locks(new LinearizableStore(store, "another")));
+  }
+
+  private static Locks locks(LinearizableStore session) {
+    return Locks.of(name -> session.lock(name).asJavaLock());
   }
 }

@@ -1,7 +1,10 @@
 package dev.dcore.bench.coordination;
 
+import static dev.dcore.bench.coordination.Access.CLIENT;
 import static dev.dcore.bench.coordination.Access.CURATOR;
 import static dev.dcore.bench.coordination.Access.ETCD;
+import static dev.dcore.bench.coordination.Access.HAZELCAST_CLIENT;
+import static dev.dcore.bench.coordination.Access.HAZELCAST_MEMBER;
 import static dev.dcore.bench.coordination.Access.JETCD;
 import static dev.dcore.bench.coordination.Access.RAFT;
 import static dev.dcore.bench.coordination.Access.ZOOKEEPER;
@@ -21,6 +24,7 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// `dcore bench coordination`: locks, elections, watches and keys, by embedded Raft, etcd and
-/// ZooKeeper, and by our API beside others.
+/// ZooKeeper, and by our API beside others, including Hazelcast's locks.
 public final class Coordination {
   private static final String HEAD =
       """
@@ -36,9 +40,10 @@ public final class Coordination {
 
       Written by `./dcore bench coordination --report DIRECTORY`; do not edit.
 
-      - Each coordinator runs as three processes on one host, and syncs a write before it acknowledges it. Each client is a process of its own, and is told the leader: else each would draw a server, and one that follows is slower. All share the processors.
+      - Each coordinator runs as three processes on one host, and syncs a write before it acknowledges it, except Hazelcast, which keeps nothing on disk. Each client is a process of its own, and is told the leader: else each would draw a server, and one that follows is slower. All share the processors.
       - Values have 256 bytes. Reads are linearizable. In ZooKeeper each one follows a write, also through Curator: after a `sync` a read can miss a write while the leader is replaced.
-      - Each of 16 threads takes and releases a lock of its own, again and again. *jetcd* uses the lock service of etcd's servers.
+      - Threads take and release locks, again and again: each its own, or all the same one. *jetcd* uses the lock service of etcd's servers, *Curator* its `InterProcessMutex`, and *Hazelcast* the `FencedLock` of its CP subsystem. *Embedded Raft* and Hazelcast's *lite member* have joined their clusters without a vote; the other clients are remote. Two sessions are two clients in one process.
+      - Every session lasts 10 seconds. A holder is killed with `kill -9` while another process waits for its lock.
       - A watched key is put 200 times a second, after 45 seconds at 500 that do not count. The time counts from the call of the put until the watcher has the notice.
       - The clients take turns, in an order that changes. A value is the median of its turns; a ratio is the median of the ratios of the rounds.
       - *Failover* is the time from `kill -9` of a `./dcore elect` that leads until the next one leads, divided by the 10 seconds of its lease.
@@ -47,24 +52,27 @@ public final class Coordination {
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|target|met");
 
-  private static final List<String> SLOW = List.of("ZooKeeper", "failover of an election");
+  private static final List<String> SLOW = List.of("ZooKeeper", "Hazelcast", "contended locks", "failover of an election");
+
+  /// How long the clients race.
+  ///
+  /// @param warmUp time for the compiler, at each load, before the first turn
+  /// @param kills how many holders of a lock are killed in each system
+  private record Pace(int rounds, int watchRounds, Duration turn, Duration warmUp, int kills) {}
 
   /// Many short turns: the speed of a machine changes within seconds, and the ratios are near 1.
-  private static final int ROUNDS = 31;
+  /// Watches have more, since the 99th percentile of a turn is its third slowest notice.
+  private static final Pace FULL =
+      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(15), 0);
 
-  /// More, since the 99th percentile of a turn is its third slowest notice.
-  private static final int WATCH_ROUNDS = 93;
+  private static final Pace QUICK = new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
 
-  private static final int QUICK_ROUNDS = 3;
-  private static final Duration TURN = Duration.ofSeconds(1);
-
-  /// Time for the compiler, at each load, before the first turn.
-  private static final Duration WARM_UP = Duration.ofSeconds(15);
+  /// The loads of locks run the same code, so each also warms up the others.
+  private static final Pace OF_LOCKS =
+      new Pace(7, 0, Duration.ofMillis(500), Duration.ofMillis(1_500), 3);
 
   /// For servers that are JVMs as well, and for watches, which have few operations.
   private static final int LONG_WARM_UPS = 3;
-
-  private static final Duration QUICK_WARM_UP = Duration.ofSeconds(1);
 
   private static final List<Comparison> COMPARISONS =
       List.of(
@@ -76,13 +84,26 @@ public final class Coordination {
           new Comparison(Load.LOCKS, RAFT, JETCD, Figure.NONE),
           new Comparison(Load.WATCHES, RAFT, ETCD, 0.7));
 
-  private static final List<Comparison> PUBLISHED =
+  /// A remote client is compared with remote clients, and a member with a member.
+  private static final List<Comparison> LOCK_COMPARISONS =
       List.of(
-          new Comparison(Load.LOCKS, RAFT, JETCD, Figure.NONE),
-          new Comparison(Load.LOCKS, RAFT, CURATOR, Figure.NONE));
+          new Comparison(Load.LOCKS, CLIENT, CURATOR, 2),
+          new Comparison(Load.LOCKS, CLIENT, HAZELCAST_CLIENT, 1),
+          new Comparison(Load.LOCKS, CLIENT, JETCD, Figure.NONE),
+          new Comparison(Load.LOCKS, RAFT, HAZELCAST_MEMBER, 1),
+          new Comparison(Load.ONE_LOCK, CLIENT, CURATOR, 2),
+          new Comparison(Load.ONE_LOCK, CLIENT, HAZELCAST_CLIENT, Figure.NONE),
+          new Comparison(Load.ONE_LOCK, RAFT, HAZELCAST_MEMBER, Figure.NONE),
+          new Comparison(Load.CROWD, CLIENT, CURATOR, 2),
+          new Comparison(Load.CROWD, CLIENT, HAZELCAST_CLIENT, 1),
+          new Comparison(Load.CROWD, RAFT, HAZELCAST_MEMBER, 1),
+          new Comparison(Load.RIVALS, CLIENT, CURATOR, 2),
+          new Comparison(Load.RIVALS, CLIENT, HAZELCAST_CLIENT, Figure.NONE),
+          new Comparison(Load.RELEASES, CLIENT, CURATOR, Figure.NONE),
+          new Comparison(Load.RELEASES, CLIENT, HAZELCAST_CLIENT, Figure.NONE));
 
-  private static final int PUBLISHED_ROUNDS = 11;
-  private static final Duration PUBLISHED_WARM_UP = Duration.ofSeconds(10);
+  /// The clients whose holders are killed.
+  private static final List<Access> KILLED = List.of(CLIENT, CURATOR, HAZELCAST_CLIENT);
 
   private final Dcore dcore;
   private final Consumer<String> progress;
@@ -101,18 +122,27 @@ public final class Coordination {
         HEAD,
         TABLE,
         List.of(
-            new Benchmark.Part("load", () -> all.race(COMPARISONS, ROUNDS, WATCH_ROUNDS, WARM_UP)),
+            new Benchmark.Part("load", () -> all.race(COMPARISONS, FULL)),
+            new Benchmark.Part("locks", () -> locks(dcore, Extent.FULL, progress)),
             new Benchmark.Part("failover", all::failover),
             new Benchmark.Part("handovers", () -> List.of(Handovers.row()))),
         all::quick,
         SLOW);
   }
 
-  /// Published figures: our locks, etcd's lock service and ZooKeeper's lock recipe.
+  /// Published figures: our locks beside those of Curator, Hazelcast and etcd.
   public static List<Row> locks(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    return new Coordination(dcore, progress)
-        .race(PUBLISHED, extent.rounds(PUBLISHED_ROUNDS), 0, extent.time(PUBLISHED_WARM_UP));
+    Pace pace =
+        new Pace(
+            extent.rounds(OF_LOCKS.rounds),
+            0,
+            OF_LOCKS.turn,
+            extent.time(OF_LOCKS.warmUp),
+            extent.rounds(OF_LOCKS.kills));
+    // Other parts leave the data of their servers behind.
+    Dcore own = dcore.in(dcore.scratch().resolve("locks"));
+    return new Coordination(own, progress).race(LOCK_COMPARISONS, pace);
   }
 
   private List<Row> failover() throws InterruptedException {
@@ -122,12 +152,12 @@ public final class Coordination {
 
   private List<Row> quick() throws InterruptedException {
     List<Comparison> few = COMPARISONS.stream().filter(each -> each.these() != ZOOKEEPER).toList();
-    List<Row> rows = new ArrayList<>(race(few, QUICK_ROUNDS, QUICK_ROUNDS, QUICK_WARM_UP));
+    List<Row> rows = new ArrayList<>(race(few, QUICK));
     rows.add(Handovers.row());
     return rows;
   }
 
-  private List<Row> race(List<Comparison> comparisons, int rounds, int watchRounds, Duration warmUp)
+  private List<Row> race(List<Comparison> comparisons, Pace pace)
       throws InterruptedException {
     Map<KvKind, KvSystem> servers = new EnumMap<>(KvKind.class);
     Map<Access, Program> programs = new EnumMap<>(Access.class);
@@ -136,34 +166,47 @@ public final class Coordination {
         progress.accept("three servers and a client: " + access.title());
         programs.put(access, start(access, servers));
       }
-      List<Row> rows = new ArrayList<>();
-      for (Load load : comparisons.stream().map(Comparison::load).distinct().toList()) {
-        progress.accept(load.title());
-        List<Program> racing =
-            comparisons.stream()
-                .filter(each -> each.load() == load)
-                .flatMap(Coordination::both)
-                .distinct()
-                .map(access -> Objects.requireNonNull(programs.get(access)))
-                .toList();
-        for (Program each : racing) {
-          boolean longer = each.access().servers() != KvKind.ETCD || load == Load.WATCHES;
-          each.take(load, longer ? warmUp.multipliedBy(LONG_WARM_UPS) : warmUp, false);
-        }
-        int all = load == Load.WATCHES ? watchRounds : rounds;
-        for (int round = 0; round < all; round++) {
-          for (Program each : Rounds.order(racing, round)) {
-            each.take(load, TURN, true);
-          }
-        }
-        racing.forEach(each -> rows.add(each.row(load)));
+      Map<Load, List<Program>> racing = new LinkedHashMap<>();
+      for (Comparison each : comparisons) {
+        List<Program> all = racing.computeIfAbsent(each.load(), _ -> new ArrayList<>());
+        both(each).map(programs::get).filter(one -> !all.contains(one)).forEach(all::add);
       }
+      List<Row> rows = new ArrayList<>(takeTurns(racing, pace));
       comparisons.forEach(each -> rows.add(ratio(each, programs)));
+      if (pace.kills > 0) {
+        progress.accept("holders that are killed");
+        List<Program> waiters =
+            KILLED.stream().map(each -> Objects.requireNonNull(programs.get(each))).toList();
+        rows.addAll(KilledHolders.rows(dcore, waiters, pace.kills));
+      }
       return rows;
     } finally {
       programs.values().forEach(Program::close);
       servers.values().forEach(KvSystem::close);
     }
+  }
+
+  private List<Row> takeTurns(Map<Load, List<Program>> racing, Pace pace)
+      throws InterruptedException {
+    progress.accept("warming up");
+    for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
+      for (Program each : race.getValue()) {
+        boolean longer = each.access().servers() != KvKind.ETCD || race.getKey() == Load.WATCHES;
+        each.take(race.getKey(), pace.warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);
+      }
+    }
+    List<Row> rows = new ArrayList<>();
+    for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
+      Load load = race.getKey();
+      progress.accept(load.title());
+      for (int round = 0; round < (load == Load.WATCHES ? pace.watchRounds : pace.rounds); round++) {
+        for (Program each : Rounds.order(race.getValue(), round)) {
+          each.take(load, pace.turn, true);
+        }
+      }
+      race.getValue().forEach(each -> rows.add(each.row(load)));
+    }
+    return rows;
   }
 
   private static Stream<Access> both(Comparison comparison) {

@@ -1,30 +1,34 @@
 package dev.dcore.bench.coordination;
 
 import dev.dcore.bench.kv.KvClient;
+import dev.dcore.io.coordinators.LinearizableStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.api.BackgroundCallback;
 import org.apache.curator.framework.api.CuratorEvent;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /// Curator. A read follows a write of its own, as those of our adapter do: after a `sync` it could
 /// miss a write where a leader does not know yet that it was replaced.
-final class CuratorClient implements KvClient, LockTurns.Locks {
+final class CuratorClient implements KvClient, Locks {
   private static final String ROOT = "/curator/";
   private static final String CLOCK = ROOT + "clock";
   private static final int PAUSE_MILLIS = 1_000;
+
+  /// As long as our own sessions.
+  private static final int SESSION_MILLIS = (int) LinearizableStore.LEASE.toMillis();
 
   private final CuratorFramework client;
 
   CuratorClient(List<String> servers) throws Exception {
     this.client =
         CuratorFrameworkFactory.newClient(
-            String.join(",", servers), new RetryOneTime(PAUSE_MILLIS));
+            String.join(",", servers), SESSION_MILLIS, SESSION_MILLIS, new RetryOneTime(PAUSE_MILLIS));
     client.start();
     var _ = client.create().orSetData().creatingParentsIfNeeded().forPath(CLOCK);
   }
@@ -74,21 +78,11 @@ final class CuratorClient implements KvClient, LockTurns.Locks {
         .thenCombine(written, (read, _) -> read.getData());
   }
 
-  /// ZooKeeper's lock recipe for a lock that nobody else wants: create an ephemeral sequential
-  /// node, list the contenders, and delete the node.
   @Override
-  public void takeAndRelease(String name) throws Exception {
-    String lock = ROOT + "locks/" + name;
-    String own =
-        client
-            .create()
-            .creatingParentsIfNeeded()
-            .withMode(CreateMode.EPHEMERAL_SEQUENTIAL)
-            .forPath(lock + "/lock-");
-    if (client.getChildren().forPath(lock).size() != 1) {
-      throw new IllegalStateException("the lock " + name + " has another contender");
-    }
-    var _ = client.delete().forPath(own);
+  public AutoCloseable take(String name) throws Exception {
+    InterProcessMutex mutex = new InterProcessMutex(client, ROOT + "locks/" + name);
+    mutex.acquire();
+    return mutex::release;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.dcore.bench.coordination;
 
+import dev.dcore.io.coordinators.LinearizableStore;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Lease;
@@ -10,18 +11,19 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 
 /// The lock service that etcd's servers have, through jetcd; with one lease for all locks, as ours.
-record EtcdLocks(Lock service, long lease) implements LockTurns.Locks {
-  static Turn connect(List<String> servers) throws ExecutionException, InterruptedException {
+record EtcdLocks(Lock service, long lease) implements Locks {
+  static Locks connect(List<String> servers) throws ExecutionException, InterruptedException {
     Client client = Client.builder().endpoints(servers.toArray(String[]::new)).build();
     Lease leases = client.getLeaseClient();
-    long lease = leases.grant(LockTurns.LIMIT.toSeconds()).get().getID();
+    long lease = leases.grant(LinearizableStore.LEASE.toSeconds()).get().getID();
     var _ = leases.keepAlive(lease, Observers.observer(_ -> {}));
-    return new LockTurns(new EtcdLocks(client.getLockClient(), lease));
+    return new EtcdLocks(client.getLockClient(), lease);
   }
 
   @Override
-  public void takeAndRelease(String name) throws ExecutionException, InterruptedException {
+  public AutoCloseable take(String name) throws ExecutionException, InterruptedException {
     ByteSequence lock = ByteSequence.from(name, StandardCharsets.US_ASCII);
-    var _ = service.unlock(service.lock(lock, lease).get().getKey()).get();
+    ByteSequence key = service.lock(lock, lease).get().getKey();
+    return () -> service.unlock(key).get();
   }
 }

@@ -7,7 +7,11 @@ import dev.dcore.bench.kv.KvMeasured;
 enum Load {
   PUTS("puts, 32 under way"),
   GETS("gets, 32 under way"),
+  ONE_LOCK("1 lock at a time, taken and released"),
   LOCKS("16 locks at a time, taken and released"),
+  RIVALS("one lock, 2 sessions with a thread each"),
+  CROWD("one lock, 16 threads of one session"),
+  RELEASES("from a release to the next holder, median"),
   WATCHES("from a put to the watcher's notice, p99");
 
   private static final double NANOS_PER_MICRO = 1e3;
@@ -23,17 +27,21 @@ enum Load {
     return title;
   }
 
+  private boolean isTime() {
+    return this == WATCHES || this == RELEASES;
+  }
+
   String unit() {
-    return this == WATCHES ? "µs" : "per second";
+    return isTime() ? "µs" : "per second";
   }
 
   double value(KvMeasured turn) {
-    return this == WATCHES ? turn.p99Nanos() / NANOS_PER_MICRO : turn.perSecond();
+    return isTime()
+        ? (this == WATCHES ? turn.p99Nanos() : turn.p50Nanos()) / NANOS_PER_MICRO
+        : turn.perSecond();
   }
 
   Figure ratio(String name, double target) {
-    return this == WATCHES
-        ? Figure.atMost(name, "ratio", target)
-        : Figure.atLeast(name, "ratio", target);
+    return isTime() ? Figure.atMost(name, "ratio", target) : Figure.atLeast(name, "ratio", target);
   }
 }

@@ -4,45 +4,46 @@ import dev.dcore.bench.figures.Latencies;
 import dev.dcore.bench.kv.KvMeasured;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Threads that each take and release a lock of their own, again and again.
-record LockTurns(Locks locks) implements Turn {
-  static final Duration LIMIT = Duration.ofSeconds(10);
-
-  private static final int THREADS = 16;
-
-  /// Locks of a coordinator.
-  @FunctionalInterface
-  interface Locks {
-    void takeAndRelease(String name) throws Exception;
-  }
-
+/// Threads that take and release locks, again and again. A turn fails if two hold the same lock.
+///
+/// @param sessions which are dealt out to the threads
+/// @param contended whether all threads want the same lock; otherwise each has its own
+record LockTurns(List<Locks> sessions, int threads, boolean contended) implements Turn {
   @Override
   public KvMeasured take(Duration time) throws IOException, InterruptedException {
-    AtomicInteger threads = new AtomicInteger();
+    AtomicInteger started = new AtomicInteger();
+    Set<String> held = ConcurrentHashMap.newKeySet();
     long began = System.nanoTime();
     Latencies all =
         Latencies.together(
-            THREADS,
+            threads,
             latencies -> {
-              String own = "own-" + threads.incrementAndGet();
+              int number = started.incrementAndGet();
+              Locks session = sessions.get(number % sessions.size());
+              String name = contended ? "shared" : "own-" + number;
               long now = System.nanoTime();
               do {
-                takeAndRelease(own);
+                takeAndRelease(session, name, held);
                 long end = System.nanoTime();
                 latencies.add(end - now);
                 now = end;
               } while (now - began < time.toNanos());
             });
-    long took = System.nanoTime() - began;
-    return new KvMeasured(
-        all.count(), 0, took, all.quantile(0.5), all.quantile(0.99), all.quantile(1), "");
+    return Turn.measured(all, began);
   }
 
-  private void takeAndRelease(String name) throws IOException {
-    try {
-      locks.takeAndRelease(name);
+  private static void takeAndRelease(Locks session, String name, Set<String> held)
+      throws IOException {
+    try (AutoCloseable _ = session.take(name)) {
+      if (!held.add(name)) {
+        throw new IllegalStateException("two threads hold " + name);
+      }
+      held.remove(name);
     } catch (Exception e) {
       throw new IOException("a lock failed: " + e.getMessage(), e);
     }

@@ -8,7 +8,6 @@ import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -16,12 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The process of one client, whose main is here, and the turns that it has taken. Once it fails it
-/// is out, and says why. Used by one thread.
-///
-/// ```text
-///   LOAD MILLIS COUNTS    takes a turn or warms up, and answers with what was measured
-/// ```
+/// The process of one client, a [ProgramMain], and the turns that it has taken. Once it fails it is
+/// out, and says why. Used by one thread.
 final class Program implements AutoCloseable {
   private static final List<String> JVM =
       List.of(
@@ -35,29 +30,13 @@ final class Program implements AutoCloseable {
 
   private final Access access;
   private final Map<Load, List<Double>> turns = new EnumMap<>(Load.class);
+  private @Nullable KvSystem servers;
   private @Nullable Child process;
   private @Nullable String error;
   private @Nullable String version;
 
   Program(Access access) {
     this.access = access;
-  }
-
-  /// @param arguments the access, and what it knows of the servers
-  public static void main(String[] arguments) throws Exception {
-    List<String> known = List.of(arguments).subList(1, arguments.length);
-    Map<Load, Turn> loads = Access.valueOf(arguments[0]).connect(known);
-    Child.serve(line -> answer(loads, line.split(" ", -1)));
-  }
-
-  private static String answer(Map<Load, Turn> loads, String[] words)
-      throws IOException, InterruptedException {
-    Turn turn = loads.get(Load.valueOf(words[0]));
-    if (turn == null) {
-      return "error: it has no " + words[0];
-    }
-    Duration time = Duration.ofMillis(Long.parseLong(words[1]));
-    return (Boolean.parseBoolean(words[2]) ? turn.take(time) : turn.warmUp(time)).line();
   }
 
   Access access() {
@@ -69,13 +48,14 @@ final class Program implements AutoCloseable {
         access == Access.CURATOR ? ", Curator " + dcore.versionOf("curator-framework") : "";
     version = servers.version() + client;
     servers.start();
+    this.servers = servers;
     List<String> arguments = new ArrayList<>(List.of(access.name()));
-    arguments.addAll(servers.knownLeader());
+    arguments.addAll(access.known(servers));
     String path = dcore.classPath() + ":" + dcore.peersClassPath();
     process =
         Child.start(
             access.title(),
-            dcore.jvm(JVM, path, Program.class.getName(), arguments),
+            dcore.jvm(JVM, path, ProgramMain.class.getName(), arguments),
             dcore.scratch().resolve(access.name() + ".out"));
   }
 
@@ -96,8 +76,37 @@ final class Program implements AutoCloseable {
     }
   }
 
+  KvSystem servers() throws TestbedFailed {
+    if (servers == null) {
+      throw new TestbedFailed(access.title() + " has no servers");
+    }
+    return servers;
+  }
+
+  /// Takes a lock, and keeps it until the process is killed.
+  void hold(String lock) throws TestbedFailed, InterruptedException {
+    String _ = ask("hold " + lock);
+  }
+
+  void beginToAwait(String lock) throws TestbedFailed, InterruptedException {
+    String _ = ask("await " + lock);
+  }
+
+  /// Returns the `System.nanoTime` at which that wait ended.
+  long awaited(String lock) throws TestbedFailed, InterruptedException {
+    return Long.parseLong(ask("awaited " + lock));
+  }
+
+  private String ask(String line) throws TestbedFailed, InterruptedException {
+    if (process == null) {
+      throw new TestbedFailed(access.title() + " does not run");
+    }
+    return process.ask(line, MORE);
+  }
+
+  /// Keeps the first error, which explains the later ones.
   void fail(TestbedFailed failure) {
-    error = failure.sentence();
+    error = error == null ? failure.sentence() : error;
     close();
   }
 
@@ -108,7 +117,11 @@ final class Program implements AutoCloseable {
 
   Row row(Load load) {
     Figure figure = Figure.atLeast(load.title() + ": " + access.title(), load.unit(), Figure.NONE);
-    return Row.of(figure, samples(load)).with("version", version);
+    return row(figure, samples(load).taken());
+  }
+
+  Row row(Figure figure, List<Double> values) {
+    return Row.of(figure, new Samples(values).withErrors(error)).with("version", version);
   }
 
   @Override

@@ -19,7 +19,9 @@ public enum KvKind {
   /// A queue in our store, through such a program.
   QUEUE("ours"),
   BEANSTALKD("beanstalkd"),
-  NATS("NATS JetStream");
+  NATS("NATS JetStream"),
+  /// Its CP subsystem, which is measured only for locks.
+  HAZELCAST("Hazelcast");
 
   private final String title;
 
@@ -56,6 +58,7 @@ public enum KvKind {
       case RATIS, JRAFT -> new PeerServers(place);
       case BEANSTALKD -> new BeanstalkServer(place);
       case NATS -> new NatsServers(place);
+      case HAZELCAST -> new HazelcastServers(place);
     };
   }
 
@@ -71,6 +74,7 @@ public enum KvKind {
       case QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst())));
       case BEANSTALKD -> JobLoad.start(new BeanstalkQueue(Integer.parseInt(servers.getFirst())));
       case NATS -> JobLoad.start(new NatsQueue(servers));
+      case HAZELCAST -> throw new IllegalArgumentException("Hazelcast is measured only for locks");
     };
   }
 }

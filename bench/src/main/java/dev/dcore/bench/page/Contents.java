@@ -29,6 +29,15 @@ final class Contents {
 
   private static final Subject RAW = peer("raw file", "no checksums, no concurrency");
 
+  private static final Subject LOCK_CLIENT = new Subject(OURS, "Raft by our client", "");
+
+  private static final Subject CURATOR =
+      new Subject("ZooKeeper", "ZooKeeper by Curator", "through Curator");
+
+  private static final Subject HAZELCAST =
+      new Subject(
+          "Hazelcast", "Hazelcast (nothing on disk) by its client", "keeps nothing on disk");
+
   static final List<Section> SECTIONS =
       List.of(
           new Section(
@@ -42,7 +51,8 @@ final class Contents {
           new Section("etcd", false, jetcd()),
           new Section("crdt", false, crdt()),
           new Section("failover", false, List.of(FAILOVER)),
-          new Section("locks", true, List.of(locks())),
+          new Section("locks", true, locks()),
+          new Section("takeover", false, takeovers()),
           new Section("queues", true, List.of(queues())),
           new Section("messaging", true, messaging()),
           new Section("log", true, log()),
@@ -182,18 +192,50 @@ final class Contents {
             maps));
   }
 
-  private static Measurement locks() {
-    String figure = "16 locks at a time, taken and released";
+  private static List<Measurement> locks() {
+    String one = "1 lock at a time, taken and released";
+    String many = "16 locks at a time, taken and released";
+    String crowd = "one lock, 16 threads of one session";
+    Subject etcd = new Subject("etcd", "etcd by jetcd", "etcd's own lock service, through jetcd");
+    return List.of(
+        ofClients("No contention, 1 thread, client", one, CURATOR, HAZELCAST),
+        ofMembers("No contention, 1 thread, member", one),
+        ofClients("No contention, 16 threads, client", many, CURATOR, HAZELCAST, etcd),
+        ofMembers("No contention, 16 threads, member", many),
+        ofClients(
+            "One lock, 2 clients", "one lock, 2 sessions with a thread each", CURATOR, HAZELCAST),
+        ofClients("One lock, 16 threads of a client", crowd, CURATOR, HAZELCAST),
+        ofMembers("One lock, 16 threads of a member", crowd));
+  }
+
+  private static Measurement ofClients(String label, String figure, Subject... peers) {
     return new Measurement(
-        "Acquire and release, 16 threads",
+        label, "locks/s", false, named(figure, LOCK_CLIENT), named(figure, peers));
+  }
+
+  private static Measurement ofMembers(String label, String figure) {
+    Subject lite =
+        new Subject("Hazelcast", "Hazelcast (nothing on disk) by a lite member", HAZELCAST.note());
+    return new Measurement(
+        label,
         "locks/s",
         false,
         named(figure, new Subject(OURS, "embedded Raft", "")),
-        named(
-            figure,
-            new Subject("etcd", "etcd by jetcd", "etcd's own lock service, through jetcd"),
-            new Subject(
-                "ZooKeeper", "ZooKeeper by Curator", "create, list and delete, through Curator")));
+        named(figure, lite));
+  }
+
+  private static List<Measurement> takeovers() {
+    return List.of(
+        takeover("Takeover after a release", "µs", "from a release to the next holder, median"),
+        takeover(
+            "Takeover after the holder is killed",
+            "s",
+            "from the kill of a holder to the next holder"));
+  }
+
+  private static Measurement takeover(String label, String unit, String figure) {
+    return new Measurement(
+        label, unit, true, named(figure, LOCK_CLIENT), named(figure, CURATOR, HAZELCAST));
   }
 
   private static Measurement queues() {

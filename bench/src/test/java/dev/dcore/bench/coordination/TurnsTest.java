@@ -8,8 +8,11 @@ import dev.dcore.bench.kv.KvMeasured;
 import dev.dcore.io.coordinators.MemoryStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// Each load is what it says, and what fails is no figure.
@@ -20,13 +23,13 @@ class TurnsTest {
   void eachThreadHasALockOfItsOwn() throws Exception {
     Set<String> taken = ConcurrentHashMap.newKeySet();
 
-    KvMeasured measured =
-        new LockTurns(
-                name -> {
-                  taken.add(name);
-                  Thread.sleep(1);
-                })
-            .take(TURN);
+    Locks locks =
+        name -> {
+          taken.add(name);
+          return () -> Thread.sleep(1);
+        };
+
+    KvMeasured measured = new LockTurns(List.of(locks), 16, false).take(TURN);
 
     assertEquals(16, taken.size());
     assertTrue(measured.operations() >= 16);
@@ -34,13 +37,37 @@ class TurnsTest {
 
   @Test
   void aLockThatFailsFailsTheTurn() {
-    LockTurns failing =
-        new LockTurns(
-            _ -> {
-              throw new IllegalStateException("closed");
-            });
+    Locks failing =
+        _ -> {
+          throw new IllegalStateException("closed");
+        };
 
-    assertThrows(IOException.class, () -> failing.take(TURN));
+    assertThrows(IOException.class, () -> new LockTurns(List.of(failing), 16, false).take(TURN));
+  }
+
+  @Test
+  void contendersOfAllSessionsWantOneLock() throws Exception {
+    Set<String> taken = ConcurrentHashMap.newKeySet();
+    ReentrantLock lock = new ReentrantLock();
+    Function<String, Locks> session =
+        own ->
+            Locks.of(
+                name -> {
+                  taken.add(own + " " + name);
+                  return lock;
+                });
+
+    var _ = new LockTurns(List.of(session.apply("a"), session.apply("b")), 2, true).take(TURN);
+
+    assertEquals(Set.of("a shared", "b shared"), taken);
+  }
+
+  @Test
+  void aWaiterThatComesInBeforeTheReleaseFailsTheTurn() {
+    Locks open = _ -> () -> {};
+
+    // The turn ends at the first waiter that runs within the hold.
+    assertThrows(IOException.class, () -> new ReleaseTurns(open, open).take(Duration.ofMinutes(1)));
   }
 
   @Test

@@ -1,0 +1,101 @@
+package dev.dcore.bench.coordination;
+
+import dev.dcore.bench.figures.Figure;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.kv.KvSystem;
+import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Processes that each hold a lock and are killed, while another process waits for their locks.
+/// Waiting costs no processor time, so all systems are measured at once.
+final class KilledHolders implements AutoCloseable {
+  private static final String FIGURE = "from the kill of a holder to the next holder: ";
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  /// Lets the waiters queue, and spreads the kills over the holders' heartbeats.
+  private static final Duration BETWEEN_KILLS = Duration.ofMillis(700);
+
+  private final Program waiter;
+  private final List<Program> holders = new ArrayList<>();
+  private final List<Long> killedNanos = new ArrayList<>();
+
+  private KilledHolders(Program waiter) {
+    this.waiter = waiter;
+  }
+
+  /// @param waiters one for each system
+  static List<Row> rows(Dcore dcore, List<Program> waiters, int kills) throws InterruptedException {
+    List<KilledHolders> all = waiters.stream().map(KilledHolders::new).toList();
+    try {
+      for (KilledHolders each : all) {
+        each.start(dcore, kills);
+      }
+      for (int kill = 0; kill < kills; kill++) {
+        Thread.sleep(BETWEEN_KILLS);
+        all.forEach(KilledHolders::killNext);
+      }
+      List<Row> rows = new ArrayList<>();
+      for (KilledHolders each : all) {
+        rows.add(each.row());
+      }
+      return rows;
+    } finally {
+      all.forEach(KilledHolders::close);
+    }
+  }
+
+  private void start(Dcore dcore, int kills) throws InterruptedException {
+    try {
+      KvSystem servers = waiter.servers();
+      for (int i = 0; i < kills; i++) {
+        holders.add(new Program(waiter.access()));
+        holders.getLast().start(dcore, servers);
+      }
+      for (int i = 0; i < kills; i++) {
+        holders.get(i).hold(name(i));
+        waiter.beginToAwait(name(i));
+      }
+    } catch (TestbedFailed e) {
+      waiter.fail(e);
+    }
+  }
+
+  private void killNext() {
+    if (killedNanos.size() < holders.size()) {
+      Program holder = holders.get(killedNanos.size());
+      killedNanos.add(System.nanoTime());
+      holder.close();
+    }
+  }
+
+  private Row row() throws InterruptedException {
+    List<Double> seconds = new ArrayList<>();
+    try {
+      for (int i = 0; i < killedNanos.size(); i++) {
+        // On Linux, all processes of a host read the same monotonic clock.
+        long nanos = waiter.awaited(name(i)) - killedNanos.get(i);
+        if (nanos < 0) {
+          throw new TestbedFailed("a waiter had the lock before its holder was killed");
+        }
+        seconds.add(nanos / NANOS_PER_SECOND);
+      }
+    } catch (TestbedFailed e) {
+      waiter.fail(e);
+    }
+    Figure figure = Figure.atMost(FIGURE + waiter.access().title(), "s", Figure.NONE);
+    return waiter.row(figure, seconds);
+  }
+
+  private static String name(int kill) {
+    return "killed-" + kill;
+  }
+
+  @Override
+  public void close() {
+    holders.forEach(Program::close);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.dcore.bench.coordination;
+
+import dev.dcore.testbed.process.Child;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// The main of a [Program]'s process. It answers these lines:
+///
+/// ```text
+///   LOAD MILLIS COUNTS    takes a turn or warms up, and answers with what was measured
+///   hold NAME             takes a lock and keeps it
+///   await NAME            begins to wait for a lock
+///   awaited NAME          answers with the System.nanoTime at which it had that lock
+/// ```
+final class ProgramMain {
+  private static final int THREADS = 16;
+
+  private final Access.Connection connection;
+  private final Map<String, Future<Long>> awaited = new HashMap<>();
+  private @Nullable Locks another;
+
+  private ProgramMain(Access.Connection connection) {
+    this.connection = connection;
+  }
+
+  /// @param arguments the access, and what it knows of the servers
+  public static void main(String[] arguments) throws Exception {
+    List<String> known = List.of(arguments).subList(1, arguments.length);
+    ProgramMain program = new ProgramMain(Access.valueOf(arguments[0]).connect(known));
+    Child.serve(
+        line -> {
+          try {
+            return program.answer(line.split(" ", -1));
+          } catch (Exception e) {
+            throw new IOException(e.getMessage(), e);
+          }
+        });
+  }
+
+  private String answer(String[] words) throws Exception {
+    return switch (words[0]) {
+      case "hold" -> {
+        AutoCloseable _ = connection.locks().take(words[1]);
+        yield "held";
+      }
+      case "await" -> {
+        awaited.put(words[1], ReleaseTurns.await(connection.locks(), words[1]));
+        yield "waiting";
+      }
+      case "awaited" -> String.valueOf(Objects.requireNonNull(awaited.remove(words[1])).get());
+      default -> {
+        Turn turn = turn(Load.valueOf(words[0]));
+        Duration time = Duration.ofMillis(Long.parseLong(words[1]));
+        yield (Boolean.parseBoolean(words[2]) ? turn.take(time) : turn.warmUp(time)).line();
+      }
+    };
+  }
+
+  private Turn turn(Load load) throws Exception {
+    Locks own = connection.locks();
+    return switch (load) {
+      case PUTS, GETS, WATCHES ->
+          Objects.requireNonNull(connection.keys().get(load), () -> "it has no " + load);
+      case ONE_LOCK -> new LockTurns(List.of(own), 1, false);
+      case LOCKS -> new LockTurns(List.of(own), THREADS, false);
+      case CROWD -> new LockTurns(List.of(own), THREADS, true);
+      case RIVALS -> new LockTurns(List.of(own, another()), 2, true);
+      case RELEASES -> new ReleaseTurns(own, another());
+    };
+  }
+
+  private Locks another() throws Exception {
+    if (another == null) {
+      another = connection.another().call();
+    }
+    return another;
+  }
+}

@@ -1,0 +1,61 @@
+package dev.dcore.bench.coordination;
+
+import dev.dcore.bench.figures.Latencies;
+import dev.dcore.bench.kv.KvMeasured;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/// One session releases a lock that another has been waiting for. The time runs from the call that
+/// releases until the waiter has the lock.
+record ReleaseTurns(Locks holder, Locks waiter) implements Turn {
+  private static final String NAME = "handed-over";
+
+  /// Several times as long as any system needs to queue a waiter.
+  private static final Duration HOLD = Duration.ofMillis(10);
+
+  @Override
+  public KvMeasured take(Duration time) throws IOException {
+    Latencies all = new Latencies();
+    long began = System.nanoTime();
+    try {
+      do {
+        all.add(handOver());
+      } while (System.nanoTime() - began < time.toNanos());
+    } catch (Exception e) {
+      throw new IOException("a handover failed: " + e.getMessage(), e);
+    }
+    return Turn.measured(all, began);
+  }
+
+  private long handOver() throws Exception {
+    Future<Long> taken;
+    long released;
+    try (AutoCloseable _ = holder.take(NAME)) {
+      taken = await(waiter, NAME);
+      Thread.sleep(HOLD);
+      released = System.nanoTime();
+    }
+    long nanos = taken.get() - released;
+    if (nanos < 0) {
+      throw new IllegalStateException("two sessions held the lock");
+    }
+    return nanos;
+  }
+
+  /// Takes and releases a lock on a new thread.
+  ///
+  /// @return the `System.nanoTime` at which it had the lock
+  static Future<Long> await(Locks session, String name) {
+    FutureTask<Long> taken =
+        new FutureTask<>(
+            () -> {
+              try (AutoCloseable _ = session.take(name)) {
+                return System.nanoTime();
+              }
+            });
+    Thread _ = Thread.startVirtualThread(taken);
+    return taken;
+  }
+}

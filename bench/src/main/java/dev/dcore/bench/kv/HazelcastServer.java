@@ -1,0 +1,75 @@
+package dev.dcore.bench.kv;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.cp.CPGroupId;
+import com.hazelcast.cp.internal.RaftService;
+import com.hazelcast.cp.internal.raft.impl.RaftNode;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import dev.dcore.testbed.process.Child;
+import java.util.List;
+
+/// The main of one member of Hazelcast's CP subsystem, which keeps nothing on disk in the
+/// open-source edition. It uses only the loopback addresses that it is given.
+public final class HazelcastServer {
+  public static final String CLUSTER = "dcore-bench";
+
+  /// As in our own sessions.
+  private static final int SESSION_SECONDS = 10;
+
+  private static final int HEARTBEAT_SECONDS = 2;
+
+  private HazelcastServer() {}
+
+  /// @param arguments its number, and the addresses of all
+  public static void main(String[] arguments) {
+    List<String> servers = List.of(arguments).subList(1, arguments.length);
+    String own = servers.get(Integer.parseInt(arguments[0]));
+    int port = Integer.parseInt(own.substring(own.indexOf(':') + 1));
+    HazelcastInstance member = Hazelcast.newHazelcastInstance(config(servers, port));
+    CPGroupId group = member.getCPSubsystem().getLock("first").getGroupId();
+    Child.serve(_ -> String.valueOf(leads(member, group)));
+  }
+
+  /// Joins the servers, on a port that the system chooses.
+  public static HazelcastInstance liteMember(List<String> servers) {
+    return Hazelcast.newHazelcastInstance(config(servers, 0).setLiteMember(true));
+  }
+
+  private static Config config(List<String> servers, int port) {
+    Config config = new Config().setClusterName(CLUSTER);
+    config.setProperty("hazelcast.phone.home.enabled", "false");
+    config.setProperty("hazelcast.socket.bind.any", "false");
+    config.setProperty("hazelcast.local.localAddress", KvPlace.HOST);
+    config.setProperty("hazelcast.wait.seconds.before.join", "0");
+    // Clients are told the leader, so it must not be moved.
+    config.setProperty("hazelcast.raft.leadership.rebalance.period", "86400");
+    config.getMetricsConfig().setEnabled(false);
+    config.getNetworkConfig().setPort(port).setPortAutoIncrement(false);
+    config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface(KvPlace.HOST);
+    JoinConfig join = config.getNetworkConfig().getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true).setMembers(servers);
+    config
+        .getCPSubsystemConfig()
+        .setCPMemberCount(servers.size())
+        .setSessionHeartbeatIntervalSeconds(HEARTBEAT_SECONDS)
+        .setSessionTimeToLiveSeconds(SESSION_SECONDS);
+    return config;
+  }
+
+  /// The public API does not name a group's leader.
+  private static boolean leads(HazelcastInstance member, CPGroupId group) {
+    RaftService raft =
+        ((HazelcastInstanceProxy) member)
+            .getOriginal()
+            .node
+            .getNodeEngine()
+            .getService(RaftService.SERVICE_NAME);
+    RaftNode node = raft.getRaftNode(group);
+    return node != null && node.getLocalMember().equals(node.getLeader());
+  }
+}

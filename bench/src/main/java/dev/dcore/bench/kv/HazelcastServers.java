@@ -1,0 +1,51 @@
+package dev.dcore.bench.kv;
+
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Three processes of `HazelcastServer`.
+final class HazelcastServers implements KvServers {
+  /// A server answers only when all three have joined and elected a leader.
+  private static final Duration JOINED_MAX = Duration.ofMinutes(2);
+
+  private final KvPlace place;
+  private final List<String> servers;
+
+  HazelcastServers(KvPlace place) throws TestbedFailed {
+    this.place = place;
+    this.servers =
+        ThisHost.freePorts(KvSystem.NODES).stream().map(port -> KvPlace.HOST + ":" + port).toList();
+  }
+
+  @Override
+  public String version() throws TestbedFailed {
+    return "Hazelcast "
+        + place.dcore().versionOf("hazelcast")
+        + ", a CP subsystem that keeps nothing on disk, without metrics";
+  }
+
+  @Override
+  public List<String> command(int node) throws TestbedFailed {
+    List<String> arguments = new ArrayList<>(List.of(String.valueOf(node)));
+    arguments.addAll(servers);
+    // Named in words, since this class needs the library.
+    return place.peer(HazelcastServers.class.getPackageName() + ".HazelcastServer", arguments);
+  }
+
+  @Override
+  public Role role(int node, Child server) throws TestbedFailed, InterruptedException {
+    return Role.of(server.ask("leader", JOINED_MAX).equals("true"));
+  }
+
+  /// The first of these nodes, for a client; then all servers, for a member.
+  @Override
+  public List<String> known(List<Integer> nodes) {
+    List<String> known = new ArrayList<>(List.of(servers.get(nodes.getFirst())));
+    known.addAll(servers);
+    return known;
+  }
+}
