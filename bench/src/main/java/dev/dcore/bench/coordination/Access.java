@@ -62,8 +62,7 @@ enum Access {
           ours(
               dev.dcore.bench.kv.DcoreClient.node(known, NodeBuilder::voters)
                   .coordination(Coordinators.raft()));
-      case CLIENT ->
-          locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
+      case CLIENT -> locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
       case ETCD, ZOOKEEPER -> {
         List<String> endpoints = known.stream().map(each -> each.replace("http://", "")).toList();
         KvServers all = KvServers.of(endpoints, "bench");

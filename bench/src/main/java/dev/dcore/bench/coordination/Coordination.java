@@ -52,7 +52,8 @@ public final class Coordination {
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|target|met");
 
-  private static final List<String> SLOW = List.of("ZooKeeper", "Hazelcast", "contended locks", "failover of an election");
+  private static final List<String> SLOW =
+      List.of("ZooKeeper", "Hazelcast", "contended locks", "failover of an election");
 
   /// How long the clients race.
   ///
@@ -157,8 +158,7 @@ public final class Coordination {
     return rows;
   }
 
-  private List<Row> race(List<Comparison> comparisons, Pace pace)
-      throws InterruptedException {
+  private List<Row> race(List<Comparison> comparisons, Pace pace) throws InterruptedException {
     Map<KvKind, KvSystem> servers = new EnumMap<>(KvKind.class);
     Map<Access, Program> programs = new EnumMap<>(Access.class);
     try {
@@ -199,7 +199,9 @@ public final class Coordination {
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
       Load load = race.getKey();
       progress.accept(load.title());
-      for (int round = 0; round < (load == Load.WATCHES ? pace.watchRounds : pace.rounds); round++) {
+      for (int round = 0;
+          round < (load == Load.WATCHES ? pace.watchRounds : pace.rounds);
+          round++) {
         for (Program each : Rounds.order(race.getValue(), round)) {
           each.take(load, pace.turn, true);
         }

@@ -28,7 +28,10 @@ final class CuratorClient implements KvClient, Locks {
   CuratorClient(List<String> servers) throws Exception {
     this.client =
         CuratorFrameworkFactory.newClient(
-            String.join(",", servers), SESSION_MILLIS, SESSION_MILLIS, new RetryOneTime(PAUSE_MILLIS));
+            String.join(",", servers),
+            SESSION_MILLIS,
+            SESSION_MILLIS,
+            new RetryOneTime(PAUSE_MILLIS));
     client.start();
     var _ = client.create().orSetData().creatingParentsIfNeeded().forPath(CLOCK);
   }

@@ -2,7 +2,6 @@ package dev.dcore.bench.coordination;
 
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
-import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.bench.process.Dcore;
 import dev.dcore.testbed.process.TestbedFailed;

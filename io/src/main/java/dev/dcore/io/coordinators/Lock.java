@@ -129,7 +129,7 @@ public final class Lock {
   void downgrade(Grant grant) throws InterruptedException {
     long end = System.nanoTime() + LOOK_NANOS;
     Claim.Place place = place(Queue.ofReaders(queue.all, 1), grant.session().holder.held.join());
-    ProtocolRunner reader = loop.claim(grant.session(), new Claim(place, grant.session().claims()));
+    ProtocolRunner reader = loop.claim(grant.session(), place);
     boolean moved = false;
     try {
       if (SessionLoop.isDoneBy(reader.looked, end)
@@ -194,7 +194,7 @@ public final class Lock {
   private Grant acquire(LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
     while (true) {
-      SessionLoop.Open session = StoreCalls.await(loop.open());
+      SessionLoop.Open session = loop.awaitOpen();
       try {
         return enter(session, turn, end);
       } catch (NotGranted e) {
@@ -291,7 +291,7 @@ public final class Lock {
       throws KvStoreFailed, InterruptedException {
     long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
     Claim.Place place = place(queue, awaitLease(session, look));
-    ProtocolRunner own = loop.claim(session, new Claim(place, session.claims()));
+    ProtocolRunner own = loop.claim(session, place);
     turn.entered();
     boolean granted = false;
     try {

@@ -8,12 +8,15 @@ import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a session or a claim on a real store. Its steps are on the loop's thread.
@@ -23,6 +26,9 @@ final class ProtocolRunner {
   private final EffectQueue<HolderEffect> effects = new EffectQueue<>(this::onEffect);
   private final Set<Integer> watching = new HashSet<>();
   private final Map<Integer, KvStore.Notices> watches = new HashMap<>();
+
+  /// A claim has one watch at a time.
+  private Runnable endLocalWait = () -> {};
 
   /// The last request; confined to the loop's thread, as the next one.
   CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
@@ -34,6 +40,9 @@ final class ProtocolRunner {
 
   /// Done when the store has said whether others are ahead.
   final CompletableFuture<Boolean> looked = new CompletableFuture<>();
+
+  /// Done when it has held what it wanted and lets go, before the store knows.
+  final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
   /// Done with the reason when it has nothing any more.
   final CompletableFuture<String> ended = new CompletableFuture<>();
@@ -57,6 +66,14 @@ final class ProtocolRunner {
     effects.handleAll();
   }
 
+  /// Gives back what it has, or gives up.
+  void leave() {
+    step(new HolderInput.End());
+    if (held.state() == Future.State.SUCCESS && !ended.isDone()) {
+      released.complete(true);
+    }
+  }
+
   private void onEffect(HolderEffect effect) {
     switch (effect) {
       case HolderEffect.Execute(int request, var command) ->
@@ -65,14 +82,10 @@ final class ProtocolRunner {
           await(request, loop.store().ask(query, ReadLevel.LINEARIZABLE));
       case HolderEffect.KeepAlive(int request, long lease) ->
           await(request, loop.store().keepAlive(lease));
-      case HolderEffect.Watch(int request, var watch) -> {
-        watching.add(request);
-        var _ =
-            (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
-                .whenComplete((begun, failure) -> loop.run(() -> onBegun(request, begun, failure)));
-      }
+      case HolderEffect.Watch(int request, var watch) -> onWatch(request, watch);
       case HolderEffect.EndWatch(int request) -> {
         watching.remove(request);
+        endLocalWait.run();
         KvStore.Notices gone = watches.remove(request);
         if (gone != null) {
           gone.end();
@@ -90,6 +103,27 @@ final class ProtocolRunner {
         loop.remove(this);
         end(reason);
       }
+    }
+  }
+
+  private void onWatch(int request, KvWatch watch) {
+    watching.add(request);
+    LocalHandovers.Predecessor local =
+        protocol instanceof Claim ? loop.handovers().find(watch.range()) : null;
+    if (local == null) {
+      watchStore(request, watch);
+      return;
+    }
+    KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
+    endLocalWait = local.await(() -> loop.run(() -> onAnswer(request, nothingAhead, null)));
+    loop.runAfter(LocalHandovers.WATCH_DELAY, () -> watchStore(request, watch));
+  }
+
+  private void watchStore(int request, KvWatch watch) {
+    if (watching.contains(request)) {
+      var _ =
+          (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
+              .whenComplete((begun, failure) -> loop.run(() -> onBegun(request, begun, failure)));
     }
   }
 

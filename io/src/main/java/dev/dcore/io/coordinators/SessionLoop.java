@@ -52,7 +52,10 @@ final class SessionLoop implements AutoCloseable {
   // The fields below are confined to the loop.
   private final Set<ProtocolRunner> holders = new LinkedHashSet<>();
   private long tickNanos = NEVER;
-  private @Nullable Open open;
+  private final LocalHandovers handovers = new LocalHandovers();
+
+  /// Written on the loop.
+  private volatile @Nullable Open open;
 
   private final AtomicLong contenders = new AtomicLong();
   private final LocalQueues callers = new LocalQueues();
@@ -78,11 +81,6 @@ final class SessionLoop implements AutoCloseable {
       this.holder = holder;
     }
 
-    /// How many it has.
-    int claims() {
-      return claims.size();
-    }
-
     /// Whether what was held with it is held, as far as this machine's clock runs right.
     boolean lasts() {
       return !holder.ended.isDone() && platform.nanoTime() < holder.endNanos;
@@ -106,6 +104,10 @@ final class SessionLoop implements AutoCloseable {
     return callers;
   }
 
+  LocalHandovers handovers() {
+    return handovers;
+  }
+
   ThreadHolds holds() {
     return holds;
   }
@@ -115,6 +117,15 @@ final class SessionLoop implements AutoCloseable {
   /// @param lease of its session
   String contenderId(long lease) {
     return Long.toHexString(lease) + "-" + contenders.incrementAndGet();
+  }
+
+  /// Like [#open], but a session that lasts costs no round trip to the loop's thread.
+  Open awaitOpen() throws KvStoreFailed, InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    Open last = open;
+    return last != null && last.lasts() && !isClosed() ? last : StoreCalls.await(open());
   }
 
   /// The session that lasts, or another one.
@@ -155,8 +166,8 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// Begins a claim in a session.
-  ProtocolRunner claim(Open in, Claim claim) {
-    ProtocolRunner holder = new ProtocolRunner(this, claim);
+  ProtocolRunner claim(Open in, Claim.Place place) {
+    ProtocolRunner holder = new ProtocolRunner(this, new Claim(place, in.claims.size()));
     boolean runs =
         run(
             () -> {
@@ -165,6 +176,7 @@ final class SessionLoop implements AutoCloseable {
                 return;
               }
               in.claims.add(holder);
+              handovers.add(place, holder);
               var _ = holder.ended.thenAccept(_ -> in.claims.remove(holder));
               // So the contender comes again with another session, and holders are told at once.
               var _ =
@@ -186,7 +198,7 @@ final class SessionLoop implements AutoCloseable {
 
   /// @return whether it is not closed
   boolean beginToLeave(ProtocolRunner claim) {
-    return run(() -> claim.step(new HolderInput.End()));
+    return run(claim::leave);
   }
 
   /// On the loop.

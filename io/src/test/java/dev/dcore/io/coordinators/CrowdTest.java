@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,11 +22,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +65,39 @@ class CrowdTest {
     List<Long> inOrder = all(tokens);
     assertEquals(inOrder.stream().sorted().distinct().toList(), inOrder);
     assertTrue(latecomer.get() < inOrder.get(LocalQueues.ADMITTED_MAX));
+  }
+
+  @Test
+  void aSuccessorInTheSameProgramDoesNotWaitForTheDeletion() throws Exception {
+    Grant first = crowded.lock("l").acquire(LONG);
+    Future<Grant> successor = start(() -> crowded.lock("l").acquire(LONG));
+    awaitContenders(other.lock("l"), 2);
+    counted.open = new CompletableFuture<>();
+
+    Future<?> _ = start(Executors.callable(first::close));
+
+    assertTrue(successor.get().held());
+    assertFalse(first.held());
+    assertEquals(2, other.lock("l").contenders().size());
+    counted.open.complete(true);
+  }
+
+  @Test
+  void neitherAReaderNorAContenderThatGivesUpHandsTheLockOver() throws Exception {
+    Grant holder = other.readLock("l").acquire(LONG);
+    Grant reader = crowded.readLock("l").acquire(LONG);
+    Future<Grant> quitter = start(() -> crowded.lock("l").acquire(LONG));
+    awaitContenders(other.lock("l"), 3);
+    Future<Boolean> overlaps = start(() -> crowded.lock("l").acquire(LONG).held() && holder.held());
+    counted.awaitWatches(2);
+
+    quitter.cancel(true);
+    counted.awaitWatches(3, overlaps);
+    reader.close();
+    counted.awaitWatches(4, overlaps);
+    holder.close();
+
+    assertFalse(overlaps.get());
   }
 
   @ParameterizedTest
@@ -248,6 +284,13 @@ class CrowdTest {
     private final AtomicInteger watches = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
+
+    /// Also returns when one of the calls has ended.
+    void awaitWatches(int count, Future<?>... calls) {
+      while (watches.get() < count && Stream.of(calls).noneMatch(Future::isDone)) {
+        LockSupport.parkNanos(50_000);
+      }
+    }
 
     @Override
     public Guarantees guarantees() {

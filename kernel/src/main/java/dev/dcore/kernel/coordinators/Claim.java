@@ -20,7 +20,9 @@ import java.util.List;
 ///
 /// Each contender has a key of its own, which goes with its session. They come in in the order in
 /// which these keys were created, and that revision, plus the [TokenBase], is the fencing token. A
-/// contender watches only the one that came last before it, so each handover wakes one contender.
+/// contender watches only the one that came last before it, so each handover wakes one contender. A
+/// program that knows that nothing is ahead any more may answer the watch's request itself, with an
+/// empty [KvAnswer.Found].
 ///
 /// A request whose outcome is not known is repeated; the key's name makes that harmless. But a
 /// request may also be executed long after its contender has left, and the key would then block all
@@ -262,7 +264,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       case LOOKING -> onFound(nowNanos, (KvAnswer.Found) answer, effects);
       case CONFIRMING, HOLDING -> onOwnFound(nowNanos, (KvAnswer.Found) answer, effects);
       case LEAVING -> end(refusal, effects);
-      case WAITING, GONE -> {}
+      case WAITING -> {
+        endWatch(effects);
+        onFound(nowNanos, (KvAnswer.Found) answer, effects);
+      }
+      case GONE -> {}
     }
   }
 

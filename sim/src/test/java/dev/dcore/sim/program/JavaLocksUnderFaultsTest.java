@@ -15,10 +15,12 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.sim.junit.Seeds;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Members and a client share an account under the JDK's locks, while all faults strike.
+/// A client and two threads of each member share an account under the JDK's locks, while all faults
+/// strike.
 class JavaLocksUnderFaultsTest {
   private static final Duration WORK = Duration.ofMillis(400);
   private static final Duration RECOVERY = Duration.ofSeconds(60);
@@ -44,7 +46,7 @@ class JavaLocksUnderFaultsTest {
     cluster.awaitHealthy();
     account.served.clear();
     assertTrue(
-        Awaited.within(RECOVERY, () -> account.served.size() == 4), "only " + account.served);
+        Awaited.within(RECOVERY, () -> account.served.size() == 7), "only " + account.served);
   }
 
   /// Stands for a storage outside the cluster, which rejects old tokens.
@@ -60,7 +62,9 @@ class JavaLocksUnderFaultsTest {
 
     @Override
     public ApplicationRun start(ApplicationContext context) {
-      context.thread(() -> work(context.node().name(), context.node().locks()));
+      for (String thread : List.of(" a", " b")) {
+        context.thread(() -> work(context.node().name() + thread, context.node().locks()));
+      }
       return () -> {};
     }
 

@@ -1,0 +1,65 @@
+package dev.dcore.io.coordinators;
+
+import dev.dcore.kernel.coordinators.Claim;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvOp;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Passes a lock between contenders of one program without waiting for the store to delete the
+/// holder's key. Confined to the session loop.
+///
+/// Nothing is ahead of an exclusive holder. So once it has let go, nothing is ahead of the
+/// contender that the store has named as its direct successor. Other programs are not affected:
+/// they wait for the successor's key, which has been in the store all along.
+final class LocalHandovers {
+  /// A successor watches the store only after this delay, since a watch costs more than most
+  /// handovers. It needs the watch if its predecessor gives up, or an operator deletes that key.
+  static final Duration WATCH_DELAY = Duration.ofMillis(20);
+
+  private final Map<String, Predecessor> byKey = new HashMap<>();
+
+  /// A contender that excludes all others, and those that wait directly behind it.
+  static final class Predecessor {
+    private final Set<Runnable> successors = new LinkedHashSet<>();
+    private boolean released;
+
+    /// Tells a successor when this one has held the lock and let go.
+    ///
+    /// @return ends the wait
+    Runnable await(Runnable successor) {
+      successors.add(successor);
+      if (released) {
+        successor.run();
+      }
+      return () -> successors.remove(successor);
+    }
+  }
+
+  /// Follows a claim until it ends.
+  void add(Claim.Place place, ProtocolRunner claim) {
+    if (place.permits() > 1 || !place.ahead().contains(place.key())) {
+      return;
+    }
+    String key = Names.text(place.key());
+    Predecessor own = new Predecessor();
+    byKey.put(key, own);
+    var _ = claim.ended.thenRun(() -> byKey.remove(key));
+    var _ =
+        claim.released.thenRun(
+            () -> {
+              own.released = true;
+              List.copyOf(own.successors).forEach(Runnable::run);
+            });
+  }
+
+  /// Returns the contender of this program whose key is the whole range.
+  @Nullable Predecessor find(KeyRange awaited) {
+    return KvOp.isOnly(awaited) ? byKey.get(Names.text(awaited.from())) : null;
+  }
+}
