@@ -21,7 +21,7 @@ class ContentionMutantsTest {
               SESSION,
               "extend(asked + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              28),
+              11),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
@@ -49,7 +49,13 @@ class ContentionMutantsTest {
               "steps.add(new KvOp.Put(place.key(), place.value(), place.lease()));",
               "steps.add(new KvOp.Put(uncertain ? java.util.Arrays.copyOf(place.key(),"
                   + " place.key().length + 1) : place.key(), place.value(), place.lease()));",
-              1));
+              1),
+          new Mutant(
+              "hands-over-a-lock-that-it-only-waited-for",
+              "io/src/main/java/dev/dcore/io/coordinators/ProtocolRunner.java",
+              "if (held.state() == Future.State.SUCCESS && !ended.isDone()) {",
+              "if (!ended.isDone()) {",
+              2));
 
   /// A service that was removed leaves something behind.
   @Test
