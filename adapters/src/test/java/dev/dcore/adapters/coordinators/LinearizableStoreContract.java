@@ -430,6 +430,17 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
 
   @Test
   @Execution(CONCURRENT)
+  void aCounterIsSetOnlyFromTheExpectedValue() throws Exception {
+    assertFalse(one.counter("set").compareAndSet(1, 2));
+    assertTrue(one.counter("set").compareAndSet(0, 5));
+    assertFalse(two.counter("set").compareAndSet(0, 6));
+    assertEquals(6, two.counter("set").add(1));
+    assertTrue(one.counter("set").compareAndSet(6, -1));
+    assertEquals(-1, two.counter("set").get());
+  }
+
+  @Test
+  @Execution(CONCURRENT)
   void aGroupHasTheLastWordsOfAProgramAlsoInItsNextSession() throws Exception {
     one.group("g").announce(Map.of("version", "1"));
     one.group("g").announce(Map.of("version", "2"));

@@ -118,14 +118,20 @@ final class Additions {
       for (Call call : batch) {
         sum += fits(sum, call.amount) ? call.amount : 0;
       }
-      KvCompare unchanged =
-          found == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, found.revision());
-      KvOp put = new KvOp.Put(key, Bytes.utf8(Long.toString(sum)));
-      KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(put), List.of());
-      if (StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded()) {
+      if (replace(key, found, sum)) {
         return before;
       }
     }
+  }
+
+  /// Sets a counter, unless its key was written since it was read.
+  boolean replace(byte[] key, @Nullable KvItem found, long number)
+      throws KvStoreFailed, InterruptedException {
+    KvCompare unchanged =
+        found == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, found.revision());
+    KvOp put = new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
+    KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(put), List.of());
+    return StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded();
   }
 
   private static boolean fits(long number, long amount) {

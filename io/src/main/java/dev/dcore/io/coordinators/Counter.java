@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvItem;
 
 /// A distributed counter that starts at 0. Thread-safe.
 public final class Counter {
@@ -27,5 +28,23 @@ public final class Counter {
   /// @throws ArithmeticException if the sum overflows a `long`
   public long add(long number) throws KvStoreFailed, InterruptedException {
     return additions.add(key, number);
+  }
+
+  /// Atomically sets the counter if it has the expected value.
+  ///
+  /// @return whether it had that value
+  /// @throws KvStoreFailed if the store fails; if it is [KvStoreFailed#indeterminate], the counter
+  ///   may have been set
+  public boolean compareAndSet(long expected, long value)
+      throws KvStoreFailed, InterruptedException {
+    while (true) {
+      KvItem found = StoreCalls.get(store, Bytes.utf8(key)).orElse(null);
+      if (Additions.number(found) != expected) {
+        return false;
+      }
+      if (additions.replace(Bytes.utf8(key), found, value)) {
+        return true;
+      }
+    }
   }
 }
