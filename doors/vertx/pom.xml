@@ -15,6 +15,10 @@
   <name>vertx</name>
   <description>A cluster manager for Vert.x.</description>
 
+  <properties>
+    <vertx.version>5.2.3</vertx.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>
@@ -24,11 +28,57 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <version>${vertx.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-testbed</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-kernel</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <!-- Vert.x's tests for cluster managers, and what they are written with. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <version>${vertx.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>junit</groupId>
+      <artifactId>junit</artifactId>
+      <version>4.13.2</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- These tests run much code a few times: what C2 compiles does not pay off. -->
+          <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,0 +1,92 @@
+package dev.dcore.vertx;
+
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.shareddata.Lock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Acquires and releases one instance's locks, each on a virtual thread. Thread-safe.
+final class ClusterLocks {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterLocks.class);
+
+  /// Each waiter has a thread, with a stack of a few KiB.
+  private static final int WAITERS_MAX = 50_000;
+
+  private final LinearizableStore session;
+  private final Threads threads;
+  private final Semaphore room = new Semaphore(WAITERS_MAX);
+
+  /// Releases in flight, by name. A request waits for the release before it, or else it could time
+  /// out on a lock that its caller has just released.
+  private final Map<String, CompletableFuture<Void>> releases = new ConcurrentHashMap<>();
+
+  ClusterLocks(LinearizableStore session, Threads threads) {
+    this.session = session;
+    this.threads = threads;
+  }
+
+  /// @param name the lock's name in the store
+  void acquire(String name, Duration timeout, Context context, Completable<Lock> granted) {
+    if (!room.tryAcquire()) {
+      granted.fail(
+          new DcoreException(
+              ErrorCode.OVERLOADED, WAITERS_MAX + " requests are waiting for locks already"));
+      return;
+    }
+    Thread _ = threads.start("lock", () -> await(name, timeout, context, granted));
+  }
+
+  private void await(String name, Duration timeout, Context context, Completable<Lock> granted) {
+    Grant grant;
+    try {
+      CompletableFuture<Void> release = releases.get(name);
+      if (release != null) {
+        release.join();
+      }
+      grant = session.lock(name).acquire(timeout);
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      granted.fail(e);
+      return;
+    } finally {
+      room.release();
+    }
+    CompletableFuture<Void> lost = new CompletableFuture<>();
+    grant.onLoss(
+        () -> {
+          if (!session.isClosed()) {
+            LOG.warn("the lock {} was lost before it was released", name);
+          }
+          lost.complete(null);
+        });
+    granted.succeed(
+        new DcoreLock(
+            grant, Future.fromCompletionStage(lost, context), () -> release(name, grant)));
+  }
+
+  private void release(String name, Grant grant) {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    releases.put(name, release);
+    Thread _ =
+        threads.start(
+            "unlock",
+            () -> {
+              try {
+                grant.close();
+              } finally {
+                releases.remove(name, release);
+                release.complete(null);
+              }
+            });
+  }
+}

@@ -1,0 +1,130 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvItem;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Turns the live keys of a cluster into members, their addresses and their consumers. Confined to
+/// the instance's loop.
+final class ClusterView {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterView.class);
+
+  private final Keys keys;
+  private final Members members;
+  private final Subscriptions subscriptions;
+  private final LongConsumer ended;
+
+  /// The serialized [NodeInfo] of each lease.
+  private final Map<Long, byte[]> infos = new HashMap<>();
+
+  /// @param ended gets each lease that has lost its member, or has records but no member
+  ClusterView(Keys keys, Members members, Subscriptions subscriptions, LongConsumer ended) {
+    this.keys = keys;
+    this.members = members;
+    this.subscriptions = subscriptions;
+    this.ended = ended;
+  }
+
+  Optional<NodeInfo> info(String node) {
+    OptionalLong lease = members.leaseOf(node);
+    byte[] stored = lease.isPresent() ? infos.get(lease.getAsLong()) : null;
+    if (stored == null) {
+      return Optional.empty();
+    }
+    NodeInfo info = new NodeInfo();
+    int _ = info.readFromBuffer(0, Buffer.buffer(stored));
+    return Optional.of(info);
+  }
+
+  /// Replaces the view. Arrivals are announced first: at a departure, Vert.x fails over every
+  /// instance that is missing from the member list.
+  void onSnapshot(long revision, List<KvItem> items) {
+    infos.clear();
+    subscriptions.clearStored();
+    Map<String, Long> before = members.leases();
+    Map<String, Long> after = new TreeMap<>();
+    Set<Long> orphans = new TreeSet<>();
+    for (KvItem item : items) {
+      switch (keys.parse(item.key())) {
+        case Keys.Live.OfMember(String node) -> after.put(node, item.lease());
+        case Keys.Live.OfRecord(long lease, long number) -> {
+          orphans.add(lease);
+          onRecord(lease, number, item.value());
+        }
+        case Keys.Live.Unknown _ -> {}
+      }
+    }
+    after.forEach(
+        (node, lease) -> {
+          if (!before.containsKey(node)) {
+            onMember(node, lease, revision);
+          }
+        });
+    after.forEach((node, lease) -> onMember(node, lease, revision));
+    before.keySet().stream()
+        .filter(node -> !after.containsKey(node))
+        .forEach(node -> onMemberDeleted(node, revision));
+    after.values().forEach(orphans::remove);
+    orphans.forEach(ended::accept);
+  }
+
+  void onEvents(long revision, List<KvEvent> events) {
+    for (KvEvent event : events) {
+      KvItem item = event.item();
+      switch (keys.parse(item.key())) {
+        case Keys.Live.OfMember(String node) when event.deleted() ->
+            onMemberDeleted(node, revision);
+        case Keys.Live.OfMember(String node) -> onMember(node, item.lease(), revision);
+        case Keys.Live.OfRecord(long lease, long number) when event.deleted() -> {
+          if (number == Keys.INFO) {
+            infos.remove(lease);
+          } else {
+            subscriptions.onDeleted(lease, number);
+          }
+        }
+        case Keys.Live.OfRecord(long lease, long number) -> onRecord(lease, number, item.value());
+        case Keys.Live.Unknown _ -> {}
+      }
+    }
+  }
+
+  /// A member with another lease has left and come back.
+  private void onMember(String node, long lease, long revision) {
+    if (!members.leaseOf(node).equals(OptionalLong.of(lease))) {
+      onMemberDeleted(node, revision);
+      members.add(node, lease, revision);
+      subscriptions.onMemberChange(lease);
+    }
+  }
+
+  private void onMemberDeleted(String node, long revision) {
+    OptionalLong lease = members.leaseOf(node);
+    if (lease.isPresent()) {
+      subscriptions.onMemberChange(lease.getAsLong());
+      members.remove(node, revision);
+      ended.accept(lease.getAsLong());
+    }
+  }
+
+  private void onRecord(long lease, long number, byte[] value) {
+    if (number == Keys.INFO) {
+      infos.put(lease, value);
+    } else if (value.length >= Long.BYTES) {
+      subscriptions.onStored(lease, number, value);
+    } else {
+      LOG.warn("record {} of lease {} is not a consumer, and is ignored", number, lease);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvEvent;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.KeyWatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Feeds the live keys of a cluster to a [ClusterView]: a snapshot, and then every change. A broken
+/// watch resumes where it was. If the store no longer has those changes, a new snapshot follows.
+/// Thread-safe.
+final class ClusterWatch {
+  /// Outlasts the election of a leader. After that, a lookup settles for what the view has.
+  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(2);
+
+  /// Any time would do: the watch is polled again.
+  private static final Duration POLL = Duration.ofHours(1);
+
+  private final KeyValues store;
+  private final Keys keys;
+  private final ClusterView view;
+  private final Executor loop;
+  private final Threads threads;
+  private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+  /// Confined to the thread that calls [#follow].
+  private boolean needsSnapshot = true;
+
+  // The fields below are guarded by this.
+  private long applied;
+
+  /// The lookups that the next read serves, or null if no read is in flight.
+  private @Nullable List<Runnable> lookups;
+
+  ClusterWatch(KeyValues store, Keys keys, ClusterView view, Executor loop, Threads threads) {
+    this.threads = threads;
+    this.store = store;
+    this.keys = keys;
+    this.view = view;
+    this.loop = loop;
+  }
+
+  /// Done when the view has its first snapshot.
+  CompletableFuture<Void> loaded() {
+    return loaded;
+  }
+
+  /// Follows the keys until the watch breaks or needs a snapshot.
+  void follow() throws DcoreException, InterruptedException {
+    if (needsSnapshot) {
+      // Later pages may be newer than the first. The watch repeats those changes, which is
+      // harmless.
+      List<KvItem> items = new ArrayList<>();
+      long revision = Pages.read(store, keys.live(), items::add);
+      apply(revision, () -> view.onSnapshot(revision, items));
+      needsSnapshot = false;
+      loaded.complete(null);
+    }
+    try (KeyWatch watch = open()) {
+      while (!needsSnapshot) {
+        switch (watch.poll(POLL)) {
+          case WatchNotice.Events(long revision, List<KvEvent> events) ->
+              apply(revision, () -> view.onEvents(revision, events));
+          case WatchNotice.Resync _ -> needsSnapshot = true;
+          case null -> {
+            if (watch.isClosed()) {
+              throw new DcoreException(ErrorCode.UNAVAILABLE, watch.closeReason());
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private KeyWatch open() throws DcoreException, InterruptedException {
+    CompletableFuture<KeyWatch> opening = store.watch(keys.live(), applied() + 1);
+    try {
+      return Dcore.await(opening);
+    } catch (InterruptedException e) {
+      var _ = opening.thenAccept(KeyWatch::close);
+      throw e;
+    }
+  }
+
+  /// Waits for the loop, so that changes queue in the store and not here.
+  private void apply(long revision, Runnable change) throws DcoreException, InterruptedException {
+    Dcore.await(CompletableFuture.runAsync(change, loop));
+    synchronized (this) {
+      applied = revision;
+      notifyAll();
+    }
+  }
+
+  private synchronized long applied() {
+    return applied;
+  }
+
+  /// Runs a lookup on the loop, once the view has all records that were written before this call.
+  /// Concurrent lookups share a read of the store.
+  synchronized void whenCurrent(Runnable lookup) {
+    if (lookups == null) {
+      lookups = new ArrayList<>();
+      Thread _ = threads.start("lookups", this::serveLookups);
+    }
+    lookups.add(lookup);
+  }
+
+  private void serveLookups() {
+    for (List<Runnable> batch = takeLookups(); !batch.isEmpty(); batch = takeLookups()) {
+      try {
+        catchUp(System.nanoTime() + CATCH_UP_MAX.toNanos());
+      } catch (DcoreException | InterruptedException | RuntimeException _) {
+        // The event bus works without the store, with the consumers that it knows.
+      }
+      batch.forEach(loop::execute);
+    }
+  }
+
+  private synchronized List<Runnable> takeLookups() {
+    List<Runnable> batch = lookups == null ? List.of() : lookups;
+    lookups = batch.isEmpty() ? null : new ArrayList<>();
+    return batch;
+  }
+
+  /// Each write of a record also writes its member's key.
+  private void catchUp(long endNanos) throws DcoreException, InterruptedException {
+    var read = store.list(keys.members(), null, Pages.KEYS, ReadLevel.LINEARIZABLE);
+    long latest =
+        Threads.await(read, endNanos).items().stream().mapToLong(KvItem::revision).max().orElse(0);
+    synchronized (this) {
+      while (applied < latest && endNanos - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+      }
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package dev.dcore.vertx;
+
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import dev.dcore.node.Node;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// Clusters Vert.x instances through the shared store of a [Node] or a client. Thread-safe.
+///
+/// ```java
+/// Vertx vertx =
+///     Vertx.builder().withClusterManager(new DcoreClusterManager(node)).buildClustered().await();
+/// ```
+///
+/// Each Vert.x instance needs a manager of its own, but several managers can share a node. Closing
+/// Vert.x does not close the node, so close Vert.x first. Its locks are [DcoreLock]s.
+public final class DcoreClusterManager implements ClusterManager {
+  /// A shorter lease would expire during the election of a leader.
+  private static final Duration LEASE_MIN = Duration.ofSeconds(1);
+
+  /// Messages go to a dead instance for this long, so more is a mistake in the unit.
+  private static final Duration LEASE_MAX = Duration.ofDays(1);
+
+  private final Dcore dcore;
+  private final Keys keys;
+  private final Duration lease;
+  private final String nodeId = UUID.randomUUID().toString();
+
+  /// From the start of a join until it fails or the instance leaves.
+  private final AtomicBoolean inUse = new AtomicBoolean();
+
+  private volatile @Nullable Vertx vertx;
+  private volatile RegistrationListener registrationListener = new RegistrationListener() {};
+  private volatile @Nullable NodeListener nodeListener;
+  private volatile @Nullable NodeInfo nodeInfo;
+  private volatile @Nullable String clusterHost;
+
+  /// It outlives the membership, because Vert.x still unregisters consumers after a leave.
+  private volatile @Nullable Instance instance;
+
+  private volatile boolean active;
+
+  /// @param lookups an event loop's context, since a sender's may be that of a blocked worker
+  private record Instance(
+      KeyValues store,
+      Threads threads,
+      Membership membership,
+      LinearizableStore session,
+      ClusterLocks locks,
+      ExpiryLeases expiries,
+      Calls calls,
+      Context lookups) {}
+
+  /// Creates a manager for the cluster named `default`.
+  public DcoreClusterManager(Dcore dcore) {
+    this(dcore, "default");
+  }
+
+  /// Creates a manager with a lease of [LinearizableStore#LEASE].
+  ///
+  /// @param cluster any text; clusters with different names share nothing but the store
+  public DcoreClusterManager(Dcore dcore, String cluster) {
+    this(dcore, cluster, LinearizableStore.LEASE);
+  }
+
+  /// @param lease how long after it dies an instance leaves the cluster and loses its locks: one
+  ///   second to one day
+  public DcoreClusterManager(Dcore dcore, String cluster, Duration lease) {
+    if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
+      throw new IllegalArgumentException("the lease must last a second to a day, not " + lease);
+    }
+    this.dcore = dcore;
+    this.keys = new Keys(cluster);
+    this.lease = lease;
+  }
+
+  @Override
+  public void init(Vertx owner) {
+    requireUnused();
+    vertx = owner;
+  }
+
+  @Override
+  public void registrationListener(RegistrationListener listener) {
+    requireUnused();
+    registrationListener = listener;
+  }
+
+  private void requireUnused() {
+    if (inUse.get()) {
+      throw used();
+    }
+  }
+
+  private static IllegalStateException used() {
+    return new IllegalStateException(
+        "the cluster manager is in use: create one for each Vert.x instance");
+  }
+
+  @Override
+  public void nodeListener(NodeListener listener) {
+    nodeListener = listener;
+  }
+
+  /// Waits up to six leases for the store. A join that fails leaves no key behind.
+  @Override
+  public void join(Completable<Void> done) {
+    Vertx owner = vertx;
+    if (owner == null) {
+      done.fail(new IllegalStateException("pass the cluster manager to Vertx.builder()"));
+    } else if (!inUse.compareAndSet(false, true)) {
+      done.fail(used());
+    } else {
+      Context context = owner.getOrCreateContext();
+      Threads threads = new Threads(Values.callersLoader());
+      Thread _ =
+          threads.start(
+              "join",
+              () -> {
+                try {
+                  join(owner, threads);
+                  context.runOnContext(_ -> done.succeed());
+                } catch (DcoreException | InterruptedException | RuntimeException e) {
+                  inUse.set(false);
+                  context.runOnContext(_ -> done.fail(e));
+                }
+              });
+    }
+  }
+
+  private void join(Vertx owner, Threads threads) throws DcoreException, InterruptedException {
+    var _ = dcore.locks(); // It fails in one sentence if the members share no store.
+    KeyValues store = dcore.keyValues().bytes();
+    clusterHost = dcore instanceof Node node ? ifLocal(node.address().host()) : null;
+    Membership.Identity self = new Membership.Identity(nodeId, dcore.name(), lease);
+    Membership membership =
+        new Membership(store, keys, self, threads, () -> nodeListener, registrationListener);
+    // A session of its own, so that a leave releases the locks of this instance and no others.
+    LinearizableStore session = new LinearizableStore(store.store(), dcore.name(), lease);
+    Instance joining =
+        new Instance(
+            store,
+            threads,
+            membership,
+            session,
+            new ClusterLocks(session, threads),
+            new ExpiryLeases(store),
+            new Calls(owner, threads),
+            owner.getOrCreateContext());
+    instance = joining;
+    try {
+      membership.join();
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      leave(joining);
+      throw e;
+    }
+    active = true;
+  }
+
+  /// An advertised address may be that of a NAT, which the event bus cannot listen on.
+  private static @Nullable String ifLocal(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      boolean local =
+          address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+      return local ? host : null;
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  /// Releases this instance's locks and ends its membership. It succeeds even without the store,
+  /// where both then expire.
+  @Override
+  public void leave(Completable<Void> done) {
+    Instance leaving = instance;
+    if (leaving == null || !inUse.get()) {
+      done.succeed();
+      return;
+    }
+    active = false;
+    leaving.membership().members().close();
+    Thread _ =
+        leaving
+            .threads()
+            .start(
+                "leave",
+                () -> {
+                  try {
+                    leave(leaving);
+                  } finally {
+                    inUse.set(false);
+                    // Not on a context: Vert.x may block one while it waits for this.
+                    done.succeed();
+                  }
+                });
+  }
+
+  private static void leave(Instance leaving) {
+    leaving.session().close();
+    leaving.membership().leave();
+  }
+
+  @Override
+  public boolean isActive() {
+    return active;
+  }
+
+  /// Returns the host of the node, if it is an address of this machine. The event bus listens there
+  /// unless its options name a host.
+  @Override
+  public @Nullable String clusterHost() {
+    return clusterHost;
+  }
+
+  /// Returns the host that the node advertises, or null for a client.
+  @Override
+  public @Nullable String clusterPublicHost() {
+    return dcore instanceof Node node ? node.address().host() : null;
+  }
+
+  @Override
+  public String getNodeId() {
+    return nodeId;
+  }
+
+  /// Returns the ids of the members, sorted. The list is empty while this instance is not a member.
+  @Override
+  public List<String> getNodes() {
+    Instance joined = instance;
+    return joined == null ? List.of() : joined.membership().members().nodes();
+  }
+
+  @Override
+  public void setNodeInfo(NodeInfo info, Completable<Void> done) {
+    nodeInfo = info;
+    instance().membership().publish(info, done);
+  }
+
+  @Override
+  public @Nullable NodeInfo getNodeInfo() {
+    return nodeInfo;
+  }
+
+  @Override
+  public void getNodeInfo(String node, Completable<NodeInfo> lookup) {
+    instance().membership().info(node, lookup);
+  }
+
+  @Override
+  public void addRegistration(String address, RegistrationInfo consumer, Completable<Void> done) {
+    instance().membership().subscribe(address, consumer, done);
+  }
+
+  @Override
+  public void removeRegistration(
+      String address, RegistrationInfo consumer, Completable<Void> done) {
+    instance().membership().unsubscribe(address, consumer, done);
+  }
+
+  @Override
+  public void getRegistrations(String address, Completable<List<RegistrationInfo>> lookup) {
+    instance().membership().consumers(address, instance().lookups(), lookup);
+  }
+
+  @Override
+  public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> done) {
+    done.succeed(new ClusterMap<>(map(keys.asyncMap(name)), instance().calls()));
+  }
+
+  @Override
+  public <K, V> Map<K, V> getSyncMap(String name) {
+    return new SyncMap<>(map(keys.syncMap(name)), instance().membership().members());
+  }
+
+  private StoredMap map(byte[] prefix) {
+    return new StoredMap(instance().store(), instance().expiries(), prefix);
+  }
+
+  @Override
+  public void getLockWithTimeout(String name, long timeout, Completable<Lock> granted) {
+    Context context = instance().calls().context();
+    instance().locks().acquire(keys.primitive(name), Duration.ofMillis(timeout), context, granted);
+  }
+
+  @Override
+  public void getCounter(String name, Completable<Counter> done) {
+    Instance joined = instance();
+    done.succeed(
+        new ClusterCounter(joined.session().counter(keys.primitive(name)), joined.calls()));
+  }
+
+  private Instance instance() {
+    Instance joined = instance;
+    if (joined == null) {
+      throw new IllegalStateException("the cluster manager has not joined a cluster");
+    }
+    return joined;
+  }
+}

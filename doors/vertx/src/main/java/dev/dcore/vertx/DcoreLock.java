@@ -1,0 +1,48 @@
+package dev.dcore.vertx;
+
+import dev.dcore.io.coordinators.Grant;
+import io.vertx.core.Future;
+import io.vertx.core.shareddata.Lock;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// A lock that `SharedData.getLock` has granted under a [DcoreClusterManager]. Cast Vert.x's [Lock]
+/// to this class to learn what that interface cannot express: an instance that is paused or cut off
+/// for longer than its lease loses its locks. Thread-safe; no method blocks.
+public final class DcoreLock implements Lock {
+  private final Grant grant;
+  private final Future<Void> lost;
+  private final Runnable releaser;
+  private final AtomicBoolean released = new AtomicBoolean();
+
+  DcoreLock(Grant grant, Future<Void> lost, Runnable releaser) {
+    this.grant = grant;
+    this.lost = lost;
+    this.releaser = releaser;
+  }
+
+  /// Returns a number that increases with each holder. Pass it to the resource that the lock
+  /// protects, and have the resource reject lower numbers than it has seen.
+  public long fencingToken() {
+    return grant.fencingToken();
+  }
+
+  /// Returns whether the lock is still held. Check it before each step that only the holder may
+  /// take.
+  public boolean held() {
+    return !released.get() && grant.held();
+  }
+
+  /// Returns a future that succeeds, on the context that asked for the lock, if the lock is lost
+  /// before it is released. Otherwise it never completes.
+  public Future<Void> lost() {
+    return lost;
+  }
+
+  /// Releases the lock. It has no effect if the lock is already released or lost.
+  @Override
+  public void release() {
+    if (released.compareAndSet(false, true)) {
+      releaser.run();
+    }
+  }
+}

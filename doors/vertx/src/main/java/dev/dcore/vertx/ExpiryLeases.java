@@ -1,0 +1,77 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import java.time.Duration;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/// The leases that delete expired entries of maps. Entries that expire at about the same time share
+/// a lease, which ends after the last of them. Thread-safe.
+final class ExpiryLeases {
+  /// A lease outlives an entry by at most this part of the entry's time to live, or by two steps.
+  private static final int STEPS = 8;
+
+  /// Leaves time for the write to reach the store.
+  private static final long STEP_MILLIS_MIN = 1_000;
+
+  /// The end of a lease deletes its keys at once, which takes about a millisecond for this many.
+  private static final int ENTRIES_MAX = 1_000;
+
+  /// With the steps added, this stays below the longest lease of a year.
+  private static final long TTL_MILLIS_MAX = Duration.ofDays(290).toMillis();
+
+  private final KeyValues store;
+  private final long originNanos = System.nanoTime();
+
+  /// By the time of their end. Guarded by this.
+  private final NavigableMap<Long, Shared> leases = new TreeMap<>();
+
+  private static final class Shared {
+    private final CompletableFuture<KvAnswer.Granted> granted;
+    private int entries;
+
+    Shared(CompletableFuture<KvAnswer.Granted> granted) {
+      this.granted = granted;
+    }
+  }
+
+  ExpiryLeases(KeyValues store) {
+    this.store = store;
+  }
+
+  /// Returns a lease that lasts at least this long, or 0 if no lease can.
+  long lease(long ttlMillis) throws DcoreException, InterruptedException {
+    return ttlMillis > TTL_MILLIS_MAX ? 0 : Dcore.await(share(ttlMillis)).lease();
+  }
+
+  private synchronized CompletableFuture<KvAnswer.Granted> share(long ttlMillis) {
+    long now = Duration.ofNanos(System.nanoTime() - originNanos).toMillis();
+    leases.headMap(now).clear();
+    long step = Math.max(STEP_MILLIS_MIN, Long.highestOneBit(ttlMillis / STEPS));
+    long end = Math.ceilDiv(now + ttlMillis, step) * step + STEP_MILLIS_MIN;
+    Shared shared = leases.get(end);
+    if (shared == null
+        || shared.entries == ENTRIES_MAX
+        || shared.granted.isCompletedExceptionally()) {
+      shared = new Shared(store.grantLease(Duration.ofMillis(end - now)));
+      leases.put(end, shared);
+    }
+    shared.entries++;
+    return shared.granted;
+  }
+
+  /// Stops using a lease that the store no longer has.
+  synchronized void forget(long lease) {
+    leases
+        .values()
+        .removeIf(
+            each ->
+                each.granted.state() == Future.State.SUCCESS
+                    && each.granted.resultNow().lease() == lease);
+  }
+}

@@ -1,0 +1,120 @@
+package dev.dcore.vertx;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The keys of one Vert.x cluster, below `dcore/vertx/CLUSTER/`.
+///
+/// ```text
+/// live/member/NODE       an instance, attached to its lease; the value is the program's name
+/// live/record/LEASE/0    its NodeInfo, as Vert.x serializes it
+/// live/record/LEASE/N    one of its consumers: sequence:8, the address in UTF-8
+/// map/NAME/KEY           an entry of an asynchronous map; see StoredMap
+/// sync/NAME/KEY          an entry of a synchronous map
+/// ```
+///
+/// A lease holds at most 10,000 keys, so records are not attached to it. They count only while a
+/// member has their lease, and are deleted afterwards. Locks and counters are those of
+/// [dev.dcore.io.coordinators.LinearizableStore], named `vertx:CLUSTER:NAME`.
+///
+/// A name that is long or has special characters is replaced by `#` and its SHA-256.
+final class Keys {
+  /// The number of the record that holds a member's `NodeInfo`.
+  static final long INFO = 0;
+
+  /// Two such names fit the 200 characters of a lock's name.
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9._-]{1,80}");
+
+  private static final Pattern MEMBER = Pattern.compile("member/(.+)");
+  private static final Pattern RECORD = Pattern.compile("record/(-?\\d+)/(\\d+)");
+
+  private final String cluster;
+  private final String root;
+  private final String live;
+
+  /// What a key below `live/` stands for.
+  sealed interface Live {
+    record OfMember(String node) implements Live {}
+
+    record OfRecord(long lease, long number) implements Live {}
+
+    /// A key of a later release.
+    record Unknown() implements Live {}
+  }
+
+  Keys(String cluster) {
+    this.cluster = segment(cluster);
+    this.root = "dcore/vertx/" + this.cluster + "/";
+    this.live = root + "live/";
+  }
+
+  byte[] live() {
+    return live.getBytes(UTF_8);
+  }
+
+  byte[] members() {
+    return member("");
+  }
+
+  byte[] member(String node) {
+    return (live + "member/" + node).getBytes(UTF_8);
+  }
+
+  byte[] records(long lease) {
+    return (live + "record/" + lease + "/").getBytes(UTF_8);
+  }
+
+  byte[] record(long lease, long number) {
+    return (live + "record/" + lease + "/" + number).getBytes(UTF_8);
+  }
+
+  byte[] asyncMap(String name) {
+    return (root + "map/" + segment(name) + "/").getBytes(UTF_8);
+  }
+
+  byte[] syncMap(String name) {
+    return (root + "sync/" + segment(name) + "/").getBytes(UTF_8);
+  }
+
+  /// Returns the name of a lock or counter in the store.
+  String primitive(String name) {
+    return "vertx:" + cluster + ":" + segment(name);
+  }
+
+  /// @param key a key with the prefix [#live]
+  Live parse(byte[] key) {
+    String rest = new String(key, UTF_8).substring(live.length());
+    Matcher member = MEMBER.matcher(rest);
+    if (member.matches()) {
+      return new Live.OfMember(member.group(1));
+    }
+    Matcher record = RECORD.matcher(rest);
+    return record.matches()
+        ? new Live.OfRecord(Long.parseLong(record.group(1)), Long.parseLong(record.group(2)))
+        : new Live.Unknown();
+  }
+
+  private static String segment(String name) {
+    if (PLAIN.matcher(name).matches()) {
+      return name;
+    }
+    // UTF-8 would give all unpaired surrogates the same bytes.
+    ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * name.length());
+    chars.asCharBuffer().put(name);
+    return "#" + HexFormat.of().formatHex(digest(chars.array()));
+  }
+
+  static byte[] digest(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}

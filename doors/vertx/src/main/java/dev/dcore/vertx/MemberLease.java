@@ -1,0 +1,117 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.node.KeyValues;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/// The lease that makes an instance a member: renews it, and replaces it once it has ended.
+/// Thread-safe.
+///
+/// Without a renewal the lease *lapses* a fifth of its time to live before the store can end it. A
+/// lapsed lease is still renewed if the store has it. After an outage of the whole store, no
+/// instance therefore sees another one leave.
+final class MemberLease {
+  /// Renewals in one time to live: three may fail before the lease lapses.
+  private static final int PERIODS = 5;
+
+  private final KeyValues store;
+  private final Duration timeToLive;
+  private final long periodNanos;
+  private final LongConsumer listener;
+
+  // The fields below are guarded by this.
+  private long lease;
+  private boolean valid;
+  private long renewNanos = System.nanoTime();
+  private long lapseNanos;
+  private boolean closed;
+
+  /// @param listener gets the lease when it becomes valid, and 0 when it no longer is; must not
+  ///   block
+  MemberLease(KeyValues store, Duration timeToLive, LongConsumer listener) {
+    this.store = store;
+    this.timeToLive = timeToLive;
+    this.periodNanos = timeToLive.toNanos() / PERIODS;
+    this.listener = listener;
+  }
+
+  /// Waits until a renewal is due, and renews or replaces the lease.
+  void renew() throws DcoreException, InterruptedException {
+    long held = awaitRenewal();
+    long asked = System.nanoTime();
+    long end = answerDeadline(asked);
+    if (held == 0) {
+      KvAnswer.Granted granted = Threads.await(store.grantLease(timeToLive), end);
+      onRenewed(held, granted.lease(), asked);
+      return;
+    }
+    try {
+      var _ = Threads.await(store.keepAlive(held), end);
+      onRenewed(held, held, asked);
+    } catch (DcoreException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        lapseIfDue();
+        throw e;
+      }
+      discard(held);
+    }
+  }
+
+  private synchronized long awaitRenewal() throws InterruptedException {
+    while (lease != 0 && renewNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, renewNanos - System.nanoTime());
+    }
+    lapseIfDue();
+    return lease;
+  }
+
+  private synchronized long answerDeadline(long askedNanos) {
+    return valid ? lapseNanos : askedNanos + timeToLive.toNanos() - periodNanos;
+  }
+
+  private synchronized void onRenewed(long before, long renewed, long askedNanos) {
+    if (closed || lease != before) {
+      return;
+    }
+    lease = renewed;
+    renewNanos = askedNanos + periodNanos;
+    lapseNanos = askedNanos + timeToLive.toNanos() - periodNanos;
+    if (!valid) {
+      valid = true;
+      listener.accept(renewed);
+    }
+  }
+
+  private synchronized void lapseIfDue() {
+    if (System.nanoTime() - lapseNanos >= 0) {
+      invalidate();
+    }
+  }
+
+  private void invalidate() {
+    if (valid) {
+      valid = false;
+      listener.accept(0);
+    }
+  }
+
+  /// Replaces a lease that has ended or has lost its member key, if it is still the current one.
+  synchronized void discard(long ended) {
+    if (lease == ended) {
+      lease = 0;
+      invalidate();
+      notifyAll();
+    }
+  }
+
+  /// @return the lease, which the caller revokes, or 0 if there is none
+  synchronized long close() {
+    closed = true;
+    invalidate();
+    return lease;
+  }
+}

@@ -1,0 +1,157 @@
+package dev.dcore.vertx;
+
+import io.vertx.core.spi.cluster.NodeListener;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The member list, and the events for Vert.x's [NodeListener]. It changes only on the instance's
+/// loop. The listener has a thread of its own, because a failover blocks it.
+///
+/// All instances follow the same keys, and so see the same events in the same order. There is one
+/// exception: an instance hears of its own departure as soon as its lease lapses. Its member list
+/// is then empty, so that Vert.x stops its HA verticles before another instance takes them over.
+final class Members {
+  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
+
+  private final String self;
+  private final Supplier<@Nullable NodeListener> listeners;
+  private final Executor announcer;
+  private final ScopedValue<Event> announced = ScopedValue.newInstance();
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
+  private volatile List<String> nodes = List.of();
+  private volatile boolean closed;
+
+  // The fields below are confined to the loop.
+  private final SortedMap<String, Long> leases = new TreeMap<>();
+  private final Map<Long, String> owners = new TreeMap<>();
+  private long ownLease;
+  private long revision;
+  private boolean included;
+
+  private record Event(String node, boolean added, List<String> nodes, long revision) {}
+
+  Members(String self, Supplier<@Nullable NodeListener> listeners, Executor announcer) {
+    this.self = self;
+    this.listeners = listeners;
+    this.announcer = announcer;
+  }
+
+  /// Done when this instance is a member for the first time.
+  CompletableFuture<Void> joined() {
+    return joined;
+  }
+
+  /// Returns the members, sorted. The listener gets those at the time of its event.
+  List<String> nodes() {
+    return announced.isBound() ? announced.get().nodes() : nodes;
+  }
+
+  /// Whether this instance is a member now.
+  boolean isMember() {
+    return !nodes.isEmpty();
+  }
+
+  /// Returns the revision of the event that the calling thread announces, or else the highest one.
+  long visibleRevision() {
+    return announced.isBound() ? announced.get().revision() : Long.MAX_VALUE;
+  }
+
+  /// Ends the events: an instance that leaves must not take part in a failover.
+  void close() {
+    closed = true;
+  }
+
+  // The methods below run on the loop.
+
+  Map<String, Long> leases() {
+    return new TreeMap<>(leases);
+  }
+
+  OptionalLong leaseOf(String node) {
+    Long lease = leases.get(node);
+    return lease == null ? OptionalLong.empty() : OptionalLong.of(lease);
+  }
+
+  /// Returns the member that has this lease, unless it is this instance.
+  @Nullable String otherWith(long lease) {
+    String node = owners.get(lease);
+    return self.equals(node) ? null : node;
+  }
+
+  /// @param lease a lease of this instance that is certain to be valid now, or 0
+  void onOwnLease(long lease) {
+    ownLease = lease;
+    settleSelf();
+  }
+
+  void add(String node, long lease, long at) {
+    leases.put(node, lease);
+    owners.put(lease, node);
+    onChange(node, true, at);
+  }
+
+  void remove(String node, long at) {
+    owners.remove(leases.remove(node));
+    onChange(node, false, at);
+  }
+
+  private void onChange(String node, boolean added, long at) {
+    revision = at;
+    if (node.equals(self)) {
+      settleSelf();
+    } else {
+      announce(node, added);
+    }
+  }
+
+  private void settleSelf() {
+    boolean includes = self.equals(owners.get(ownLease));
+    if (includes == included) {
+      return;
+    }
+    included = includes;
+    if (joined.isDone() && !closed) {
+      LOG.warn(
+          includes
+              ? "Vert.x instance {} is a member of its cluster again"
+              : "Vert.x instance {} has lost its membership, and rejoins when the store answers",
+          self);
+    }
+    announce(self, includes);
+    joined.complete(null);
+  }
+
+  private void announce(String node, boolean added) {
+    nodes = included ? List.copyOf(leases.keySet()) : List.of();
+    // Read after the list is set, so that a new listener misses no change that the list lacks.
+    NodeListener listener = listeners.get();
+    if (listener != null && (included || joined.isDone())) {
+      Event event = new Event(node, added, nodes, revision);
+      announcer.execute(() -> ScopedValue.where(announced, event).run(() -> tell(listener, event)));
+    }
+  }
+
+  private void tell(NodeListener listener, Event event) {
+    if (closed) {
+      return;
+    }
+    try {
+      if (event.added()) {
+        listener.nodeAdded(event.node());
+      } else {
+        listener.nodeLeft(event.node());
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("the node listener of Vert.x instance {} failed", self, e);
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.dcore.vertx;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.NodeListener;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One instance's part in a cluster, from its join to its leave: what it publishes, and what it
+/// knows of the others. Thread-safe; only [#join] and [#leave] block.
+///
+/// The view changes on one thread, the *loop*, which also looks up consumers and addresses.
+final class Membership {
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  /// A join waits for this many leases, so that the other nodes of a new store have time to start.
+  private static final int JOIN_LEASES = 6;
+
+  /// If the store does not answer by then, the lease expires by itself.
+  private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
+
+  private final KeyValues store;
+  private final Keys keys;
+  private final Duration timeToLive;
+  private final Threads threads;
+  private final Executor loop;
+  private final Members members;
+  private final MemberLease lease;
+  private final Presence presence;
+  private final Subscriptions subscriptions;
+  private final ClusterView view;
+  private final ClusterWatch watch;
+
+  /// @param program the name of the node or client, for operators
+  record Identity(String node, String program, Duration timeToLive) {}
+
+  Membership(
+      KeyValues store,
+      Keys keys,
+      Identity self,
+      Threads threads,
+      Supplier<@Nullable NodeListener> nodeListener,
+      RegistrationListener registrationListener) {
+    this.store = store;
+    this.keys = keys;
+    this.timeToLive = self.timeToLive();
+    this.threads = threads;
+    loop = threads.executor("loop", 1);
+    members = new Members(self.node(), nodeListener, threads.executor("listener", 1));
+    lease = new MemberLease(store, timeToLive, this::onLease);
+    presence = new Presence(store, keys, self.node(), self.program().getBytes(UTF_8), lease);
+    subscriptions = new Subscriptions(members, presence, registrationListener, loop);
+    view = new ClusterView(keys, members, subscriptions, this::onLeaseEnded);
+    watch = new ClusterWatch(store, keys, view, loop, threads);
+  }
+
+  Members members() {
+    return members;
+  }
+
+  /// Watches first, so that this instance sees its own arrival as all others do.
+  void join() throws DcoreException, InterruptedException {
+    long end = System.nanoTime() + timeToLive.multipliedBy(JOIN_LEASES).toNanos();
+    threads.repeat("watch", watch::follow);
+    threads.awaitSteps(watch.loaded(), end);
+    threads.repeat("lease", lease::renew);
+    threads.repeat("presence", presence::write);
+    threads.awaitSteps(members.joined(), end);
+  }
+
+  void leave() {
+    members.close();
+    long held = lease.close();
+    threads.stop();
+    if (held == 0) {
+      return;
+    }
+    try {
+      long end = System.nanoTime() + LEAVE_MAX.toNanos();
+      var _ = Threads.await(store.revokeLease(held), end);
+      var _ = Threads.await(store.deleteAll(keys.records(held), Integer.MAX_VALUE), end);
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      LOG.debug("the lease of a Vert.x instance that leaves was not revoked, and will expire", e);
+    }
+  }
+
+  private void onLease(long current) {
+    loop.execute(() -> members.onOwnLease(current));
+    presence.onLease(current);
+  }
+
+  private void onLeaseEnded(long ended) {
+    lease.discard(ended);
+    Thread _ = threads.start("cleanup", () -> deleteRecords(ended));
+  }
+
+  /// Every instance does this. If all fail, the next one that joins finds the records.
+  private void deleteRecords(long ended) {
+    try {
+      // A snapshot of several pages can have the records of a member that its first page lacks.
+      Set<Long> leases = new HashSet<>();
+      long _ = Pages.read(store, keys.members(), member -> leases.add(member.lease()));
+      if (!leases.contains(ended)) {
+        var _ = Dcore.await(store.deleteAll(keys.records(ended), Integer.MAX_VALUE));
+      }
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      LOG.debug("the records of lease {} were not deleted", ended, e);
+    }
+  }
+
+  void publish(NodeInfo info, Completable<Void> done) {
+    Buffer stored = Buffer.buffer();
+    info.writeToBuffer(stored);
+    if (stored.length() > Presence.RECORD_BYTES_MAX) {
+      done.fail(new IllegalArgumentException("a node's metadata must be smaller than 512 KiB"));
+    } else {
+      change(() -> presence.put(Keys.INFO, stored.getBytes()), done);
+    }
+  }
+
+  void subscribe(String address, RegistrationInfo consumer, Completable<Void> done) {
+    change(() -> subscriptions.add(address, consumer), done);
+  }
+
+  void unsubscribe(String address, RegistrationInfo consumer, Completable<Void> done) {
+    change(() -> subscriptions.remove(address, consumer), done);
+  }
+
+  /// Completes on the loop, and so after this instance's event bus has got the update.
+  private void change(Supplier<CompletableFuture<Void>> change, Completable<Void> done) {
+    loop.execute(
+        () -> {
+          var _ = change.get().whenCompleteAsync(done::complete, loop);
+        });
+  }
+
+  /// @param context where to answer: Vert.x then sends the waiting messages, and calls tracers
+  void consumers(String address, Context context, Completable<List<RegistrationInfo>> lookup) {
+    subscriptions.beginLookup(address);
+    whenCurrent(
+        () -> {
+          List<RegistrationInfo> found = subscriptions.consumers(address);
+          try {
+            context.runOnContext(_ -> answer(address, found, lookup));
+          } catch (RejectedExecutionException _) { // Vert.x is closed.
+            answer(address, found, lookup);
+          }
+        });
+  }
+
+  private void answer(
+      String address, List<RegistrationInfo> found, Completable<List<RegistrationInfo>> lookup) {
+    try {
+      lookup.succeed(found);
+    } finally {
+      loop.execute(() -> subscriptions.endLookup(address));
+    }
+  }
+
+  void info(String node, Completable<NodeInfo> lookup) {
+    Runnable again =
+        () -> {
+          if (!answer(node, lookup)) {
+            lookup.fail(
+                new DcoreException(ErrorCode.NOT_FOUND, node + " is not a member of the cluster"));
+          }
+        };
+    loop.execute(
+        () -> {
+          if (!answer(node, lookup)) {
+            whenCurrent(again);
+          }
+        });
+  }
+
+  private boolean answer(String node, Completable<NodeInfo> lookup) {
+    Optional<NodeInfo> info;
+    try {
+      info = view.info(node);
+    } catch (RuntimeException malformed) {
+      lookup.fail(malformed);
+      return true;
+    }
+    info.ifPresent(lookup::succeed);
+    return info.isPresent();
+  }
+
+  /// An instance without a lease would wait for the store in vain.
+  private void whenCurrent(Runnable lookup) {
+    if (members.isMember()) {
+      watch.whenCurrent(lookup);
+    } else {
+      loop.execute(lookup);
+    }
+  }
+}

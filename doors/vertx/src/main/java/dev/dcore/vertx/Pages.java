@@ -1,0 +1,31 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import java.util.function.Consumer;
+
+/// Reads all keys with a prefix, each page at the latest revision.
+final class Pages {
+  /// The most that the store returns at once.
+  static final int KEYS = 1_000;
+
+  private Pages() {}
+
+  /// @return the revision of the first page
+  static long read(KeyValues store, byte[] prefix, Consumer<KvItem> visitor)
+      throws DcoreException, InterruptedException {
+    KvAnswer.Found page = Dcore.await(store.list(prefix, null, KEYS, ReadLevel.LINEARIZABLE));
+    long revision = page.revision();
+    page.items().forEach(visitor);
+    while (page.more()) {
+      byte[] last = page.items().getLast().key();
+      page = Dcore.await(store.list(prefix, last, KEYS, ReadLevel.LINEARIZABLE));
+      page.items().forEach(visitor);
+    }
+    return revision;
+  }
+}

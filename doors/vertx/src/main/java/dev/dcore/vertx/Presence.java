@@ -1,0 +1,220 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// Keeps one instance's member key and records in the store, and writes all of them again under
+/// each new lease. Thread-safe.
+///
+/// Every transaction rewrites the member key, on the condition that it is unchanged. So a request
+/// that arrives late has no effect, no record is written after its lease has ended, and the
+/// revision of the member key tells a reader whether it has seen all of that member's records.
+final class Presence {
+  static final int RECORD_BYTES_MAX = StoreLimits.DEFAULT.valueBytesMax();
+
+  /// With the member key, this fits a transaction of every coordinator.
+  private static final int BATCH_RECORDS_MAX = 100;
+
+  private final KeyValues store;
+  private final Keys keys;
+  private final byte[] member;
+  private final byte[] label;
+  private final MemberLease leases;
+
+  // The fields below are guarded by this.
+  private final Map<Long, byte[]> records = new TreeMap<>();
+
+  /// The ticket of the last change of each record that the store may lack, oldest first.
+  private final SequencedMap<Long, Long> unwritten = new LinkedHashMap<>();
+
+  private final Deque<Waiter> waiters = new ArrayDeque<>();
+  private long tickets;
+  private long lease;
+  private boolean valid;
+
+  /// The highest number of a record that was sent under this lease.
+  private long highestSent;
+
+  /// Whether the member key was written under this lease.
+  private boolean entered;
+
+  /// The last known revision of the member key, or 0 if it does not exist.
+  private long revision;
+
+  private record Waiter(long ticket, boolean removes, CompletableFuture<Void> written) {}
+
+  private record Batch(
+      long lease, KvCompare unchanged, List<KvOp> steps, Map<Long, Long> tickets) {}
+
+  /// @param label the value of the member key
+  Presence(KeyValues store, Keys keys, String node, byte[] label, MemberLease leases) {
+    this.store = store;
+    this.keys = keys;
+    this.member = keys.member(node);
+    this.label = label;
+    this.leases = leases;
+  }
+
+  /// Adds or replaces a record.
+  ///
+  /// @param number [Keys#INFO], or else higher than all earlier numbers
+  /// @return a future that fails if the store is unreachable; the record is then written later
+  synchronized CompletableFuture<Void> put(long number, byte[] value) {
+    records.put(number, value);
+    change(number);
+    return whenWritten(false);
+  }
+
+  /// @return a future that also succeeds if this instance is not a member now
+  synchronized CompletableFuture<Void> remove(long number) {
+    records.remove(number);
+    if (number > highestSent) {
+      unwritten.remove(number);
+    } else {
+      change(number);
+    }
+    return whenWritten(true);
+  }
+
+  private void change(long number) {
+    unwritten.putLast(number, ++tickets);
+    notifyAll();
+  }
+
+  private CompletableFuture<Void> whenWritten(boolean removes) {
+    Waiter waiter = new Waiter(tickets, removes, new CompletableFuture<>());
+    waiters.add(waiter);
+    if (valid) {
+      completeWritten();
+    } else {
+      abandonWaiters();
+    }
+    return waiter.written();
+  }
+
+  /// @param current a lease that is certain to be valid now, or 0 if there is none
+  synchronized void onLease(long current) {
+    valid = current != 0;
+    if (!valid) {
+      abandonWaiters();
+    } else if (current != lease) {
+      lease = current;
+      entered = false;
+      highestSent = Keys.INFO;
+      unwritten.clear();
+      records.keySet().forEach(this::change);
+    }
+    notifyAll();
+  }
+
+  /// Waits for changes, and writes one batch of them.
+  void write() throws DcoreException, InterruptedException {
+    Batch batch = awaitBatch();
+    KvAnswer.Decided decided;
+    try {
+      // The reserve keeps the event bus working when maps have filled the store.
+      decided =
+          Dcore.await(
+              store.transact(KvMachine.withReserve(List.of(batch.unchanged()), batch.steps())));
+    } catch (DcoreException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        onFailure(e);
+        throw e;
+      }
+      leases.discard(batch.lease());
+      return;
+    }
+    if (decided.succeeded()) {
+      onWritten(batch, decided.revision());
+    } else if (!adopt(batch, Dcore.await(store.get(member)))) {
+      leases.discard(batch.lease());
+    }
+  }
+
+  private synchronized Batch awaitBatch() throws InterruptedException {
+    while (!valid || (entered && unwritten.isEmpty())) {
+      wait();
+    }
+    List<KvOp> steps = new ArrayList<>(List.of(new KvOp.Put(member, label, lease)));
+    Map<Long, Long> taken = new TreeMap<>();
+    long bytes = 0;
+    for (Map.Entry<Long, Long> change : unwritten.entrySet()) {
+      byte[] value = records.get(change.getKey());
+      bytes += value == null ? 0 : value.length;
+      if (taken.size() == BATCH_RECORDS_MAX || bytes > RECORD_BYTES_MAX) {
+        break;
+      }
+      byte[] key = keys.record(lease, change.getKey());
+      steps.add(value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, value));
+      taken.put(change.getKey(), change.getValue());
+      highestSent = Math.max(highestSent, change.getKey());
+    }
+    KvCompare unchanged =
+        revision == 0 ? KvCompare.absent(member) : KvCompare.revisionIs(member, revision);
+    return new Batch(lease, unchanged, steps, taken);
+  }
+
+  private synchronized void onWritten(Batch batch, long written) {
+    revision = written;
+    if (batch.lease() == lease) {
+      entered = true;
+      batch.tickets().forEach(unwritten::remove);
+      completeWritten();
+    }
+  }
+
+  /// The member key has changed: an attempt with an unknown outcome succeeded, or a lease ended.
+  ///
+  /// @return false if the key was deleted, so that others consider the batch's lease ended
+  private synchronized boolean adopt(Batch batch, Optional<KvItem> found) {
+    revision = found.map(KvItem::revision).orElse(0L);
+    return !entered || (found.isPresent() && found.get().lease() == batch.lease());
+  }
+
+  private void completeWritten() {
+    long oldest = unwritten.isEmpty() ? Long.MAX_VALUE : unwritten.firstEntry().getValue();
+    while (!waiters.isEmpty() && waiters.getFirst().ticket() < oldest) {
+      waiters.removeFirst().written().complete(null);
+    }
+  }
+
+  private synchronized void onFailure(DcoreException failure) {
+    while (!waiters.isEmpty()) {
+      waiters.removeFirst().written().completeExceptionally(postponed(failure.sentence()));
+    }
+  }
+
+  private void abandonWaiters() {
+    while (!waiters.isEmpty()) {
+      Waiter waiter = waiters.removeFirst();
+      if (waiter.removes()) {
+        waiter.written().complete(null);
+      } else {
+        waiter.written().completeExceptionally(postponed("this instance is not a member now"));
+      }
+    }
+  }
+
+  private static DcoreException postponed(String reason) {
+    return new DcoreException(
+        ErrorCode.INDETERMINATE, "other instances will see this change only later: " + reason);
+  }
+}

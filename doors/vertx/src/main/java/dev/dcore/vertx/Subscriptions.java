@@ -1,0 +1,179 @@
+package dev.dcore.vertx;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.core.spi.cluster.RegistrationListener;
+import io.vertx.core.spi.cluster.RegistrationUpdateEvent;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/// The consumers of each event bus address, and the updates for Vert.x's [RegistrationListener].
+/// Confined to the instance's loop, except for [#beginLookup].
+///
+/// The instance's own consumers do not come from the store, so local delivery continues without it.
+final class Subscriptions {
+  /// The number of a consumer that is not stored.
+  private static final long LOCAL = -1;
+
+  private final Members members;
+  private final Presence presence;
+  private final RegistrationListener listener;
+  private final Executor loop;
+
+  /// The record number of each own consumer, by address.
+  private final Map<String, Map<RegistrationInfo, Long>> own = new HashMap<>();
+
+  private final Map<Long, Map<Long, Stored>> byLease = new HashMap<>();
+  private final Map<String, Set<Stored>> byAddress = new HashMap<>();
+  private long numbers = Keys.INFO;
+
+  /// Addresses with changes that the listener has not heard of.
+  private final Set<String> changed = new LinkedHashSet<>();
+
+  private boolean updating;
+
+  /// The number of unanswered lookups, by address. Vert.x would apply an update that precedes the
+  /// answer after that answer, so such updates are held back.
+  private final Map<String, Integer> lookups = new ConcurrentHashMap<>();
+
+  private final Set<String> heldBack = new HashSet<>();
+
+  private record Stored(long lease, long number, long sequence, String address) {}
+
+  Subscriptions(Members members, Presence presence, RegistrationListener listener, Executor loop) {
+    this.members = members;
+    this.presence = presence;
+    this.listener = listener;
+    this.loop = loop;
+  }
+
+  CompletableFuture<Void> add(String address, RegistrationInfo consumer) {
+    if (own.getOrDefault(address, Map.of()).containsKey(consumer)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // The event bus sends addresses in UTF-8, so no other instance could reach any other.
+    boolean local = consumer.localOnly() || !Values.isWellFormed(address);
+    byte[] text = local ? new byte[0] : address.getBytes(UTF_8);
+    if (Long.BYTES + text.length > Presence.RECORD_BYTES_MAX) {
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException(
+              "the address has " + text.length + " bytes; it must be shorter than 512 KiB"));
+    }
+    long number = local ? LOCAL : ++numbers;
+    own.computeIfAbsent(address, _ -> new LinkedHashMap<>()).put(consumer, number);
+    touch(address);
+    ByteBuffer record = ByteBuffer.allocate(Long.BYTES + text.length);
+    return local
+        ? CompletableFuture.completedFuture(null)
+        : presence.put(number, record.putLong(consumer.seq()).put(text).array());
+  }
+
+  CompletableFuture<Void> remove(String address, RegistrationInfo consumer) {
+    Map<RegistrationInfo, Long> consumers = own.get(address);
+    Long number = consumers == null ? null : consumers.remove(consumer);
+    if (number == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    own.remove(address, Map.of());
+    touch(address);
+    return number == LOCAL ? CompletableFuture.completedFuture(null) : presence.remove(number);
+  }
+
+  /// Holds back the updates of an address until [#endLookup]. Runs on any thread.
+  void beginLookup(String address) {
+    lookups.merge(address, 1, Integer::sum);
+  }
+
+  /// Call this once Vert.x has the answer.
+  void endLookup(String address) {
+    lookups.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+    if (heldBack.remove(address)) {
+      touch(address);
+    }
+  }
+
+  List<RegistrationInfo> consumers(String address) {
+    List<RegistrationInfo> all = new ArrayList<>(own.getOrDefault(address, Map.of()).keySet());
+    for (Stored each : byAddress.getOrDefault(address, Set.of())) {
+      String node = members.otherWith(each.lease());
+      if (node != null) {
+        all.add(new RegistrationInfo(node, each.sequence(), false));
+      }
+    }
+    return all;
+  }
+
+  void onStored(long lease, long number, byte[] record) {
+    String address = new String(record, Long.BYTES, record.length - Long.BYTES, UTF_8);
+    Stored stored = new Stored(lease, number, ByteBuffer.wrap(record).getLong(), address);
+    onDeleted(lease, number);
+    byLease.computeIfAbsent(lease, _ -> new HashMap<>()).put(number, stored);
+    byAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(stored);
+    touchIfVisible(stored);
+  }
+
+  void onDeleted(long lease, long number) {
+    Map<Long, Stored> records = byLease.get(lease);
+    Stored stored = records == null ? null : records.remove(number);
+    if (stored != null) {
+      byLease.remove(lease, Map.of());
+      byAddress.computeIfPresent(
+          stored.address(), (_, all) -> all.remove(stored) && all.isEmpty() ? null : all);
+      touchIfVisible(stored);
+    }
+  }
+
+  /// Call this after the member with this lease is added, and before it is removed.
+  void onMemberChange(long lease) {
+    byLease.getOrDefault(lease, Map.of()).values().forEach(this::touchIfVisible);
+  }
+
+  /// Forgets all stored consumers, before they are read again.
+  void clearStored() {
+    byLease.keySet().forEach(this::onMemberChange);
+    byLease.clear();
+    byAddress.clear();
+  }
+
+  private void touchIfVisible(Stored stored) {
+    if (members.otherWith(stored.lease()) != null) {
+      touch(stored.address());
+    }
+  }
+
+  /// Changes that are already queued on the loop share one update.
+  private void touch(String address) {
+    changed.add(address);
+    if (!updating) {
+      updating = true;
+      loop.execute(this::update);
+    }
+  }
+
+  private void update() {
+    updating = false;
+    List<String> addresses = List.copyOf(changed);
+    changed.clear();
+    for (String address : addresses) {
+      if (listener.wantsUpdatesFor(address)) {
+        RegistrationUpdateEvent event = new RegistrationUpdateEvent(address, consumers(address));
+        if (lookups.containsKey(address)) {
+          heldBack.add(address);
+        } else {
+          listener.registrationsUpdated(event);
+        }
+      }
+    }
+  }
+}

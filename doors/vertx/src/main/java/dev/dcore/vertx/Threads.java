@@ -1,0 +1,140 @@
+package dev.dcore.vertx;
+
+import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Dcore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The virtual threads of one Vert.x instance, which wait for the store in place of its event
+/// loops.
+final class Threads {
+  private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
+
+  /// The pause after a failed step: several attempts fit the shortest lease.
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /// An executor's threads end after this much idle time, so it needs no shutdown.
+  private static final long IDLE_SECONDS = 2;
+
+  /// Vert.x loads verticles with it during a failover.
+  private final ClassLoader loader;
+
+  private final List<Thread> repeating = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> refusal = new CompletableFuture<>();
+  private volatile String trouble = "it does not answer";
+  private volatile boolean stopped;
+
+  interface Step {
+    void run() throws DcoreException, InterruptedException;
+  }
+
+  Threads(ClassLoader loader) {
+    this.loader = loader;
+  }
+
+  /// Like [Dcore#await], but fails with [ErrorCode#TIMEOUT] at a deadline.
+  static <T extends @Nullable Object> T await(Future<T> future, long endNanos)
+      throws DcoreException, InterruptedException {
+    try {
+      return future.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new DcoreException(ErrorCode.TIMEOUT, "the store does not answer", e);
+    } catch (ExecutionException _) {
+      return Dcore.await(future);
+    }
+  }
+
+  Thread start(String name, Runnable task) {
+    Thread thread = thread(name, task);
+    thread.start();
+    return thread;
+  }
+
+  /// Returns an executor that starts its tasks in order.
+  Executor executor(String name, int threads) {
+    ThreadPoolExecutor executor =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> thread(name, task));
+    executor.allowCoreThreadTimeOut(true);
+    return executor;
+  }
+
+  private Thread thread(String name, Runnable task) {
+    Thread thread = Thread.ofVirtual().name("dcore-vertx-" + name).unstarted(task);
+    thread.setContextClassLoader(loader);
+    return thread;
+  }
+
+  /// Runs a step again and again, whether it fails or not, until [#stop].
+  void repeat(String name, Step step) {
+    Thread thread = thread(name, () -> repeat(step));
+    repeating.add(thread);
+    thread.start();
+  }
+
+  private void repeat(Step step) {
+    try {
+      while (!stopped) {
+        try {
+          step.run();
+        } catch (DcoreException | RuntimeException e) {
+          onFailure(e);
+          Thread.sleep(PAUSE);
+        }
+      }
+    } catch (InterruptedException _) {
+      // The instance has left.
+    }
+  }
+
+  private void onFailure(Exception failure) {
+    LOG.debug("a call to the store failed and will be retried", failure);
+    trouble = String.valueOf(failure.getMessage());
+    boolean passes =
+        failure instanceof Coded coded
+            && (coded.code().retryable() || coded.code().indeterminate());
+    if (!passes) {
+      refusal.completeExceptionally(failure);
+    }
+  }
+
+  /// Waits for something that the repeated steps bring about.
+  ///
+  /// @throws DcoreException at the deadline, or as soon as a step fails in a way that a retry
+  ///   cannot mend
+  void awaitSteps(CompletableFuture<?> done, long endNanos)
+      throws DcoreException, InterruptedException {
+    try {
+      var _ = await(CompletableFuture.anyOf(done, refusal), endNanos);
+    } catch (DcoreException e) {
+      throw new DcoreException(
+          e.code(), "Vert.x cannot join its cluster in the store: " + trouble, e);
+    }
+  }
+
+  /// Ends the repeated steps.
+  void stop() {
+    stopped = true;
+    refusal.completeExceptionally(new IllegalStateException("Vert.x has left its cluster"));
+    repeating.forEach(Thread::interrupt);
+  }
+}

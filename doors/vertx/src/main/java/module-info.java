@@ -1,0 +1,11 @@
+import org.jspecify.annotations.NullMarked;
+
+/// A cluster manager for Vert.x. Start with [dev.dcore.vertx.DcoreClusterManager].
+@NullMarked
+module dev.dcore.vertx {
+  requires transitive dev.dcore.node;
+  requires transitive io.vertx.core;
+  requires org.slf4j;
+
+  exports dev.dcore.vertx;
+}

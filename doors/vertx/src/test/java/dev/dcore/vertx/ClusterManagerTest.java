@@ -1,0 +1,285 @@
+package dev.dcore.vertx;
+
+import static dev.dcore.vertx.Heard.added;
+import static dev.dcore.vertx.Heard.left;
+import static dev.dcore.vertx.Instances.awaitEquals;
+import static dev.dcore.vertx.Instances.consumers;
+import static dev.dcore.vertx.Instances.failure;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.client.DcoreClient;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.NodeListener;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Members, consumers and locks, with all instances on one node.
+@Tag("slow")
+class ClusterManagerTest {
+  private static LocalCluster nodes;
+  private static Node node;
+
+  @RegisterExtension final Instances instances = new Instances();
+
+  @BeforeAll
+  static void start() throws Exception {
+    nodes = LocalCluster.start(1, NodeBuilder::admin);
+    node = nodes.node(1);
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
+  }
+
+  private static DcoreClusterManager manager(String cluster) {
+    return new DcoreClusterManager(node, cluster, Duration.ofMinutes(10));
+  }
+
+  private static Set<String> keys(String prefix) throws Exception {
+    return node.keyValues().list(prefix).keySet();
+  }
+
+  private static void crash(DcoreClusterManager manager) {
+    Promise<Void> left = Promise.promise();
+    manager.leave(left);
+    left.future().await();
+  }
+
+  @Test
+  void closingVertxRemovesItsKeysAndLeavesTheNodeAndItsLocks() throws Exception {
+    var manager = manager("closed");
+    Vertx vertx = instances.start(manager);
+    vertx.eventBus().consumer("a", _ -> {}).completion().await();
+    DcoreLock lock = (DcoreLock) vertx.sharedData().getLock("own").await();
+    try (var users = node.locks().lock("users").acquire(Duration.ofSeconds(30))) {
+      vertx.close().await();
+
+      assertFalse(manager.isActive());
+      assertFalse(lock.held());
+      assertTrue(users.held());
+      awaitEquals(Set.of(), () -> keys("dcore/vertx/closed/"));
+      awaitEquals(Set.of(), () -> keys("dcore/lock/vertx:closed:"));
+    }
+  }
+
+  @Test
+  void theEventBusListensAtTheHostOfTheNode() {
+    var manager = manager("host");
+    Vertx vertx = Vertx.builder().withClusterManager(manager).buildClustered().await();
+    try {
+      assertEquals("127.0.0.1", manager.clusterHost());
+      assertEquals("127.0.0.1", manager.getNodeInfo().host());
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  @Test
+  void aClientDoesTheJobOfANode() throws Exception {
+    try (DcoreClient client = DcoreClient.connect(node.dataDirectory())) {
+      Vertx member = instances.start(manager("client"));
+      Vertx remote = instances.start(new DcoreClusterManager(client, "client"));
+      remote.eventBus().consumer("echo", it -> it.reply(it.body())).completion().await();
+      remote.sharedData().getAsyncMap("m").await().put("k", "v", 600_000).await();
+      assertTrue(remote.sharedData().getCounter("c").await().compareAndSet(0, 7).await());
+      Lock _ = remote.sharedData().getLock("l").await();
+
+      assertEquals("hi", member.eventBus().request("echo", "hi").await().body());
+      assertEquals("v", member.sharedData().getAsyncMap("m").await().get("k").await());
+      assertEquals(7, member.sharedData().getCounter("c").await().get().await());
+      Throwable taken = failure(member.sharedData().getLockWithTimeout("l", 0));
+      assertEquals(ErrorCode.TIMEOUT, ErrorCode.of(taken));
+      remote.close().await();
+    }
+  }
+
+  @Test
+  void clustersAndNamesOfAnyTextStayApart() {
+    List<String> names =
+        List.of(
+            "", "a", "a/b", "a:b", "\u0000\n", "?", "\ud800", "\udc00", "é😀", "x".repeat(70_000));
+    for (String cluster : List.of("a", "a/map/\ud800" + "x".repeat(2_000))) {
+      var manager = manager(cluster);
+      Vertx vertx = instances.start(manager);
+      for (String name : names) {
+        assertNull(vertx.sharedData().getAsyncMap(name).await().putIfAbsent(name, 1).await());
+        assertEquals(Set.of(name), vertx.sharedData().getAsyncMap(name).await().keys().await());
+        assertEquals(1, vertx.sharedData().getCounter(name).await().incrementAndGet().await());
+        Lock _ = vertx.sharedData().getLockWithTimeout(name, 0).await();
+        vertx.eventBus().consumer(name, _ -> {}).completion().await();
+        assertEquals(Heard.ids(manager), consumers(manager, name));
+      }
+      assertEquals(Heard.ids(manager), manager.getNodes());
+    }
+    Vertx peer = instances.start(manager("a"));
+    for (String name : List.of("", "\u0000\n", "é😀", "x".repeat(70_000))) {
+      peer.eventBus().sender(name).write("arrives").await();
+    }
+  }
+
+  @Test
+  void anAddressThatTheStoreCannotHoldIsRefusedAndDelaysNoOther() {
+    Vertx vertx = instances.start(manager("huge"));
+
+    Throwable refused =
+        failure(vertx.eventBus().consumer("x".repeat(600_000), _ -> {}).completion());
+
+    assertInstanceOf(IllegalArgumentException.class, refused);
+    List<Future<Void>> large = new ArrayList<>();
+    for (String letter : List.of("a", "b", "c")) {
+      large.add(vertx.eventBus().consumer(letter.repeat(500_000), _ -> {}).completion());
+    }
+    Future.all(large).await();
+  }
+
+  @Test
+  void aLockThatTimesOutLeavesNoContender() throws Exception {
+    Vertx holder = instances.start(manager("timeout"));
+    Vertx waiter = instances.start(manager("timeout"));
+    Lock held = holder.sharedData().getLock("l").await();
+
+    List<Future<Lock>> waits =
+        IntStream.range(0, 20)
+            .mapToObj(i -> waiter.sharedData().getLockWithTimeout("l", i))
+            .toList();
+
+    waits.forEach(wait -> assertEquals(ErrorCode.TIMEOUT, ErrorCode.of(failure(wait))));
+    awaitEquals(1, () -> node.locks().lock("vertx:timeout:l").contenders().size());
+    held.release();
+    holder.sharedData().getLockWithTimeout("l", 0).await().release();
+  }
+
+  @Test
+  void aSlowListenerSeesEachEventWithItsMembersAndNoNewerEntry() throws Exception {
+    var slow = manager("slow");
+    var early = manager("slow");
+    var late = manager("slow");
+    Vertx _ = instances.start(early);
+    Vertx _ = instances.start(slow);
+    early.getSyncMap("ha").put(early.getNodeId(), "verticles");
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    CompletableFuture<Map<Object, Object>> entries = new CompletableFuture<>();
+    Heard heard = new Heard(slow::getNodes);
+    slow.nodeListener(
+        new NodeListener() {
+          @Override
+          public void nodeAdded(String id) {
+            heard.nodeAdded(id);
+          }
+
+          @Override
+          public void nodeLeft(String id) {
+            resume.join();
+            heard.nodeLeft(id);
+            entries.complete(Map.copyOf(slow.getSyncMap("ha")));
+          }
+        });
+
+    crash(early);
+    instances.start(late).eventBus().consumer("a", _ -> {}).completion().await();
+    late.getSyncMap("ha").put(late.getNodeId(), "verticles");
+    assertEquals(Heard.ids(late), consumers(slow, "a"));
+    resume.complete(null);
+
+    awaitEquals(List.of(left(early, slow), added(late, slow, late)), heard::events);
+    assertEquals(Map.of(early.getNodeId(), "verticles"), entries.get());
+  }
+
+  @Test
+  void anInstanceWhoseKeyIsDeletedRejoins() throws Exception {
+    var witness = manager("deleted");
+    var victim = manager("deleted");
+    instances.start(victim).eventBus().consumer("a", _ -> {}).completion().await();
+    Vertx _ = instances.start(witness);
+    Heard heard = Heard.by(witness);
+
+    node.keyValues().delete("dcore/vertx/deleted/live/member/" + victim.getNodeId());
+
+    awaitEquals(List.of(left(victim, witness), added(victim, witness, victim)), heard::events);
+    assertEquals(Heard.ids(victim), consumers(witness, "a"));
+  }
+
+  @Test
+  void aJoinDeletesTheRecordsOfInstancesThatAllDied() throws Exception {
+    node.keyValues().put("dcore/vertx/orphans/live/record/999999/1", "sequencea");
+    var manager = manager("orphans");
+
+    Vertx _ = instances.start(manager);
+
+    assertEquals(List.of(), consumers(manager, "a"));
+    awaitEquals(Set.of(), () -> keys("dcore/vertx/orphans/live/record/999999/"));
+  }
+
+  @Test
+  void aManagerServesOneInstance() {
+    var manager = manager("twice");
+    Vertx vertx = instances.start(manager);
+
+    assertThrows(IllegalStateException.class, () -> manager.init(vertx));
+
+    assertTrue(manager.isActive());
+  }
+
+  @Test
+  void aNodeWithoutASharedStoreFailsTheJoin(@TempDir Path directory) throws Exception {
+    try (Node alone = Node.builder().name("alone").dataDirectory(directory).start()) {
+      var manager = new DcoreClusterManager(alone);
+
+      Throwable failed = failure(Vertx.builder().withClusterManager(manager).buildClustered());
+
+      assertTrue(failed.getMessage().contains("shares no store"), failed::toString);
+    }
+  }
+
+  /// The long form has more consumers than a lease can have keys.
+  @Test
+  @Tag("soak")
+  void manyConsumersReachALateInstanceAndEndWithTheirs() throws Exception {
+    int count = Soak.size("dcore.vertx.consumers", 1_200, 12_000);
+    var owner = manager("many");
+    Vertx vertx = instances.start(owner);
+    Future.all(
+            IntStream.range(0, count)
+                .mapToObj(i -> vertx.eventBus().consumer("a" + i, it -> it.reply(i)).completion())
+                .toList())
+        .await();
+    var late = manager("many");
+    Vertx sender = instances.start(late);
+
+    var replies =
+        IntStream.range(0, count).mapToObj(i -> sender.eventBus().request("a" + i, "")).toList();
+
+    for (int i = 0; i < count; i++) {
+      assertEquals(i, replies.get(i).await().body());
+    }
+    crash(owner);
+    awaitEquals(List.of(), () -> consumers(late, "a0"));
+    awaitEquals(1, () -> keys("dcore/vertx/many/live/record/").size());
+  }
+}

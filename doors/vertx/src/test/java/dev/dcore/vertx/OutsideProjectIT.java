@@ -1,0 +1,99 @@
+package dev.dcore.vertx;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.testbed.maven.ManualSection;
+import dev.dcore.testbed.maven.OutsideProject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Builds and runs the manual's example under Vert.x's BOM, which overrides our versions of Netty
+/// and Jackson. For another release, pass `-Ddcore.vertx.versions=VERTX,NETTY,JACKSON`.
+@Tag("slow")
+@Tag("soak")
+@Tag("turn-1")
+class OutsideProjectIT {
+  /// Vert.x, and the Netty and Jackson of its BOM.
+  private static final String VERSIONS = "5.2.3,4.2.20.Final,2.21.8";
+
+  private static final String POM =
+      """
+      <project xmlns="http://maven.apache.org/POM/4.0.0">
+        <modelVersion>4.0.0</modelVersion>
+        <groupId>org.example</groupId>
+        <artifactId>greeter</artifactId>
+        <version>1</version>
+        <properties>
+          <maven.compiler.release>25</maven.compiler.release>
+          <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+        </properties>
+        DEPENDENCIES
+      </project>
+      """;
+
+  @Test
+  void theExampleRunsWithTheLibrariesOfVertx(@TempDir Path scratch) throws Exception {
+    List<String> versions =
+        List.of(System.getProperty("dcore.vertx.versions", VERSIONS).split(",", -1));
+    ManualSection manual = ManualSection.of("frameworks", "Vert.x");
+    String program = manual.block("Java");
+    OutsideProject project = OutsideProject.in(scratch);
+    String dependencies = manual.block("xml").replace(VERSIONS.split(",", -1)[0], versions.get(0));
+    project.write("pom.xml", POM.replace("DEPENDENCIES", dependencies));
+    project.write("src/main/java/Main.java", program);
+    project.maven(
+        "org.apache.maven.plugins:maven-compiler-plugin:3.16.0:compile",
+        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies");
+
+    List<String> printed = run(project.directory());
+
+    assertEquals(found("println.*; // (.*)", program), printed);
+    String loaded = Files.readString(project.directory().resolve("classes.log"));
+    assertEquals(Set.of(versions.get(0)), versionsOf("vertx", loaded));
+    assertEquals(Set.of(versions.get(1)), versionsOf("netty", loaded));
+    assertEquals(Set.of(versions.get(2)), versionsOf("jackson", loaded));
+  }
+
+  private static List<String> run(Path directory) throws Exception {
+    Path out = directory.resolve("out.log");
+    Path errors = directory.resolve("errors.log");
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Xlog:class+load:file=classes.log",
+                "-cp",
+                "target/classes:target/dependency/*",
+                "Main")
+            .directory(directory.toFile())
+            .redirectOutput(out.toFile())
+            .redirectError(errors.toFile())
+            .start();
+    try {
+      boolean ended = process.waitFor(Duration.ofMinutes(2));
+      assertTrue(ended && process.exitValue() == 0, Files.readString(errors));
+      return Files.readAllLines(out);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  /// Returns the versions of the jars that a library's classes were loaded from.
+  private static Set<String> versionsOf(String library, String loaded) {
+    return found("/" + library + "-[a-z0-9-]+?-(\\d+\\.[\\w.]+?)(-linux.*)?\\.jar", loaded).stream()
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> found(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).toList();
+  }
+}
