@@ -2,6 +2,8 @@ package dev.dcore.spring;
 
 import dev.dcore.node.Node;
 import dev.dcore.node.monitoring.NodeMetrics;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -14,9 +16,11 @@ import org.springframework.context.annotation.Bean;
 public final class DcoreMetricsAutoConfiguration {
   DcoreMetricsAutoConfiguration() {}
 
+  /// @param member absent after all if a test has replaced it with a mock of `Dcore`
   @Bean
   @ConditionalOnMissingBean
-  NodeMetrics dcoreMetrics(Node node) {
-    return new NodeMetrics(node);
+  @Nullable NodeMetrics dcoreMetrics(ObjectProvider<Node> member) {
+    Node node = member.getIfUnique();
+    return node == null ? null : new NodeMetrics(node);
   }
 }

@@ -29,6 +29,10 @@ final class MemberStart {
 
   private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
 
+  /// Spring keeps the contexts of several tests open at once.
+  private static final String IN_TESTS =
+      "; in tests, leave dcore.seeds, dcore.name, dcore.bind and dcore.data-directory empty";
+
   /// What differs between instances that share their properties.
   private record Place(String bind, String name, Path directory) {}
 
@@ -44,6 +48,10 @@ final class MemberStart {
 
   Node start() throws InterruptedException {
     requireConsistent();
+    if (properties.seeds().isEmpty() && properties.expect() == null && usesRaft()) {
+      LOG.warn(
+          "dcore.seeds and dcore.expect are not set, so this instance is a cluster of its own");
+    }
     for (Iterator<String> binds = listenAddresses().iterator(); ; ) {
       Place place = place(binds.next());
       try {
@@ -112,8 +120,7 @@ final class MemberStart {
         && directory == null
         && properties.bind() == null
         && properties.seeds().isEmpty()) {
-      LOG.warn(
-          "dcore.seeds is not set, so this instance forms a cluster of its own with temporary data");
+      LOG.warn("dcore.data-directory is not set, so the data is deleted at shutdown");
       String unique = UUID.randomUUID().toString().substring(0, 8);
       return new Place(bind, "local-" + unique, temporary.path());
     }
@@ -165,15 +172,14 @@ final class MemberStart {
 
   /// The node's own sentence does not know the names of the properties.
   private Misconfigured explained(NodeFailed failure, Place place) {
-    String tests = ", or in tests leave it, dcore.name and dcore.seeds empty";
     if (causedBy(failure, DirectoryInUse.class)) {
       return new Misconfigured(
           "Another instance or test context uses the directory " + place.directory(),
-          "give each its own dcore.data-directory" + tests,
+          "give each its own dcore.data-directory" + IN_TESTS,
           failure);
     }
     if (causedBy(failure, BindException.class)) {
-      return refused(failure, "give each instance its own dcore.bind and dcore.admin");
+      return refused(failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
     }
     InetSocketAddress bind = NodeBuilder.listenAddress(place.bind());
     if (bind.isUnresolved()) {

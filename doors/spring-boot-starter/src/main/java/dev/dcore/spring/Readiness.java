@@ -37,7 +37,8 @@ final class Readiness {
       return Health.ready(node).reasons();
     }
     Dcore impatient = dcore instanceof DcoreClient client ? client.within(CLIENT_TIMEOUT) : dcore;
-    // A client tries its agents one after another, which takes longer than a probe waits.
+    // A client tries its agents one after another, which takes longer than a probe waits. A late
+    // read is not interrupted, because it shares its connection with the application's calls.
     FutureTask<?> read = new FutureTask<>(() -> impatient.keyValues().get(ANY_KEY));
     Thread.ofVirtual().name("dcore-health").start(read);
     try {
@@ -48,8 +49,6 @@ final class Readiness {
       return List.of(cause instanceof DcoreException known ? known.sentence() : "" + cause);
     } catch (TimeoutException _) {
       return List.of("no agent answers a read: they are unreachable, or their store has no leader");
-    } finally {
-      read.cancel(true);
     }
   }
 

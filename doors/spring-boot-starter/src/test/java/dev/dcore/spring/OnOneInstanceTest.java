@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -247,6 +249,40 @@ class OnOneInstanceTest {
     closing.join();
     assertThat(leader.heldAtTheEnd).isCompletedWithValue(true);
     assertThat(standby.heldAtTheEnd.join()).isTrue();
+  }
+
+  static class Stubborn {
+    final CountDownLatch begun = new CountDownLatch(1);
+    final Semaphore finish = new Semaphore(0);
+
+    @Scheduled(fixedDelay = 20)
+    @OnOneInstance("stubborn")
+    void run() {
+      begun.countDown();
+      finish.acquireUninterruptibly();
+    }
+  }
+
+  @Test
+  void aRunThatOutlivesItsContextKeepsOthersOutUntilTheLeaseExpires() throws Exception {
+    DefaultLifecycleProcessor impatient = new DefaultLifecycleProcessor();
+    impatient.setTimeoutPerShutdownPhase(1);
+    var app =
+        apps.start(
+            on(1, Stubborn.class)
+                .and(
+                    it ->
+                        it.registerBean(
+                            "lifecycleProcessor",
+                            DefaultLifecycleProcessor.class,
+                            () -> impatient)),
+            "dcore.leader.lease=1h");
+    Stubborn job = app.getBean(Stubborn.class);
+    job.begun.await();
+
+    app.close();
+    assertThat(candidates("stubborn")).containsExactly("n1");
+    job.finish.release();
   }
 
   /// Records which transactions end within a run.

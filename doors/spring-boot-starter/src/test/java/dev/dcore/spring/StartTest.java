@@ -32,7 +32,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
@@ -102,6 +107,7 @@ class StartTest {
                 "dcore.bind=" + node.address(),
                 "dcore.data-directory=" + directory.resolve("other")))
         .contains("is in use", "its own dcore.bind");
+    assertThat(apps.refusal(Beans.NONE, "dcore.admin=" + node.address())).contains("dcore.admin");
   }
 
   @ParameterizedTest
@@ -233,6 +239,25 @@ class StartTest {
 
     context.close();
     assertThat(registry.getMeters()).noneMatch(it -> it.getId().getName().startsWith("dcore"));
+  }
+
+  /// As `@MockitoBean` does, after the conditions have seen a member.
+  @Test
+  void aTestCanReplaceTheMemberWithAnotherDcore() {
+    Dcore other = apps.start("dcore.start-timeout=0").getBean(Dcore.class);
+    Dcore mock = (Dcore) new ProxyFactory(Dcore.class, new SingletonTargetSource(other)).getProxy();
+    BeanFactoryPostProcessor replace =
+        beans -> {
+          var registry = (BeanDefinitionRegistry) beans;
+          registry.removeBeanDefinition("dcore");
+          registry.registerBeanDefinition("dcore", new RootBeanDefinition(Dcore.class, () -> mock));
+        };
+    var context =
+        apps.start(
+            Beans.of(MetricsAutoConfiguration.class)
+                .and(MeterRegistry.class, new SimpleMeterRegistry())
+                .and(it -> it.addBeanFactoryPostProcessor(replace)));
+    assertThat(context.getBean(Dcore.class)).isSameAs(mock);
   }
 
   record Farewell(Node node, CompletableFuture<Phase> seen) implements DisposableBean {
