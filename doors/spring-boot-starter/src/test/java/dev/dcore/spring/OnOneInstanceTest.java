@@ -178,7 +178,7 @@ class OnOneInstanceTest {
     assertThat(candidates("paused")).containsExactly("n2");
 
     app.pause();
-    assertThat(candidates("paused")).isEmpty();
+    Apps.await("the withdrawal", () -> candidates("paused").isEmpty());
     app.restart();
     call(app);
     assertThat(app.getBean(Yearly.class).runs.take().held()).isTrue();
