@@ -11,7 +11,10 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.unix.Errors;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +99,7 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
   private static IOException refused(InetSocketAddress where, String kind, Throwable cause) {
     String reason = NettyTransport.reason(cause);
     String at = where.getAddress().getHostAddress() + ":" + where.getPort();
-    if (!isInUse(cause)) {
+    if (!isInUse(where.getAddress(), cause)) {
       return new IOException(
           "cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
     }
@@ -107,9 +110,20 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
   }
 
   /// By the system's number: its words are in the language of its user.
-  private static boolean isInUse(Throwable cause) {
+  private static boolean isInUse(InetAddress host, Throwable cause) {
     return cause instanceof Errors.NativeIoException of
         ? of.expectedErr() == EADDRINUSE
-        : cause instanceof BindException;
+        : cause instanceof BindException && isOwn(host);
+  }
+
+  /// The JDK's sockets have one exception for a port in use and for another machine's address.
+  private static boolean isOwn(InetAddress host) {
+    try {
+      return host.isLoopbackAddress()
+          || host.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(host) != null;
+    } catch (SocketException _) {
+      return false;
+    }
   }
 }
