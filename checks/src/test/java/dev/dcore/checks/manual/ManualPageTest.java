@@ -40,7 +40,7 @@ class ManualPageTest {
     assertFalse(matches("n1 127.0.0.1:… alive", "n1 127.0.0.1:7000 not alive"));
     assertFalse(matches("n1 127.0.0.1:… alive", "n1 127.0.0.1: alive"));
     assertTrue(matches("… states", "1,217,663 states"));
-    assertFalse(matches("[…]", "[1,2]"));
+    assertFalse(matches("voters […]", "voters [1,2]"));
     assertFalse(matches("{\"a\":…}", "{\"a\":1,\"b\":2}"));
   }
 
