@@ -50,7 +50,9 @@ final class Handovers {
       for (int i = 0; i < contenders; i++) {
         programs.add(new LinearizableStore(store, "bench" + i, LEASE));
       }
-      Grant first = programs.getFirst().lock("contended").acquire(LIMIT);
+      // A contender that finds only one ahead saves a read, so two hold the lock while all queue.
+      Grant extra = programs.getFirst().readLock("contended").acquire(LIMIT);
+      Grant first = programs.getFirst().readLock("contended").acquire(LIMIT);
       List<Future<Void>> others = new ArrayList<>();
       for (LinearizableStore program : programs.subList(1, contenders)) {
         Callable<Void> other =
@@ -61,6 +63,7 @@ final class Handovers {
         others.add(threads.submit(other));
       }
       store.awaitWatchers();
+      extra.close();
       long before = store.calls();
       first.close();
       for (Future<Void> each : others) {

@@ -4,6 +4,8 @@ import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvOp;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +24,12 @@ final class LocalHandovers {
   /// handovers. It needs the watch if its predecessor gives up, or an operator deletes that key.
   static final Duration WATCH_DELAY = Duration.ofMillis(20);
 
+  /// A successor may hear of its predecessor only after that one has ended, since answers overtake
+  /// each other. This many releases are remembered for it; after that it asks the store.
+  private static final int RELEASED_MAX = 64;
+
   private final Map<String, Predecessor> byKey = new HashMap<>();
+  private final Deque<String> released = new ArrayDeque<>();
 
   /// A contender that excludes all others, and those that wait directly behind it.
   static final class Predecessor {
@@ -49,13 +56,24 @@ final class LocalHandovers {
     String key = Names.text(place.key());
     Predecessor own = new Predecessor();
     byKey.put(key, own);
-    var _ = claim.ended.thenRun(() -> byKey.remove(key));
+    var _ = claim.ended.thenRun(() -> onEnded(key, own));
     var _ =
         claim.released.thenRun(
             () -> {
               own.released = true;
               List.copyOf(own.successors).forEach(Runnable::run);
             });
+  }
+
+  private void onEnded(String key, Predecessor ended) {
+    if (!ended.released) {
+      byKey.remove(key);
+      return;
+    }
+    released.add(key);
+    if (released.size() > RELEASED_MAX) {
+      byKey.remove(released.remove());
+    }
   }
 
   /// Returns the contender of this program whose key is the whole range.

@@ -129,7 +129,7 @@ public final class Lock {
   void downgrade(Grant grant) throws InterruptedException {
     long end = System.nanoTime() + LOOK_NANOS;
     Claim.Place place = place(Queue.ofReaders(queue.all, 1), grant.session().holder.held.join());
-    ProtocolRunner reader = loop.claim(grant.session(), place);
+    ProtocolRunner reader = loop.claim(grant.session(), place, false);
     boolean moved = false;
     try {
       if (SessionLoop.isDoneBy(reader.looked, end)
@@ -291,7 +291,7 @@ public final class Lock {
       throws KvStoreFailed, InterruptedException {
     long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
     Claim.Place place = place(queue, awaitLease(session, look));
-    ProtocolRunner own = loop.claim(session, place);
+    ProtocolRunner own = loop.claim(session, place, System.nanoTime() < end);
     turn.entered();
     boolean granted = false;
     try {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolRunner {
   private final SessionLoop loop;
   private final Protocol<HolderInput, HolderEffect> protocol;
+  private final boolean waits;
   private final EffectQueue<HolderEffect> effects = new EffectQueue<>(this::onEffect);
   private final Set<Integer> watching = new HashSet<>();
   private final Map<Integer, KvStore.Notices> watches = new HashMap<>();
@@ -57,6 +58,12 @@ final class ProtocolRunner {
   volatile String trouble = "";
 
   ProtocolRunner(SessionLoop loop, Protocol<HolderInput, HolderEffect> protocol) {
+    this(loop, protocol, true);
+  }
+
+  /// @param waits false for a claim that leaves if others are ahead, and so needs no watch
+  ProtocolRunner(SessionLoop loop, Protocol<HolderInput, HolderEffect> protocol, boolean waits) {
+    this.waits = waits;
     this.loop = loop;
     this.protocol = protocol;
   }
@@ -107,6 +114,9 @@ final class ProtocolRunner {
   }
 
   private void onWatch(int request, KvWatch watch) {
+    if (!waits) {
+      return;
+    }
     watching.add(request);
     LocalHandovers.Predecessor local =
         protocol instanceof Claim ? loop.handovers().find(watch.range()) : null;

@@ -166,8 +166,10 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// Begins a claim in a session.
-  ProtocolRunner claim(Open in, Claim.Place place) {
-    ProtocolRunner holder = new ProtocolRunner(this, new Claim(place, in.claims.size()));
+  ///
+  /// @param waits whether it stays if others are ahead
+  ProtocolRunner claim(Open in, Claim.Place place, boolean waits) {
+    ProtocolRunner holder = new ProtocolRunner(this, new Claim(place, in.claims.size()), waits);
     boolean runs =
         run(
             () -> {

@@ -83,6 +83,21 @@ class CrowdTest {
   }
 
   @Test
+  void theOnlyWaiterOfAnotherProgramAsksOnlyForItsOwnKey() throws Exception {
+    Grant first = other.lock("l").acquire(LONG);
+    assertThrows(NotGranted.class, () -> crowded.lock("l").acquire(Duration.ZERO));
+    assertEquals(0, counted.watches.get());
+    Future<Grant> waiter = start(() -> crowded.lock("l").acquire(LONG));
+    counted.awaitWatches(1);
+    assertEquals(0, counted.queries.get());
+
+    first.close();
+
+    assertTrue(waiter.get().held());
+    assertEquals(0, counted.searches.get());
+  }
+
+  @Test
   void neitherAReaderNorAContenderThatGivesUpHandsTheLockOver() throws Exception {
     Grant holder = other.readLock("l").acquire(LONG);
     Grant reader = crowded.readLock("l").acquire(LONG);
@@ -283,6 +298,7 @@ class CrowdTest {
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger watches = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
+    private final AtomicInteger searches = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
 
     /// Also returns when one of the calls has ended.
@@ -306,6 +322,7 @@ class CrowdTest {
     @Override
     public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
       queries.incrementAndGet();
+      searches.addAndGet(query instanceof KvQuery.Get ? 0 : 1);
       return memory.ask(query, level);
     }
 

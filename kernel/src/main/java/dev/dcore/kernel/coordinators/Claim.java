@@ -14,6 +14,8 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /// A contender's place in a queue: the way to locks, elections and permits.
@@ -46,6 +48,10 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   /// So many other claims add that time once more.
   private static final int CHECKING = 100;
+
+  /// The request that enters a lock's queue reads this many of its keys. If those are all, the
+  /// contender knows its predecessor without a query. It covers the contenders of two programs.
+  private static final int SHORT_QUEUE = 10;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -102,6 +108,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   private boolean answered = true;
   private boolean waited;
 
+  /// Whether only one contender was ahead when it entered. No older one can appear later.
+  private boolean second;
+
   /// Why it leaves without being asked to, or empty.
   private String refusal = "";
 
@@ -136,7 +145,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       }
       case HolderInput.Noticed(int number, List<WatchNotice> notices) -> {
         if (number == watch && state == State.WAITING && notices.stream().anyMatch(Claim::frees)) {
-          look(nowNanos, effects);
+          onFreed(nowNanos, notices, effects);
         }
       }
       case HolderInput.Woken _ -> {
@@ -165,11 +174,20 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     };
   }
 
+  private void onFreed(long nowNanos, List<WatchNotice> notices, Effects<HolderEffect> effects) {
+    if (second && notices.stream().allMatch(WatchNotice.Events.class::isInstance)) {
+      confirm(nowNanos, effects);
+    } else {
+      look(nowNanos, effects);
+    }
+  }
+
   private void enter(long nowNanos, Effects<HolderEffect> effects) {
     List<KvOp> steps = new ArrayList<>();
     steps.add(new KvOp.Put(place.key(), place.value(), place.lease()));
     if (place.looks()) {
-      steps.add(new KvOp.Scan(place.ahead(), place.permits() + 1, false));
+      int limit = place.permits() == 1 ? SHORT_QUEUE : place.permits() + 1;
+      steps.add(new KvOp.Scan(place.ahead(), limit, false));
     }
     KvCompare fresh = KvCompare.absent(place.key());
     KvCompare known = KvCompare.revisionIs(place.guard(), guarded);
@@ -264,10 +282,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       case LOOKING -> onFound(nowNanos, (KvAnswer.Found) answer, effects);
       case CONFIRMING, HOLDING -> onOwnFound(nowNanos, (KvAnswer.Found) answer, effects);
       case LEAVING -> end(refusal, effects);
-      case WAITING -> {
-        endWatch(effects);
-        onFound(nowNanos, (KvAnswer.Found) answer, effects);
-      }
+      case WAITING -> confirm(nowNanos, effects);
       case GONE -> {}
     }
   }
@@ -297,12 +312,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   }
 
   private void onFound(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
-    long ahead = found.items().stream().filter(item -> item.createRevision() < created).count();
-    if (ahead < place.permits() && !found.more()) {
+    List<KvItem> ahead =
+        found.items().stream().filter(item -> item.createRevision() < created).toList();
+    if (ahead.size() < place.permits() && !found.more()) {
       if (waited) {
-        // Its own key may have been deleted meanwhile; then those after it do not wait for it.
-        state = State.CONFIRMING;
-        askForOwn(nowNanos, effects);
+        confirm(nowNanos, effects);
       } else {
         hold(nowNanos, effects);
       }
@@ -312,14 +326,31 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       waited = true;
       effects.add(new HolderEffect.Waits());
     }
-    if (state == State.LOOKING) {
-      state = State.WAITING;
-      watch = ++request;
-      KeyRange awaited =
-          place.permits() == 1 ? KvOp.only(found.items().getFirst().key()) : place.ahead();
-      effects.add(new HolderEffect.Watch(watch, new KvWatch(awaited, found.revision() + 1)));
-      wakeAt(nowNanos + LOOK_AGAIN_NANOS, effects);
+    if (place.permits() > 1) {
+      if (state == State.LOOKING) {
+        await(nowNanos, new KvWatch(place.ahead(), found.revision() + 1), effects);
+      }
+    } else if (state == State.LOOKING || !found.more()) {
+      second |= state == State.ENTERING && ahead.size() == 1;
+      KvItem last = Collections.max(ahead, Comparator.comparingLong(KvItem::createRevision));
+      long seen = state == State.ENTERING ? created : found.revision();
+      await(nowNanos, new KvWatch(KvOp.only(last.key()), seen + 1), effects);
     }
+  }
+
+  private void await(long nowNanos, KvWatch change, Effects<HolderEffect> effects) {
+    state = State.WAITING;
+    watch = ++request;
+    effects.add(new HolderEffect.Watch(watch, change));
+    wakeAt(nowNanos + LOOK_AGAIN_NANOS, effects);
+  }
+
+  /// Nothing is ahead. But its own key may have been deleted meanwhile; then those after it do not
+  /// wait for it.
+  private void confirm(long nowNanos, Effects<HolderEffect> effects) {
+    endWatch(effects);
+    state = State.CONFIRMING;
+    askForOwn(nowNanos, effects);
   }
 
   private void askForOwn(long nowNanos, Effects<HolderEffect> effects) {

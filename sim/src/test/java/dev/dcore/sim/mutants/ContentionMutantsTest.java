@@ -21,7 +21,7 @@ class ContentionMutantsTest {
               SESSION,
               "extend(asked + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              11),
+              3),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
