@@ -120,6 +120,53 @@ class ClusterManagerTest {
   }
 
   @Test
+  void aNodeWithoutAReplicaFailsTheJoinAndLeavesNoKey(@TempDir Path directory) throws Exception {
+    try (Node light =
+        Node.builder()
+            .name("light")
+            .dataDirectory(directory)
+            .clientOf(Node.findIdentity(node.dataDirectory()).orElseThrow().toString())
+            .seeds(node.address().toString())
+            .start()) {
+      var manager = new DcoreClusterManager(light, "light");
+
+      Throwable failed = failure(Vertx.builder().withClusterManager(manager).buildClustered());
+
+      assertTrue(failed.getMessage().contains("no replica"), failed::toString);
+      awaitEquals(Set.of(), () -> keys("dcore/vertx/light/"));
+    }
+  }
+
+  @Test
+  void aJoinWaitsUntilItsNodeHasFoundedOrEnteredTheStore(@TempDir Path directory) throws Exception {
+    try (Node first = Node.builder().name("a").dataDirectory(directory.resolve("a")).expect(2).start()) {
+      var early = new DcoreClusterManager(first);
+      Future<Vertx> waiting = Vertx.builder().withClusterManager(early).buildClustered();
+      try (Node second = beside(first, directory.resolve("b"))) {
+        Vertx founder = waiting.await();
+        try (Node third = beside(second, directory.resolve("c"))) {
+          var late = new DcoreClusterManager(third);
+          Vertx learner = instances.start(late);
+
+          assertEquals(Heard.ids(early, late), late.getNodes());
+          learner.close().await();
+          founder.close().await();
+          List.of(first, second, third).forEach(Node::halt);
+        }
+      }
+    }
+  }
+
+  private static Node beside(Node seed, Path directory) throws Exception {
+    return Node.builder()
+        .name(directory.getFileName().toString())
+        .dataDirectory(directory)
+        .expect(2)
+        .seeds(seed.address().toString())
+        .start();
+  }
+
+  @Test
   void clustersAndNamesOfAnyTextStayApart() {
     List<String> names =
         List.of(
