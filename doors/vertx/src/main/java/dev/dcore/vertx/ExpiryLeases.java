@@ -13,7 +13,7 @@ import java.util.concurrent.Future;
 /// The leases that delete expired entries of maps. Entries that expire at about the same time share
 /// a lease, which ends after the last of them. Thread-safe.
 final class ExpiryLeases {
-  /// A lease outlives an entry by at most this part of the entry's time to live, or by two steps.
+  /// A lease outlives an entry by at most this part of the entry's time to live, plus two seconds.
   private static final int STEPS = 8;
 
   /// Leaves time for the write to reach the store.

@@ -139,7 +139,8 @@ class ClusterManagerTest {
 
   @Test
   void aJoinWaitsUntilItsNodeHasFoundedOrEnteredTheStore(@TempDir Path directory) throws Exception {
-    try (Node first = Node.builder().name("a").dataDirectory(directory.resolve("a")).expect(2).start()) {
+    try (Node first =
+        Node.builder().name("a").dataDirectory(directory.resolve("a")).expect(2).start()) {
       var early = new DcoreClusterManager(first);
       Future<Vertx> waiting = Vertx.builder().withClusterManager(early).buildClustered();
       try (Node second = beside(first, directory.resolve("b"))) {

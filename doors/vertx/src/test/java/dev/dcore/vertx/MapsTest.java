@@ -19,6 +19,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +79,25 @@ class MapsTest {
   }
 
   @Test
-  void anExpiredEntryIsHiddenWhileItsLeaseLastsAndThenDeleted() throws Exception {
+  void anExpiredEntryIsHiddenWhileItsLeaseLasts() throws Exception {
+    long before = System.currentTimeMillis();
+    map.put("k", "v", HOUR).await();
+    KvItem item = stored().getFirst();
+    ByteBuffer value = ByteBuffer.wrap(item.value().clone());
+    long written = value.getLong(0) - HOUR;
+    assertTrue(before <= written && written <= System.currentTimeMillis());
+
+    store.put(item.key(), value.putLong(0, before).array(), item.lease()).join();
+
+    assertNull(map.get("k").await());
+    assertEquals(0, map.size().await());
+    assertNull(map.replace("k", "w").await());
+    assertNull(map.putIfAbsent("k", "x").await());
+    assertEquals("x", map.get("k").await());
+  }
+
+  @Test
+  void onlyExpiredEntriesAreDeleted() throws Exception {
     map.put("short", "v", 1).await();
     map.put("kept", "v", 1).await();
     map.put("kept", "for good").await();
