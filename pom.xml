@@ -84,6 +84,8 @@
     <dcore.errorprone.off>-Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF</dcore.errorprone.off>
     <!-- Whether a module's test classes run beside each other, a thread for each core. -->
     <dcore.test.parallel>false</dcore.test.parallel>
+    <!-- Tests on a real clock need short pauses. -->
+    <dcore.test.collector>-XX:+UseG1GC</dcore.test.collector>
     <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
     <dcore.test.limit>5m</dcore.test.limit>
     <dcore.test.jvmLimitSeconds>1200</dcore.test.jvmLimitSeconds>
@@ -339,7 +341,7 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <!-- With less inlining C2 is done before the tests are. -->
-            <argLine>${dcore.test.jvmFlags} -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</argLine>
+            <argLine>${dcore.test.jvmFlags} ${dcore.test.collector} -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</argLine>
             <excludedGroups>${dcore.test.excludedTags}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>

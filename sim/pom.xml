@@ -17,6 +17,8 @@
   <properties>
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>
+    <!-- Pauses do not matter in virtual time, and this collector costs the least. -->
+    <dcore.test.collector>-XX:+UseSerialGC -Xms1g</dcore.test.collector>
   </properties>
 
   <dependencies>

@@ -94,11 +94,11 @@ read_arguments() {
   fi
 }
 
-# The longest scenarios on real processes have the tag turn-1, turn-2 or turn-3. The commit decides
+# The longest scenarios on real processes have one of the tags turn-1 to turn-6. The commit decides
 # which of them run; soak runs all.
 choose_turn() {
-  local tags=soak-only,turn-1,turn-2,turn-3
-  turn=turn-$(($(fresh_seed turn) % 3 + 1))
+  local tags=soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6
+  turn=turn-$(($(fresh_seed turn) % 6 + 1))
   options=("-Ddcore.test.excludedTags=${tags/,$turn/}" "${options[@]}")
 }
 
@@ -115,8 +115,8 @@ fresh_seed() {
 
 check_all() {
   local ended
-  stage "format, compile with Error Prone and NullAway, and the kernel's tests"
-  check_format >&3 | test_kernel_when_built >&3 | build_and_tell
+  stage "format, compile with Error Prone and NullAway, and the tests of the lower modules"
+  check_format >&3 | test_during_build >&3 | build_and_tell
   ended=("${PIPESTATUS[@]}")
   ((ended[0] == 0 && ended[2] == 0)) || return
   stage 'structure, links and released API'
@@ -126,13 +126,20 @@ check_all() {
     && ((ended[1] == 0))
 }
 
-# Most modules depend on the one before, so the build leaves a core idle. The kernel's tests use it.
-test_kernel_when_built() {
-  until grep -qs 'Building io ' "$steps/build.log"; do
-    [[ ! -f $steps/build-status ]] || { (($(<"$steps/build-status") == 0)) && break || return; }
+# Most modules depend on the one before, so the build leaves a core idle. These tests use it.
+test_during_build() {
+  local status=0
+  await_building io || return
+  (test_at_low_priority kernel -pl kernel) || status=1
+  await_building sim && test_part check node -pl node --also-make && return "$status"
+}
+
+# await_building MODULE: waits until the modules below it are built. Fails if the build does.
+await_building() {
+  until grep -qs "Building $1 " "$steps/build.log"; do
+    [[ ! -f $steps/build-status ]] || return "$(<"$steps/build-status")"
     sleep 0.1
   done
-  test_at_low_priority kernel -pl kernel
 }
 
 build_and_tell() {
@@ -143,7 +150,7 @@ build_and_tell() {
   return "$status"
 }
 
-# test_at_low_priority PART ARGUMENT…: call it in a pipeline, since it lowers its shell's priority.
+# test_at_low_priority PART ARGUMENT…: call it in a subshell, since it lowers its shell's priority.
 test_at_low_priority() {
   find_shell_id
   renice -n 10 -p "$shell_id" >/dev/null || true
@@ -194,7 +201,8 @@ check_format() {
 
 build() {
   stamp_now "$logs/build-started"
-  step build --threads 2 --fail-at-end package -DskipTests "${options[@]}" || return
+  # With the default initial heap, the compiler's growing trees cause one full collection after another.
+  MAVEN_OPTS="-Xms2g ${MAVEN_OPTS:-}" step build --threads 2 --fail-at-end package -DskipTests "${options[@]}" || return
   mv -f "$logs/build-started" "$root/cli/target/built"
 }
 

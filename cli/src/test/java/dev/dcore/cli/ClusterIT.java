@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Ddcore.seed=7` replays the damage and the random faults of a run.
 @Tag("slow")
 @Tag("soak")
+@Tag("turn-4")
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `dcore up` with other coordinators than Raft, and `dcore lock` on them.
 @Tag("slow")
+@Tag("soak")
+@Tag("turn-6")
 class CoordinatorsIT {
   private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 
 @Needs("etcd")
-@Tag("turn-3")
+@Tag("turn-6")
 class EtcdFaultsIT extends FaultsContract {
   private static final int ANSWER_MILLIS = 2_000;
 

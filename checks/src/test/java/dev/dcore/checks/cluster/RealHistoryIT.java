@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(Integer.MAX_VALUE)
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-2")
+@Tag("turn-5")
 class RealHistoryIT {
   /// 0 is one round of faults, however long that takes.
   private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);

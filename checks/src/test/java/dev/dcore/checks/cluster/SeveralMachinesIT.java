@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The manual's commands for several machines, as they stand there, on network namespaces that are
 /// connected by a bridge.
 @Tag("slow")
+@Tag("soak")
+@Tag("turn-4")
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern BLOCK = Pattern.compile("```sh hosts\n(.*?)```", Pattern.DOTALL);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// from a real etcd. Revisions are compared through a [RevisionMap].
 @Tag("slow")
 @Tag("soak")
+@Tag("turn-6")
 @Needs("etcd")
 class SameAnswersTest {
   private static final int CALLS = Soak.size("dcore.etcd.calls", 2_000, 100_000);

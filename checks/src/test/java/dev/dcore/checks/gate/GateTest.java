@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The verdicts of `./dcore check` and `soak`. The real scripts run on a project of two modules,
 /// whose Maven only records its arguments and leaves the reports that a test has prepared.
@@ -138,7 +140,7 @@ class GateTest {
 
     ended.is(0, "the scenarios of turn-");
     String turn = ended.said.replaceFirst("(?s).*the scenarios of (turn-.).*", "$1");
-    String others = "soak-only,turn-1,turn-2,turn-3 ".replace("," + turn, "");
+    String others = "soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6 ".replace("," + turn, "");
     assertTrue(read("calls").contains("-Ddcore.test.excludedTags=" + others), read("calls"));
   }
 
@@ -150,11 +152,12 @@ class GateTest {
     assertTrue(read("calls").contains("part=product"));
   }
 
-  @Test
-  void aFailureOfTheKernelsPartFailsTheGateAndTheOthersStillRun() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"kernel", "node"})
+  void aPartThatFailsDuringTheBuildFailsTheGateAndTheOthersStillRun(String part) throws Exception {
     report("io.BTest", 1, PASSES);
 
-    dcore(Map.of("FAILS", "part=kernel"), "check").is(1, "it broke", "check FAILED");
+    dcore(Map.of("FAILS", "part=" + part), "check").is(1, "it broke", "check FAILED");
     assertTrue(read("calls").contains("part=product"));
   }
 

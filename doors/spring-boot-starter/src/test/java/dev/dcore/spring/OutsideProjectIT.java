@@ -33,7 +33,7 @@ import org.springframework.boot.SpringBootVersion;
 /// `-Dspring.boot=VERSION` tries another version of Spring Boot.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-2")
+@Tag("turn-5")
 class OutsideProjectIT {
   private static final String BOOT =
       System.getProperty("spring.boot", SpringBootVersion.getVersion());

@@ -20,7 +20,7 @@ final class Zoo {
 
   /// `check` runs one mutant in this many. Each costs more than a second, most of it to load and
   /// compile the kernel again.
-  private static final int PARTS = 6;
+  private static final int PARTS = 12;
 
   /// Shared, so that its classes are loaded and compiled once.
   private static final MutantLoader UNCHANGED = new MutantLoader(Map.of());
@@ -47,7 +47,7 @@ final class Zoo {
 
   private Zoo() {}
 
-  /// The mutants that are tried: a sixth in `check`, which depends on the commit, and all in
+  /// The mutants that are tried: a twelfth in `check`, which depends on the commit, and all in
   /// `soak`.
   static List<Mutant> share(List<Mutant> mutants) {
     return Rotation.share(mutants, PARTS);
