@@ -57,20 +57,28 @@ public final class Coordination {
 
   /// How long the clients race.
   ///
-  /// @param warmUp time for the compiler, at each load, before the first turn
+  /// @param firstWarmUp time for the compiler at the first load, before any turn
+  /// @param warmUp the same at each further load
   /// @param kills how many holders of a lock are killed in each system
-  private record Pace(int rounds, int watchRounds, Duration turn, Duration warmUp, int kills) {}
+  private record Pace(
+      int rounds,
+      int watchRounds,
+      Duration turn,
+      Duration firstWarmUp,
+      Duration warmUp,
+      int kills) {}
 
   /// Many short turns: the speed of a machine changes within seconds, and the ratios are near 1.
   /// Watches have more, since the 99th percentile of a turn is its third slowest notice.
   private static final Pace FULL =
-      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(15), 0);
+      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofSeconds(15), 0);
 
-  private static final Pace QUICK = new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+  private static final Pace QUICK =
+      new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
 
-  /// The loads of locks run the same code, so each also warms up the others.
+  /// The loads of locks run the same code, and the first runs it most often.
   private static final Pace OF_LOCKS =
-      new Pace(7, 0, Duration.ofMillis(500), Duration.ofMillis(1_500), 3);
+      new Pace(7, 0, Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(1), 3);
 
   /// For servers that are JVMs as well, and for watches, which have few operations.
   private static final int LONG_WARM_UPS = 3;
@@ -139,6 +147,7 @@ public final class Coordination {
             extent.rounds(OF_LOCKS.rounds),
             0,
             OF_LOCKS.turn,
+            extent.time(OF_LOCKS.firstWarmUp),
             extent.time(OF_LOCKS.warmUp),
             extent.rounds(OF_LOCKS.kills));
     // Other parts leave the data of their servers behind.
@@ -189,11 +198,13 @@ public final class Coordination {
   private List<Row> takeTurns(Map<Load, List<Program>> racing, Pace pace)
       throws InterruptedException {
     progress.accept("warming up");
+    Duration warmUp = pace.firstWarmUp;
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
       for (Program each : race.getValue()) {
         boolean longer = each.access().servers() != KvKind.ETCD || race.getKey() == Load.WATCHES;
-        each.take(race.getKey(), pace.warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);
+        each.take(race.getKey(), warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);
       }
+      warmUp = pace.warmUp;
     }
     List<Row> rows = new ArrayList<>();
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
