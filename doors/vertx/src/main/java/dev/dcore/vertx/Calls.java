@@ -39,6 +39,14 @@ final class Calls {
 
   interface Call<T extends @Nullable Object> {
     T run() throws DcoreException, InterruptedException;
+
+    default void runInto(CompletableFuture<T> result) {
+      try {
+        result.complete(run());
+      } catch (Throwable e) { // It runs the user's deserialization.
+        result.completeExceptionally(e);
+      }
+    }
   }
 
   Calls(Vertx vertx, Threads threads) {
@@ -71,13 +79,10 @@ final class Calls {
     queue.accept(
         () -> {
           room.release();
-          try {
-            if (System.nanoTime() - end > 0) {
-              throw overloaded("the call has waited a minute behind others");
-            }
-            result.complete(call.run());
-          } catch (Throwable e) { // It runs the user's deserialization.
-            result.completeExceptionally(e);
+          if (System.nanoTime() - end > 0) {
+            result.completeExceptionally(overloaded("the call has waited a minute behind others"));
+          } else {
+            call.runInto(result);
           }
         });
     return future;

@@ -51,7 +51,7 @@ public final class DcoreClusterManager implements ClusterManager {
   private final AtomicBoolean inUse = new AtomicBoolean();
 
   private volatile @Nullable Vertx vertx;
-  private volatile RegistrationListener registrationListener = new RegistrationListener() {};
+  private volatile RegistrationListener registrationListener;
   private volatile @Nullable NodeListener nodeListener;
   private volatile @Nullable NodeInfo nodeInfo;
   private volatile @Nullable String clusterHost;
@@ -63,6 +63,7 @@ public final class DcoreClusterManager implements ClusterManager {
 
   /// @param lookups an event loop's context, since a sender's may be that of a blocked worker
   private record Instance(
+      Vertx vertx,
       KeyValues store,
       Threads threads,
       Membership membership,
@@ -87,12 +88,24 @@ public final class DcoreClusterManager implements ClusterManager {
   /// @param lease how long after it dies an instance leaves the cluster and loses its locks: one
   ///   second to one day
   public DcoreClusterManager(Dcore dcore, String cluster, Duration lease) {
+    requireVertx5();
     if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
       throw new IllegalArgumentException("the lease must last a second to a day, not " + lease);
     }
     this.dcore = dcore;
     this.keys = new Keys(cluster);
     this.lease = lease;
+    this.registrationListener = Subscriptions.NO_LISTENER;
+  }
+
+  /// Another library's BOM can select Vert.x 4, whose `ClusterManager` has other methods.
+  private static void requireVertx5() {
+    try {
+      var _ = Class.forName("io.vertx.core.Completable");
+    } catch (ClassNotFoundException _) {
+      throw new IllegalStateException(
+          "dcore-vertx needs Vert.x 5, but an older vertx-core is on the class path");
+    }
   }
 
   @Override
@@ -160,6 +173,7 @@ public final class DcoreClusterManager implements ClusterManager {
     LinearizableStore session = new LinearizableStore(store.store(), dcore.name(), lease);
     Instance joining =
         new Instance(
+            owner,
             store,
             threads,
             membership,
@@ -291,7 +305,15 @@ public final class DcoreClusterManager implements ClusterManager {
 
   @Override
   public <K, V> Map<K, V> getSyncMap(String name) {
-    return new SyncMap<>(map(keys.syncMap(name)), instance().membership().members());
+    Instance joined = instance();
+    return new SyncMap<>(
+        map(keys.syncMap(name)),
+        joined.membership().members(),
+        joined.threads(),
+        (key, value) ->
+            name.equals(HaEntry.MAP) && nodeId.equals(key) && value instanceof String entry
+                ? HaEntry.withoutStopped(entry, joined.vertx().deploymentIDs())
+                : value);
   }
 
   private StoredMap map(byte[] prefix) {

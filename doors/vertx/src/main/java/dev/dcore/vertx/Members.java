@@ -28,6 +28,7 @@ final class Members {
   private final ScopedValue<Event> announced = ScopedValue.newInstance();
   private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private volatile List<String> nodes = List.of();
+  private volatile CompletableFuture<Void> departure = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   // The fields below are confined to the loop.
@@ -48,6 +49,11 @@ final class Members {
   /// Done when this instance is a member for the first time.
   CompletableFuture<Void> joined() {
     return joined;
+  }
+
+  /// Done when this instance's current membership ends, or at once if it is not a member.
+  CompletableFuture<Void> departure() {
+    return departure;
   }
 
   /// Returns the members, sorted. The listener gets those at the time of its event.
@@ -119,6 +125,11 @@ final class Members {
       return;
     }
     included = includes;
+    if (includes) {
+      departure = new CompletableFuture<>();
+    } else {
+      departure.complete(null);
+    }
     if (joined.isDone() && !closed) {
       LOG.warn(
           includes

@@ -23,6 +23,8 @@ import java.util.concurrent.Executor;
 ///
 /// The instance's own consumers do not come from the store, so local delivery continues without it.
 final class Subscriptions {
+  static final RegistrationListener NO_LISTENER = new RegistrationListener() {};
+
   /// The number of a consumer that is not stored.
   private static final long LOCAL = -1;
 

@@ -1,6 +1,8 @@
 package dev.dcore.vertx;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Dcore;
 import io.vertx.core.VertxException;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -10,27 +12,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The blocking map in which Vert.x records each instance's HA verticles. A failure of the store is
 /// the cause of a [VertxException].
 ///
+/// A call waits only while the instance is a member. Vert.x uses this map while it handles a node
+/// event, and so would otherwise stop its HA verticles long after another instance has started
+/// them.
+///
 /// For a node listener, iteration omits entries that were created after its event. Vert.x fails
 /// over every entry that has no member, and would mistake a newer instance for a dead one.
 @SuppressWarnings("unchecked") // A map holds whatever its users have put.
 final class SyncMap<K, V> extends AbstractMap<K, V> {
+  private static final String NOT_A_MEMBER =
+      "this Vert.x instance is not a member of its cluster now; try again when it has rejoined";
+
   private final StoredMap map;
   private final Members members;
+  private final Threads threads;
+  private final BinaryOperator<Object> stored;
 
-  SyncMap(StoredMap map, Members members) {
+  /// @param stored gives the value to store for a key and the value that is put
+  SyncMap(StoredMap map, Members members, Threads threads, BinaryOperator<Object> stored) {
     this.map = map;
     this.members = members;
+    this.threads = threads;
+    this.stored = stored;
   }
 
   @Override
   public @Nullable V get(Object key) {
-    return (V) SyncMap.<@Nullable Object>call(() -> map.get(map.key(key), Values.callersLoader()));
+    ClassLoader loader = Values.callersLoader();
+    return (V) this.<@Nullable Object>call(() -> map.get(map.key(key), loader));
   }
 
   @Override
@@ -40,12 +58,12 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V put(K key, V value) {
-    return writeIf(_ -> true, key, Values.encode(value));
+    return writeIf(_ -> true, key, Values.encode(stored.apply(key, value)));
   }
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return writeIf(Objects::isNull, key, Values.encode(value));
+    return writeIf(Objects::isNull, key, Values.encode(stored.apply(key, value)));
   }
 
   @Override
@@ -56,7 +74,8 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
   private @Nullable V writeIf(
       Predicate<@Nullable Object> condition, Object key, byte @Nullable [] value) {
     StoredMap.Write write = new StoredMap.Write(map.key(key), value, StoredMap.FOREVER);
-    return (V) call(() -> map.writeIf(condition, write, Values.callersLoader())).found();
+    ClassLoader loader = Values.callersLoader();
+    return (V) call(() -> map.writeIf(condition, write, loader)).found();
   }
 
   @Override
@@ -64,19 +83,24 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
     return new AbstractSet<>() {
       @Override
       public Iterator<Map.Entry<K, V>> iterator() {
-        return new Entries(call(SyncMap.this::read).iterator());
+        return new Entries(read().iterator());
       }
 
       @Override
       public int size() {
-        return call(SyncMap.this::read).size();
+        return read().size();
       }
     };
   }
 
-  private List<Map.Entry<K, V>> read() throws DcoreException, InterruptedException {
+  private List<Map.Entry<K, V>> read() {
     ClassLoader loader = Values.callersLoader();
     long visible = members.visibleRevision();
+    return call(() -> read(visible, loader));
+  }
+
+  private List<Map.Entry<K, V>> read(long visible, ClassLoader loader)
+      throws DcoreException, InterruptedException {
     List<Map.Entry<K, V>> entries = new ArrayList<>();
     map.forEach(
         entry -> {
@@ -116,14 +140,33 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
     }
   }
 
-  private static <T extends @Nullable Object> T call(Calls.Call<T> call) {
+  private <T extends @Nullable Object> T call(Calls.Call<T> call) {
     try {
-      return call.run();
+      return whileMember(call);
     } catch (DcoreException e) {
       throw new VertxException(e.sentence(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new VertxException("the wait for the store was interrupted", e);
     }
+  }
+
+  private <T extends @Nullable Object> T whileMember(Calls.Call<T> call)
+      throws DcoreException, InterruptedException {
+    CompletableFuture<Void> departure = members.departure();
+    if (departure.isDone()) {
+      throw new DcoreException(ErrorCode.UNAVAILABLE, NOT_A_MEMBER);
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Thread caller = threads.start("sync-map", () -> call.runInto(result));
+    try {
+      var _ = Dcore.await(CompletableFuture.anyOf(result, departure));
+    } finally {
+      caller.interrupt(); // An abandoned write must not be retried after a newer one.
+    }
+    if (result.state() != Future.State.SUCCESS) {
+      throw new DcoreException(ErrorCode.INDETERMINATE, NOT_A_MEMBER);
+    }
+    return result.resultNow();
   }
 }

@@ -35,7 +35,7 @@ final class Threads {
 
   private final List<Thread> repeating = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> refusal = new CompletableFuture<>();
-  private volatile String trouble = "it does not answer";
+  private volatile String lastFailure = "it does not answer";
   private volatile boolean stopped;
 
   interface Step {
@@ -108,11 +108,11 @@ final class Threads {
 
   private void onFailure(Exception failure) {
     LOG.debug("a call to the store failed and will be retried", failure);
-    trouble = String.valueOf(failure.getMessage());
-    boolean passes =
+    lastFailure = String.valueOf(failure.getMessage());
+    boolean temporary =
         failure instanceof Coded coded
             && (coded.code().retryable() || coded.code().indeterminate());
-    if (!passes) {
+    if (!temporary) {
       refusal.completeExceptionally(failure);
     }
   }
@@ -120,14 +120,14 @@ final class Threads {
   /// Waits for something that the repeated steps bring about.
   ///
   /// @throws DcoreException at the deadline, or as soon as a step fails in a way that a retry
-  ///   cannot mend
+  ///   cannot fix
   void awaitSteps(CompletableFuture<?> done, long endNanos)
       throws DcoreException, InterruptedException {
     try {
       var _ = await(CompletableFuture.anyOf(done, refusal), endNanos);
     } catch (DcoreException e) {
       throw new DcoreException(
-          e.code(), "Vert.x cannot join its cluster in the store: " + trouble, e);
+          e.code(), "Vert.x cannot join its cluster in the store: " + lastFailure, e);
     }
   }
 

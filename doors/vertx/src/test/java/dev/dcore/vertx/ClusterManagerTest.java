@@ -14,15 +14,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.Dcore;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.vertx.FaultsTest.Greeter;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeListener;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -257,6 +264,58 @@ class ClusterManagerTest {
 
     awaitEquals(List.of(left(early, slow), added(late, slow, late)), heard::events);
     assertEquals(Map.of(early.getNodeId(), "verticles"), entries.get());
+  }
+
+  @Test
+  void aVerticleThatWasStoppedForLackOfAQuorumFailsOverOnce() throws Exception {
+    var dying = manager("restarted");
+    Vertx first = instances.start(dying, new VertxOptions().setHAEnabled(true).setQuorumSize(2));
+    Vertx peer = instances.start(manager("restarted"), new VertxOptions().setHAEnabled(true));
+    first.deployVerticle(Greeter.class.getName(), new DeploymentOptions().setHa(true)).await();
+    peer.close().await();
+    awaitEquals(Set.of(), first::deploymentIDs);
+    var heir = manager("restarted");
+    Vertx second = instances.start(heir, new VertxOptions().setHAEnabled(true));
+    Map<String, String> entries = heir.getSyncMap("__vertx.haInfo");
+    awaitEquals(
+        true,
+        () -> first.deploymentIDs().stream().anyMatch(entries.get(dying.getNodeId())::contains));
+
+    crash(dying);
+
+    awaitEquals(Heard.ids(heir), () -> List.copyOf(entries.keySet()));
+    assertEquals(1, second.deploymentIDs().size());
+  }
+
+  @Test
+  void withVertx4TheConstructorSaysWhatIsNeeded() throws Exception {
+    var constructor =
+        new WithoutVertx5()
+            .loadClass(DcoreClusterManager.class.getName())
+            .getConstructor(Dcore.class);
+
+    var failed = assertThrows(InvocationTargetException.class, () -> constructor.newInstance(node));
+
+    assertTrue(failed.getCause().getMessage().contains("needs Vert.x 5"), failed::toString);
+  }
+
+  /// Loads the manager's classes again, without the types that Vert.x 4 lacks.
+  private static final class WithoutVertx5 extends ClassLoader {
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (name.matches("io.vertx.*\\.(Completable|RegistrationListener|ClusteredNode)")) {
+        throw new ClassNotFoundException(name);
+      }
+      if (!name.startsWith("dev.dcore.vertx.")) {
+        return super.loadClass(name, resolve);
+      }
+      try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        byte[] bytes = file.readAllBytes();
+        return defineClass(name, bytes, 0, bytes.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
   }
 
   @Test

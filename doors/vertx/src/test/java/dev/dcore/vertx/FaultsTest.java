@@ -8,6 +8,7 @@ import static dev.dcore.vertx.Instances.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.DcoreException;
@@ -19,6 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxException;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
@@ -27,6 +29,7 @@ import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -133,6 +136,32 @@ class FaultsTest {
     held.release();
     Throwable taken = failure(isolated.sharedData().getLockWithTimeout("report", 0));
     assertEquals(ErrorCode.TIMEOUT, ErrorCode.of(taken));
+  }
+
+  /// Vert.x reads its map in each event, and stops its HA verticles only at the next one.
+  @Test
+  void aListenerThatWaitsForTheStoreHearsOfItsOwnDepartureInTime(LocalCluster nodes)
+      throws Exception {
+    int victim = follower(nodes);
+    var cut = new DcoreClusterManager(nodes.node(victim), "busy", SHORT);
+    CompletableFuture<Void> isolated = new CompletableFuture<>();
+    CompletableFuture<VertxException> failed = new CompletableFuture<>();
+    Heard own =
+        new Heard(
+            () -> {
+              isolated.join();
+              failed.complete(assertThrows(VertxException.class, cut.getSyncMap("ha")::size));
+              return cut.getNodes();
+            });
+    cut.nodeListener(own);
+    Vertx _ = instances.start(cut);
+
+    nodes.cutOff(victim);
+    isolated.complete(null);
+
+    awaitEquals(List.of(added(cut, cut), left(cut)), own::events);
+    assertTrue(failed.get().getMessage().contains("is not a member"), failed.get()::toString);
+    nodes.heal();
   }
 
   @Test

@@ -1,0 +1,35 @@
+package dev.dcore.vertx;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Set;
+
+/// An instance's entry in Vert.x's HA map, which lists the verticles that a failover deploys.
+///
+/// ```text
+/// {"group": …, "verticles": [{"dep_id": …, "verticle_name": …, "options": …}, …]}
+/// ```
+///
+/// When Vert.x stops a verticle for lack of a quorum, it leaves it in the entry, and lists it again
+/// once it restarts. Each outage of the store would thus add one copy to the next failover.
+final class HaEntry {
+  static final String MAP = "__vertx.haInfo";
+
+  private HaEntry() {}
+
+  /// @param deployments the ids of the instance's current deployments
+  static String withoutStopped(String entry, Set<String> deployments) {
+    JsonObject info = new JsonObject(entry);
+    if (info.getValue("verticles") instanceof JsonArray verticles) {
+      var running = verticles.stream().filter(each -> !isStopped(each, deployments)).toList();
+      info.put("verticles", new JsonArray(running));
+    }
+    return info.encode();
+  }
+
+  private static boolean isStopped(Object listed, Set<String> deployments) {
+    return listed instanceof JsonObject verticle
+        && verticle.getValue("dep_id") instanceof String id
+        && !deployments.contains(id);
+  }
+}
