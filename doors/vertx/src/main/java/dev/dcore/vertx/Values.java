@@ -175,10 +175,14 @@ final class Values {
       Class<?> serialClass, long arrayLength, long depth, long references, long streamBytes)
       implements ObjectInputFilter.FilterInfo {}
 
-  private static Constructor<?> constructor(Class<?> type) {
+  static Constructor<?> constructor(Class<?> type) {
     try {
       Constructor<?> constructor = type.getDeclaredConstructor();
-      boolean _ = constructor.trySetAccessible();
+      if (!constructor.trySetAccessible()) {
+        throw new IllegalArgumentException(
+            "%s is inaccessible: open its package, as with --add-opens %s/%s=dev.dcore.vertx"
+                .formatted(type.getName(), type.getModule().getName(), type.getPackageName()));
+      }
       return constructor;
     } catch (NoSuchMethodException e) {
       throw new IllegalArgumentException(

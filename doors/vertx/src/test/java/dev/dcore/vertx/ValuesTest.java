@@ -75,6 +75,15 @@ class ValuesTest {
   }
 
   @Test
+  void aClassThatItsModuleHidesIsRefusedWithTheRemedy() {
+    Exception refused =
+        assertThrows(IllegalArgumentException.class, () -> Values.constructor(Math.class));
+
+    assertTrue(
+        refused.getMessage().contains("--add-opens java.base/java.lang="), refused::toString);
+  }
+
+  @Test
   void aClassThatIsNotClusterSerializableIsNotInstantiated() {
     byte[] name = Object.class.getName().getBytes(UTF_8);
     Buffer forged = Buffer.buffer("c").appendInt(name.length).appendBytes(name);
