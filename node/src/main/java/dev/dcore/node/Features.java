@@ -39,6 +39,7 @@ final class Features implements Feature {
   final MessagingFeature messaging;
   final StoreFeature store;
   final MembersFeature members;
+  final StoppingMembers stopping;
   final ChaosFeature chaos;
   final SecurityFeature security;
   final TracingFeature tracing;
@@ -76,7 +77,8 @@ final class Features implements Feature {
     store = add(new StoreFeature(context, setup.options.group(), setup.loop.state().name()));
     messaging = add(setup.messaging);
     members = add(new MembersFeature(context, store, messages));
-    all.addFirst(new StoppingMembers(context, store, messages)); // It stops last.
+    stopping = new StoppingMembers(context, store, messages);
+    all.addFirst(stopping); // It stops last.
     chaos = add(new ChaosFeature(context, store, messages, setup.faults));
     add(new DiagnosticsFeature(context));
     add(new DashboardFeature(context, store, messages, members));

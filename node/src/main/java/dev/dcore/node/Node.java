@@ -509,6 +509,13 @@ public final class Node implements Dcore {
     return lifecycle.leave();
   }
 
+  /// Announces that the program is shutting down, and will [#close] this node once its own work has
+  /// drained. The node keeps working as usual. Voters that stop in the meantime wait for it, for up
+  /// to two of their stop timeouts, so that this work keeps its majority.
+  public void announceShutdown() {
+    features.stopping.announce();
+  }
+
   /// Registers an action to run at the start of a graceful shutdown, such as closing a server that
   /// uses this node. The node keeps working and holds its locks until the action returns. Actions
   /// run concurrently, and are interrupted after [NodeBuilder#stopTimeout]. [#halt] does not run

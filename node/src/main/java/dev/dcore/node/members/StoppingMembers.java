@@ -36,6 +36,7 @@ public final class StoppingMembers implements Feature {
   private final StoreFeature store;
   private final Messages messages;
   private final OrderlyStop stop;
+  private volatile boolean announced;
   private volatile boolean finished;
 
   public StoppingMembers(NodeContext context, StoreFeature store, Messages messages) {
@@ -43,7 +44,13 @@ public final class StoppingMembers implements Feature {
     this.store = store;
     this.messages = messages;
     this.stop = context.orderlyStop();
-    messages.onUnordered(NAME, (_, _) -> new byte[stop.hasBegun() && !finished ? 1 : 0]);
+    messages.onUnordered(
+        NAME, (_, _) -> new byte[(announced || stop.hasBegun()) && !finished ? 1 : 0]);
+  }
+
+  /// From now on this node counts as stopping, although it still takes new work.
+  public void announce() {
+    announced = true;
   }
 
   /// This node needs the store no more. A voter waits until the others can say the same, at most
