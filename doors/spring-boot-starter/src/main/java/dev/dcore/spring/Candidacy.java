@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Stands in one election on its own thread, term after term, until it resigns. A grant is released
 /// only after the work of its term has returned. Thread-safe.
@@ -32,6 +33,9 @@ final class Candidacy {
   private final Consumer<Term> serve;
   private final Thread thread;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+  /// Whether a failure has been reported since the last term. Only the thread uses it.
+  private boolean warned;
 
   // Guarded by this.
   private @Nullable Term term;
@@ -71,10 +75,13 @@ final class Candidacy {
   /// @return false after a failure
   private boolean standOnce() throws InterruptedException {
     try (Grant grant = lookup.election().lead(ChronoUnit.FOREVER.getDuration())) {
+      warned = false;
       Term won = new Term(grant);
       return !begin(won) || serve(won, grant);
     } catch (DcoreException | TooManyRequests e) {
-      LOG.debug("The election of {} failed, and is retried", name, e);
+      LOG.atLevel(warned || hasResigned() ? Level.DEBUG : Level.WARN)
+          .log("The election of {} failed, and is retried: {}", name, e.getMessage());
+      warned = true;
       return false;
     } finally {
       synchronized (this) {

@@ -5,6 +5,7 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.client.DcoreClient;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,15 +14,16 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
@@ -37,6 +39,28 @@ public final class DcoreAutoConfiguration {
 
   private static final String BEAN = "dcore";
 
+  /// What the properties make of an instance.
+  private enum Mode {
+    MEMBER,
+    CLIENT,
+    DISABLED;
+
+    static Mode of(boolean enabled, boolean client) {
+      return !enabled ? DISABLED : client ? CLIENT : MEMBER;
+    }
+
+    /// Binds the properties as [DcoreProperties] does, which is no bean yet.
+    static Mode of(ConditionContext context) {
+      Binder binder = Binder.get(context.getEnvironment());
+      return of(
+          binder.bind("dcore.enabled", Boolean.class).orElseGet(() -> true),
+          binder
+              .bind("dcore.client", DcoreProperties.Client.class)
+              .map(DcoreProperties.Client::chosen)
+              .orElseGet(() -> false));
+    }
+  }
+
   DcoreAutoConfiguration() {}
 
   /// @param all makes Spring close this bean before them
@@ -48,12 +72,11 @@ public final class DcoreAutoConfiguration {
       throw new Misconfigured(
           "dcore.leader.roles needs Spring Integration", "add spring-boot-starter-integration");
     }
-    return new Elections(primary.getIfUnique(), all.size(), properties.leader().lease());
+    return new Elections(primary.getIfUnique(), properties);
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(Dcore.class)
-  @ConditionalOnProperty(name = "dcore.enabled", havingValue = "true", matchIfMissing = true)
   @Conditional(IsMember.class)
   static class Member {
     @Bean
@@ -68,9 +91,9 @@ public final class DcoreAutoConfiguration {
         List<Application> applications,
         List<NodeCustomizer> customizers,
         TemporaryDirectory temporary,
-        ConfigurableListableBeanFactory beans)
+        ConfigurableApplicationContext context)
         throws InterruptedException {
-      prepare(beans);
+      prepare(Mode.MEMBER, properties, context.getBeanFactory());
       NodeCustomizer all =
           builder -> {
             applications.forEach(builder::application);
@@ -82,19 +105,25 @@ public final class DcoreAutoConfiguration {
           node.name(),
           node.address(),
           node.dataDirectory().toAbsolutePath());
+      // If all instances stop at once, the idle ones must not take the majority from the busy ones.
+      context.addApplicationListener(
+          event -> {
+            if (event instanceof ContextClosedEvent && event.getSource().equals(context)) {
+              node.announceShutdown();
+            }
+          });
       return Readiness.await(node, properties.startTimeout());
     }
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(Dcore.class)
-  @ConditionalOnProperty(name = "dcore.enabled", havingValue = "true", matchIfMissing = true)
   @Conditional(IsClient.class)
   static class Client {
     @Bean(BEAN)
     DcoreClient dcore(DcoreProperties properties, ConfigurableListableBeanFactory beans)
         throws InterruptedException {
-      prepare(beans);
+      prepare(Mode.CLIENT, properties, beans);
       if (beans.getBeanNamesForType(Application.class, true, false).length > 0) {
         throw new Misconfigured(
             "dcore.client makes this instance a client, but only a member runs an Application",
@@ -104,8 +133,16 @@ public final class DcoreAutoConfiguration {
     }
   }
 
-  private static void prepare(ConfigurableListableBeanFactory beans) {
+  private static void prepare(
+      Mode built, DcoreProperties properties, ConfigurableListableBeanFactory beans) {
     requireSupported(SpringBootVersion.getVersion());
+    if (built != Mode.of(properties.enabled(), properties.client().chosen())) {
+      throw new Misconfigured(
+          "The application was built as a "
+              + built.name().toLowerCase(Locale.ROOT)
+              + ", which contradicts dcore.enabled or dcore.client",
+          "give Spring's AOT processing the same values of these properties");
+    }
     // An executor that awaits its tasks at shutdown does so only when it is destroyed.
     for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
       beans.registerDependentBean(BEAN, executor);
@@ -121,24 +158,17 @@ public final class DcoreAutoConfiguration {
     }
   }
 
-  private static boolean isClient(ConditionContext context) {
-    return Binder.get(context.getEnvironment())
-        .bind("dcore.client", DcoreProperties.Client.class)
-        .map(DcoreProperties.Client::chosen)
-        .orElseGet(() -> false);
-  }
-
   static final class IsClient implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return isClient(context);
+      return Mode.of(context) == Mode.CLIENT;
     }
   }
 
   static final class IsMember implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return !isClient(context);
+      return Mode.of(context) == Mode.MEMBER;
     }
   }
 }

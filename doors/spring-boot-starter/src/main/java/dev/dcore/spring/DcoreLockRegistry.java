@@ -34,7 +34,7 @@ public final class DcoreLockRegistry implements LockRegistry<FencedLock> {
           default ->
               throw new IllegalArgumentException(
                   "a lock's key must be a string, number, UUID or enum constant, not a "
-                      + lockKey.getClass().getName());
+                      + lockKey.getClass().getTypeName());
         };
     try {
       return lock(text);

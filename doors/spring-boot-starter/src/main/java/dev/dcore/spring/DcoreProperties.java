@@ -3,14 +3,16 @@ package dev.dcore.spring;
 import dev.dcore.io.runtime.TransportKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /// The properties below `dcore`. IDEs show the descriptions as plain text.
 ///
-/// @param enabled Whether to start a member or a client.
+/// @param enabled Whether to start a member or a client, and to take part in elections.
 /// @param name Name of this instance, unique in the cluster. A member's default is the host name
 ///   and its port; a client's is random.
 /// @param seeds HOST:PORT of members to join through. The list may include this instance, and a
@@ -71,13 +73,17 @@ public record DcoreProperties(
   /// An empty value counts as absent, because a profile cannot remove a property.
   public DcoreProperties {
     name = given(name);
+    seeds = given(seeds);
     bind = given(bind);
     advertise = given(advertise);
     dataDirectory = given(dataDirectory);
-    storageEngine = given(storageEngine);
+    cluster = Objects.requireNonNullElse(given(cluster), CLUSTER);
+    storageEngine = keyword(storageEngine);
     admin = given(admin);
     credentials = given(credentials);
     joinToken = given(joinToken);
+    coordinator = Objects.requireNonNullElse(keyword(coordinator), RAFT);
+    endpoints = given(endpoints);
   }
 
   /// Any of these properties makes the application a client instead of a member.
@@ -94,6 +100,7 @@ public record DcoreProperties(
       @Nullable String authority,
       @Nullable String directory) {
     public Client {
+      agents = given(agents);
       token = given(token);
       authority = given(authority);
       directory = given(directory);
@@ -115,10 +122,23 @@ public record DcoreProperties(
   /// @param roles Spring Integration roles for which this instance is a candidate.
   /// @param lease Time after which another instance takes over the roles and scheduled methods of
   ///   one that has died or is cut off. At least 2s.
-  public record Leader(@DefaultValue List<String> roles, @DefaultValue("10s") Duration lease) {}
+  public record Leader(@DefaultValue List<String> roles, @DefaultValue("10s") Duration lease) {
+    public Leader {
+      roles = given(roles);
+    }
+  }
 
   private static @Nullable String given(@Nullable String value) {
     return value == null || value.isBlank() ? null : value.strip();
+  }
+
+  private static List<String> given(List<String> values) {
+    return values.stream().filter(each -> !each.isBlank()).map(String::strip).toList();
+  }
+
+  /// Spring ignores the case of enum constants, and users cannot tell these from them.
+  private static @Nullable String keyword(@Nullable String value) {
+    return value == null ? null : given(value.toLowerCase(Locale.ROOT));
   }
 
   /// Omits the tokens.

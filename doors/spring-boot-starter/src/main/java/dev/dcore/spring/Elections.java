@@ -35,7 +35,7 @@ final class Elections implements AutoCloseable {
   private static final int NAME_LENGTH_MAX = 200;
 
   private final @Nullable Dcore dcore;
-  private final int beans;
+  private final boolean enabled;
   private final Duration lease;
   private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
 
@@ -44,16 +44,15 @@ final class Elections implements AutoCloseable {
   private boolean closed;
 
   /// @param dcore the only or primary bean, or null
-  /// @param beans the number of beans of that type
-  Elections(@Nullable Dcore dcore, int beans, Duration lease) {
+  Elections(@Nullable Dcore dcore, DcoreProperties properties) {
+    this.dcore = dcore;
+    this.enabled = properties.enabled();
+    this.lease = properties.leader().lease();
     if (lease.compareTo(LEASE_MIN) < 0) {
       throw new Misconfigured(
           "dcore.leader.lease is only " + lease.toMillis() + "ms",
           "set it to " + LEASE_MIN.toSeconds() + "s or more");
     }
-    this.dcore = dcore;
-    this.beans = beans;
-    this.lease = lease;
   }
 
   /// Checks a name at startup, when a client cannot ask its store yet.
@@ -67,16 +66,16 @@ final class Elections implements AutoCloseable {
 
   /// Makes this instance a candidate.
   ///
-  /// @return empty if the application has no [Dcore]. It then never leads
+  /// @return empty if the starter is disabled. The instance then never leads
   Optional<Candidacy> enter(String name, Consumer<Term> serve) {
-    if (beans == 0) {
-      LOG.warn("There is no Dcore bean, so this instance never leads {}", name);
+    if (!enabled) {
+      LOG.warn("dcore.enabled is false, so this instance never leads {}", name);
       return Optional.empty();
     }
     if (dcore == null) {
       throw new Misconfigured(
-          "The election of " + name + " cannot choose among " + beans + " Dcore beans",
-          "mark one of them @Primary");
+          "The election of " + name + " needs exactly one Dcore bean",
+          "if there are several, mark one of them @Primary");
     }
     if (dcore instanceof Node node && !node.sharesKeyValues()) {
       throw new Misconfigured(

@@ -188,6 +188,15 @@ final class MemberStart {
     if (bind.getAddress().isAnyLocalAddress() && properties.advertise() == null) {
       return refused(failure, "set dcore.advertise");
     }
+    String credentials = properties.credentials();
+    if (properties.joinToken() != null && properties.seeds().isEmpty()) {
+      return refused(failure, "set dcore.seeds to a member that accepts dcore.join-token");
+    }
+    if (properties.joinToken() == null
+        && credentials != null
+        && !Credentials.areIn(Path.of(credentials))) {
+      return refused(failure, "set dcore.credentials to the path of a directory with PEM files");
+    }
     if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(place)) {
       return new Misconfigured(
           place.bind() + " is not a loopback address, and this instance has no certificate",

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
@@ -13,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,12 @@ final class Readiness {
 
   /// Returns why it is not ready, one sentence each, or nothing if it is ready.
   static List<String> problems(Dcore dcore) throws InterruptedException {
+    return problems(dcore, _ -> {});
+  }
+
+  /// @param refused gets the failure of a client's read
+  private static List<String> problems(Dcore dcore, Consumer<DcoreException> refused)
+      throws InterruptedException {
     if (dcore instanceof Node node) {
       return Health.ready(node).reasons();
     }
@@ -45,8 +53,11 @@ final class Readiness {
       read.get(CLIENT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
       return List.of();
     } catch (ExecutionException e) {
-      Throwable cause = e.getCause();
-      return List.of(cause instanceof DcoreException known ? known.sentence() : "" + cause);
+      if (e.getCause() instanceof DcoreException known) {
+        refused.accept(known);
+        return List.of(known.sentence());
+      }
+      return List.of(String.valueOf(e.getCause()));
     } catch (TimeoutException _) {
       return List.of("no agent answers a read: they are unreachable, or their store has no leader");
     }
@@ -58,7 +69,7 @@ final class Readiness {
     long start = System.nanoTime();
     try {
       while (timeout.isPositive()) {
-        List<String> problems = problems(dcore);
+        List<String> problems = problems(dcore, Readiness::requireValidToken);
         if (problems.isEmpty()) {
           break;
         }
@@ -73,6 +84,16 @@ final class Readiness {
     } catch (InterruptedException | RuntimeException e) {
       dcore.close();
       throw e;
+    }
+  }
+
+  /// Waiting does not make a token valid.
+  private static void requireValidToken(DcoreException failure) {
+    if (failure.code() == ErrorCode.UNAUTHENTICATED) {
+      throw new Misconfigured(
+          "The agent rejects the client's token",
+          "set dcore.client.token to a valid one from \"dcore access grant\"",
+          failure);
     }
   }
 

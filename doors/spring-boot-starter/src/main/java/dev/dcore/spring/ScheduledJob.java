@@ -1,7 +1,9 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.TooManyRequests;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -111,15 +113,24 @@ final class ScheduledJob {
   private void run(Call call, Term admitted) {
     Instant tick = call.tick();
     try {
-      if ((tick == null || claim(tick)) && admitted.held()) {
-        new ScheduledRun(admitted, tick).execute(call.method());
+      if (tick != null && !claim(tick)) {
+        return;
       }
-    } catch (DcoreException e) {
-      LOG.warn("The tick {} of {} cannot be recorded: {}", tick, election, e.sentence());
+    } catch (DcoreException | TooManyRequests e) {
+      LOG.warn("The tick {} of {} cannot be recorded: {}", tick, election, e.getMessage());
       miss(call);
+      ErrorCode code = ErrorCode.of(e);
+      if (code.retryable() || code.indeterminate()) {
+        admitted.end(); // Only a new term makes up for a call, and this one might last for days.
+      }
+      return;
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       miss(call);
+      return;
+    }
+    if (admitted.held()) {
+      new ScheduledRun(admitted, tick).execute(call.method());
     }
   }
 

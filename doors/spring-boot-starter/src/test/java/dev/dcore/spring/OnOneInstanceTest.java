@@ -3,8 +3,14 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.dcore.io.coordinators.Contender;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.LocalCluster;
+import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.spring.Apps.Beans;
 import java.time.Clock;
@@ -19,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.scheduling.TaskScheduler;
@@ -190,6 +198,64 @@ class OnOneInstanceTest {
         apps.start(Beans.of(Scheduling.class, Yearly.class), "job=off", "dcore.enabled=false");
     call(app);
     assertThat(app.getBean(Yearly.class).runs).isEmpty();
+  }
+
+  /// A test's mock must not be called from the threads of elections.
+  @Test
+  void aDisabledStarterLeavesTheApplicationsOwnBeanAlone() {
+    var app = apps.start(Beans.of("node", cluster.node(1)), "dcore.enabled=false");
+    assertThat(app.getBean(Elections.class).enter("any", _ -> {})).isEmpty();
+  }
+
+  @Test
+  void aTickThatCannotBeRecordedIsRunInTheNextTerm() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    ScheduledJob job =
+        new ScheduledJob(
+            "overloaded",
+            () -> {
+              if (attempts.incrementAndGet() == 1) {
+                throw new TooManyRequests();
+              }
+              return cluster.node(1).keyValues();
+            });
+    CountDownLatch ran = new CountDownLatch(1);
+    job.onCall(new ScheduledJob.Call(ran::countDown, NEW_YEAR));
+
+    Elections elections = apps.start(Beans.of("node", cluster.node(1))).getBean(Elections.class);
+    assertThat(elections.enter(job.election(), job::lead)).isPresent();
+    Apps.await("the run", () -> ran.getCount() == 0);
+    assertThat(attempts).hasValue(2);
+  }
+
+  @Test
+  void anElectionThatFailsIsReported() throws Exception {
+    BlockingQueue<String> log = new LinkedBlockingQueue<>();
+    var appender =
+        new AppenderBase<ILoggingEvent>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            log.add(event.toString());
+          }
+        };
+    appender.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Candidacy.class);
+    logger.addAppender(appender);
+    Candidacy candidacy =
+        new Candidacy(
+            "denied",
+            () -> {
+              throw new DcoreException(ErrorCode.PERMISSION_DENIED, "the token may only read");
+            },
+            _ -> {});
+    candidacy.start();
+    try {
+      assertThat(log.poll(Apps.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+          .contains("WARN", "the token may only read");
+    } finally {
+      candidacy.resign();
+      logger.detachAppender(appender);
+    }
   }
 
   @ParameterizedTest

@@ -14,6 +14,7 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.members.StoppingMembers;
 import dev.dcore.node.monitoring.Health;
 import dev.dcore.node.monitoring.Metric;
 import dev.dcore.spring.Apps.Beans;
@@ -26,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.DisposableBean;
@@ -42,6 +45,9 @@ import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /// Properties, life cycle, health and metrics.
@@ -122,7 +128,8 @@ class StartTest {
           name=a/b                                       | dcore.name is invalid
           join-token=none                                | dcore.join-token is invalid
           coordinator=consul                             | dcore.coordinator is invalid
-          coordinator=etcd                               | dcore.endpoints is not set
+          coordinator=Etcd endpoints=,                   | dcore.endpoints is not set
+          credentials=DIR/none                           | Set dcore.credentials to the path
           insecure=true credentials=DIR                  | dcore.insecure contradicts
           leader.lease=1s enabled=false                  | dcore.leader.lease is only
           bind=0.0.0.0:0 data-directory=DIR              | Set dcore.advertise
@@ -142,6 +149,30 @@ class StartTest {
             .map(each -> each.replace("DIR", directory.resolve("unused").toString()))
             .toArray(String[]::new);
     assertThat(apps.refusal(Beans.NONE, properties)).containsIgnoringCase(expected);
+  }
+
+  @Test
+  void emptyValuesAreAbsentAndKeywordsHaveAnyCase() {
+    var context =
+        apps.start(
+            "dcore.seeds=,",
+            "dcore.cluster=",
+            "dcore.coordinator=",
+            "dcore.leader.roles=,",
+            "dcore.storage-engine=MEMORY");
+    assertThat(context.getBean(Node.class).sharesKeyValues()).isTrue();
+    assertThat(apps.start("dcore.enabled=yes").getBeansOfType(Node.class)).hasSize(1);
+    assertThatThrownBy(() -> apps.start("dcore.enabled=ture"))
+        .hasStackTraceContaining("dcore.enabled");
+  }
+
+  /// AOT processing evaluates the conditions at build time, with other properties.
+  @ParameterizedTest
+  @ValueSource(strings = {"dcore.client.directory=elsewhere", "dcore.enabled=false"})
+  void anApplicationBuiltAsAMemberDoesNotIgnoreItsProperties(String late) {
+    Beans built =
+        it -> it.addBeanFactoryPostProcessor(_ -> TestPropertyValues.of(late).applyTo(it));
+    assertThat(apps.refusal(built)).contains("was built as a member", "AOT");
   }
 
   @Test
@@ -209,6 +240,13 @@ class StartTest {
     HealthIndicator health = remote.getBean(HealthIndicator.class);
     Apps.await("health", () -> health.health().getStatus().equals(Status.UP));
 
+    assertThat(
+            apps.refusal(
+                Beans.NONE,
+                "dcore.client.agents=" + AgentFacts.read(home).orElseThrow().admin(),
+                "dcore.client.token=wrong"))
+        .contains("Set dcore.client.token");
+
     agent.halt();
     assertThat(health.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
   }
@@ -258,6 +296,29 @@ class StartTest {
                 .and(MeterRegistry.class, new SimpleMeterRegistry())
                 .and(it -> it.addBeanFactoryPostProcessor(replace)));
     assertThat(context.getBean(Dcore.class)).isSameAs(mock);
+  }
+
+  /// That voters then wait is tested with the node.
+  @Test
+  void votersLearnOfAShutdownBeforeTheApplicationDrains() {
+    var context = apps.start();
+    Node node = context.getBean(Node.class);
+    Supplier<Boolean> stopping =
+        () ->
+            node.messages()
+                    .request(
+                        node.name(), StoppingMembers.NAME, new byte[0], byte[].class, Apps.PATIENCE)
+                    .join()
+                    .length
+                > 0;
+    context.publishEvent(new ContextClosedEvent(new GenericApplicationContext())); // Of a child.
+    assertThat(stopping.get()).isFalse();
+    CompletableFuture<Boolean> whileDraining = new CompletableFuture<>();
+    var beans = context.getDefaultListableBeanFactory();
+    beans.registerDisposableBean("drain", () -> whileDraining.complete(stopping.get()));
+
+    context.close();
+    assertThat(whileDraining).isCompletedWithValue(true);
   }
 
   record Farewell(Node node, CompletableFuture<Phase> seen) implements DisposableBean {
