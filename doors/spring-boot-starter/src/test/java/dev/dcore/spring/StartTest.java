@@ -3,6 +3,7 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.cluster.Phase;
@@ -173,6 +174,12 @@ class StartTest {
     Beans built =
         it -> it.addBeanFactoryPostProcessor(_ -> TestPropertyValues.of(late).applyTo(it));
     assertThat(apps.refusal(built)).contains("was built as a member", "AOT");
+  }
+
+  @Test
+  void aJoinTokenWithoutSeedsIsExplained() {
+    JoinToken token = new JoinToken("0".repeat(8), "0".repeat(32), "0".repeat(64));
+    assertThat(apps.refusal(Beans.NONE, "dcore.join-token=" + token)).contains("Set dcore.seeds");
   }
 
   @Test
