@@ -34,12 +34,23 @@ final class LocalHandovers {
   /// A contender that excludes all others, and those that wait directly behind it.
   static final class Predecessor {
     private final Set<Runnable> successors = new LinkedHashSet<>();
+    private final Claim claim;
     private boolean released;
 
-    /// Tells a successor when this one has held the lock and let go.
+    private Predecessor(Claim claim) {
+      this.claim = claim;
+    }
+
+    /// Tells a waiter when this one has held the lock and let go, if it is directly behind it.
     ///
     /// @return ends the wait
-    Runnable await(Runnable successor) {
+    Runnable await(Claim waiter, Runnable handOver) {
+      Runnable successor =
+          () -> {
+            if (waiter.follows(claim)) {
+              handOver.run();
+            }
+          };
       successors.add(successor);
       if (released) {
         successor.run();
@@ -49,16 +60,16 @@ final class LocalHandovers {
   }
 
   /// Follows a claim until it ends.
-  void add(Claim.Place place, ProtocolRunner claim) {
+  void add(Claim.Place place, Claim claim, ProtocolRunner runner) {
     if (place.permits() > 1 || !place.ahead().contains(place.key())) {
       return;
     }
     String key = Names.text(place.key());
-    Predecessor own = new Predecessor();
+    Predecessor own = new Predecessor(claim);
     byKey.put(key, own);
-    var _ = claim.ended.thenRun(() -> onEnded(key, own));
+    var _ = runner.ended.thenRun(() -> onEnded(key, own));
     var _ =
-        claim.released.thenRun(
+        runner.released.thenRun(
             () -> {
               own.released = true;
               List.copyOf(own.successors).forEach(Runnable::run);

@@ -118,14 +118,13 @@ final class ProtocolRunner {
       return;
     }
     watching.add(request);
-    LocalHandovers.Predecessor local =
-        protocol instanceof Claim ? loop.handovers().find(watch.range()) : null;
-    if (local == null) {
+    LocalHandovers.Predecessor local = loop.handovers().find(watch.range());
+    if (local == null || !(protocol instanceof Claim claim)) {
       watchStore(request, watch);
       return;
     }
     KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
-    endLocalWait = local.await(() -> loop.run(() -> onAnswer(request, nothingAhead, null)));
+    endLocalWait = local.await(claim, () -> loop.run(() -> onAnswer(request, nothingAhead, null)));
     loop.runAfter(LocalHandovers.WATCH_DELAY, () -> watchStore(request, watch));
   }
 

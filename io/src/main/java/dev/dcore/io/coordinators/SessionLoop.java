@@ -169,7 +169,8 @@ final class SessionLoop implements AutoCloseable {
   ///
   /// @param waits whether it stays if others are ahead
   ProtocolRunner claim(Open in, Claim.Place place, boolean waits) {
-    ProtocolRunner holder = new ProtocolRunner(this, new Claim(place, in.claims.size()), waits);
+    Claim claim = new Claim(place, in.claims.size());
+    ProtocolRunner holder = new ProtocolRunner(this, claim, waits);
     boolean runs =
         run(
             () -> {
@@ -178,7 +179,7 @@ final class SessionLoop implements AutoCloseable {
                 return;
               }
               in.claims.add(holder);
-              handovers.add(place, holder);
+              handovers.add(place, claim, holder);
               var _ = holder.ended.thenAccept(_ -> in.claims.remove(holder));
               // So the contender comes again with another session, and holders are told at once.
               var _ =

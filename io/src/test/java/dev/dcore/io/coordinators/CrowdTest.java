@@ -83,6 +83,23 @@ class CrowdTest {
   }
 
   @Test
+  void aKeyThatALateRequestCreatesAgainHandsNothingOver() throws Exception {
+    Grant first = crowded.lock("l").acquire(LONG);
+    memory.execute(KvOp.Delete.of(first.key())).get();
+    Grant holder = other.lock("l").acquire(LONG);
+    long lease = first.session().holder.held.get();
+    memory.execute(new KvOp.Put(first.key(), new byte[0], lease)).get();
+    Future<Boolean> overlaps = start(() -> crowded.lock("l").acquire(LONG).held() && holder.held());
+    counted.awaitWatches(1);
+
+    first.close();
+    counted.awaitWatches(2, overlaps);
+    holder.close();
+
+    assertFalse(overlaps.get());
+  }
+
+  @Test
   void theOnlyWaiterOfAnotherProgramAsksOnlyForItsOwnKey() throws Exception {
     Grant first = other.lock("l").acquire(LONG);
     assertThrows(NotGranted.class, () -> crowded.lock("l").acquire(Duration.ZERO));

@@ -111,6 +111,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// Whether only one contender was ahead when it entered. No older one can appear later.
   private boolean second;
 
+  /// The revision that created the key of the predecessor that it watched last.
+  private long followed;
+
   /// Why it leaves without being asked to, or empty.
   private String refusal = "";
 
@@ -119,6 +122,12 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   public Claim(Place place, int others) {
     this.place = place;
     this.checkNanos = CHECK_NANOS + others * (CHECK_NANOS / CHECKING);
+  }
+
+  /// Whether the key that it watches marks the other's place. The name does not prove that: a late
+  /// request to enter can create a deleted key again, at the end of the queue.
+  public boolean follows(Claim other) {
+    return followed == other.created;
   }
 
   @Override
@@ -333,6 +342,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     } else if (state == State.LOOKING || !found.more()) {
       second |= state == State.ENTERING && ahead.size() == 1;
       KvItem last = Collections.max(ahead, Comparator.comparingLong(KvItem::createRevision));
+      followed = last.createRevision();
       long seen = state == State.ENTERING ? created : found.revision();
       await(nowNanos, new KvWatch(KvOp.only(last.key()), seen + 1), effects);
     }
