@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the figures of docs/benchmarks.md, in about 40 minutes.",
+      "all: the figures of docs/benchmarks.md, in about 50 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",

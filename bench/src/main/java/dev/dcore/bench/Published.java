@@ -61,14 +61,14 @@ final class Published {
           new Part("etcd", 220, Kv::door),
           new Part("failover", 100, Kv::failover),
           new Part("membership", 340, RealMembership::published),
-          new Part("locks", 270, Coordination::locks),
+          new Part("locks", 490, Coordination::locks),
           new Part("queues", 75, Kv::queues),
           new Part("messaging", 165, Messaging::published),
           new Part("log", 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
           new Part("simulator", 150, Ground::published),
           new Part("detection", 70, (_, extent, _) -> Membership.detection(extent)),
           new Part("redis", 90, Redis::published),
-          new Part("crdt", 360, Crdt::published));
+          new Part("crdt", 720, Crdt::published));
 
   private Published() {}
 

@@ -57,8 +57,9 @@ public final class Coordination {
 
   /// How long the clients race.
   ///
-  /// @param firstWarmUp time for the compiler at the first load, before any turn
-  /// @param warmUp the same at each further load
+  /// @param firstWarmUp time for the compiler at the first load, before any turn; the clients of
+  ///   the same servers share it, so that all servers get equally warm
+  /// @param warmUp each client's time at each further load
   /// @param kills how many holders of a lock are killed in each system
   private record Pace(
       int rounds,
@@ -71,14 +72,14 @@ public final class Coordination {
   /// Many short turns: the speed of a machine changes within seconds, and the ratios are near 1.
   /// Watches have more, since the 99th percentile of a turn is its third slowest notice.
   private static final Pace FULL =
-      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofSeconds(15), 0);
+      new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofSeconds(15), 0);
 
   private static final Pace QUICK =
-      new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+      new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1), 0);
 
   /// The loads of locks run the same code, and the first runs it most often.
   private static final Pace OF_LOCKS =
-      new Pace(7, 0, Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(1), 3);
+      new Pace(7, 0, Duration.ofMillis(500), Duration.ofSeconds(30), Duration.ofSeconds(1), 3);
 
   /// For servers that are JVMs as well, and for watches, which have few operations.
   private static final int LONG_WARM_UPS = 3;
@@ -198,13 +199,16 @@ public final class Coordination {
   private List<Row> takeTurns(Map<Load, List<Program>> racing, Pace pace)
       throws InterruptedException {
     progress.accept("warming up");
-    Duration warmUp = pace.firstWarmUp;
+    boolean first = true;
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
       for (Program each : race.getValue()) {
-        boolean longer = each.access().servers() != KvKind.ETCD || race.getKey() == Load.WATCHES;
+        KvKind servers = each.access().servers();
+        long clients = race.getValue().stream().filter(it -> it.access().servers() == servers).count();
+        Duration warmUp = first ? pace.firstWarmUp.dividedBy(clients) : pace.warmUp;
+        boolean longer = servers != KvKind.ETCD || race.getKey() == Load.WATCHES;
         each.take(race.getKey(), warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);
       }
-      warmUp = pace.warmUp;
+      first = false;
     }
     List<Row> rows = new ArrayList<>();
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
