@@ -203,7 +203,8 @@ public final class Coordination {
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
       for (Program each : race.getValue()) {
         KvKind servers = each.access().servers();
-        long clients = race.getValue().stream().filter(it -> it.access().servers() == servers).count();
+        long clients =
+            race.getValue().stream().filter(it -> it.access().servers() == servers).count();
         Duration warmUp = first ? pace.firstWarmUp.dividedBy(clients) : pace.warmUp;
         boolean longer = servers != KvKind.ETCD || race.getKey() == Load.WATCHES;
         each.take(race.getKey(), warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);

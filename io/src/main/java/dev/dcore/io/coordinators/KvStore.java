@@ -47,6 +47,12 @@ public interface KvStore extends AutoCloseable {
   /// Starts a watch for changes to a range of keys.
   CompletableFuture<Notices> watch(KvWatch watch);
 
+  /// Like [#watch(KvWatch)], for a watch that will probably end with its first notice, and soon. A
+  /// store may serve it more cheaply, and may report a refusal only from [Notices#next].
+  default CompletableFuture<Notices> watchBriefly(KvWatch watch) {
+    return watch(watch);
+  }
+
   /// Like [#watch(KvWatch)], with options. Only the Raft store supports any: by default, the future
   /// fails with [ErrorCode#UNSUPPORTED] unless they are [WatchOptions#NONE].
   default CompletableFuture<Batches<KvUpdate>> watch(KvWatch watch, WatchOptions options) {

@@ -43,7 +43,7 @@ final class SharedWatches {
     if (own < OWN_MAX) {
       own++;
       return store
-          .watch(watch)
+          .watchBriefly(watch)
           .whenComplete(
               (_, failure) -> {
                 if (failure != null) {

@@ -40,12 +40,13 @@ final class CallFrames {
 
   /// A kind's or level's index is its byte: add new ones at the end.
   private static final List<Kind> KINDS =
-      List.of(Kind.EXECUTE, Kind.ADD, Kind.QUERY, Kind.SUBMIT, Kind.ASK, Kind.ASK_LEADER);
+      List.of(
+          Kind.EXECUTE, Kind.ADD, Kind.QUERY, Kind.SUBMIT, Kind.ASK, Kind.ASK_LEADER, Kind.NOTICE);
 
   private static final List<ReadLevel> LEVELS =
       List.of(ReadLevel.LINEARIZABLE, ReadLevel.FOLLOWER, ReadLevel.LOCAL);
 
-  /// The first three go to the coordinator's `KvStore`, the others to the `StorePort`.
+  /// Calls for keys go to the coordinator's `KvStore`, the others to the `StorePort`.
   enum Kind {
     EXECUTE,
     ADD,
@@ -53,6 +54,9 @@ final class CallFrames {
     SUBMIT,
     ASK,
     ASK_LEADER,
+
+    /// The first notice of a [BriefWatch].
+    NOTICE,
 
     /// Of a later release.
     UNKNOWN;
@@ -62,7 +66,7 @@ final class CallFrames {
     }
 
     boolean isForKeys() {
-      return this == EXECUTE || this == ADD || this == QUERY;
+      return this == EXECUTE || this == ADD || this == QUERY || this == NOTICE;
     }
   }
 

@@ -54,7 +54,7 @@ public final class RemoteFeature implements Feature, Served {
   public RemoteFeature(NodeContext context, StoreFeature store) {
     this.context = context;
     this.store = store;
-    this.calls = new StoreCalls(store);
+    this.calls = new StoreCalls(store, context.scheduler());
   }
 
   @Override

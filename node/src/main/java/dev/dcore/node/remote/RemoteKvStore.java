@@ -17,6 +17,7 @@ import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.api.Events;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.Scheduler;
@@ -34,12 +35,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// The coordinator of a cluster, through any of its agents. Commands and queries share the client's
 /// [CallPipeline]. Keep-alives and watches have connections of their own, so that no backlog delays
 /// them.
 public final class RemoteKvStore implements KvStore {
+  /// The call of a [BriefWatch] outlives a waiter that gives up, and must not crowd out others.
+  private static final int NOTICES_MAX = CallPipeline.IN_FLIGHT_MAX / 8;
+
   private final Remote remote;
   private final Failover failover;
   private final Scheduler scheduler;
@@ -47,6 +52,7 @@ public final class RemoteKvStore implements KvStore {
   private final Duration keepAliveTimeout;
   private final LegacyCalls legacy;
   private final Set<Batches<?>> streams = new OrderedSet<>();
+  private final Semaphore freeNotices = new Semaphore(NOTICES_MAX);
   private volatile @Nullable Guarantees guarantees;
   private volatile boolean closed;
 
@@ -157,6 +163,25 @@ public final class RemoteKvStore implements KvStore {
   @Override
   public CompletableFuture<Notices> watch(KvWatch watch) {
     return stream(watch, WatchOptions.NONE, StreamedNotices::new);
+  }
+
+  @Override
+  public CompletableFuture<Notices> watchBriefly(KvWatch watch) {
+    // The pipeline would take a wait that nears the timeout for an agent that does not answer.
+    if (closed || watch.from() == 0 || timeout.compareTo(BriefWatch.WAIT.multipliedBy(4)) < 0) {
+      return watch(watch);
+    }
+    return CompletableFuture.completedFuture(new BriefWatch(watch, this::askNotice, this::watch));
+  }
+
+  private CompletableFuture<byte[]> askNotice(byte[] watch) {
+    if (!freeNotices.tryAcquire()) {
+      return CompletableFuture.failedFuture(new TooManyRequests());
+    }
+    return remote
+        .pipeline()
+        .send(new Call(Kind.NOTICE, "", watch), timeout)
+        .whenComplete((_, _) -> freeNotices.release());
   }
 
   @Override

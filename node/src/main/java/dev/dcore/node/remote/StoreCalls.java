@@ -11,6 +11,7 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.admin.Role;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.remote.CallFrames.Call;
 import dev.dcore.node.remote.CallFrames.Kind;
 import dev.dcore.node.store.StoreFeature;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /// Decides what a client's call may reach, and hands it to this node's ports. Never blocks.
 ///
 /// Commands to keys are decoded first, so a client cannot submit those that only a leader proposes.
-record StoreCalls(StoreFeature store) {
+record StoreCalls(StoreFeature store, Scheduler scheduler) {
   /// A companion may change what the leader remembers, as a keep-alive does. That of the queues
   /// only lists.
   static Role roleFor(Call call) {
@@ -58,6 +59,7 @@ record StoreCalls(StoreFeature store) {
                 : store.port().submit(machine(call), body);
         case ASK -> store.port().ask(machine(call), body, call.level());
         case ASK_LEADER -> store.port().askLeader(machine(call), body);
+        case NOTICE -> BriefWatch.answer(keys(), body, scheduler);
         case UNKNOWN -> refuse(ErrorCode.UNSUPPORTED, "the agent is older than this client");
       };
     } catch (MalformedFrame e) {

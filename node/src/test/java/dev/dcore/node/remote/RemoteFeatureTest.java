@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Awaited;
@@ -66,6 +67,21 @@ class RemoteFeatureTest {
   static void stop() {
     remote.close();
     voter.close();
+  }
+
+  @Test
+  void aBriefWatchMissesNoChange() throws Exception {
+    byte[] key = {'b'};
+    KvStore keys = remote.connect(PATIENCE);
+    long first = ((KvAnswer.Stored) keys.execute(new KvOp.Put(key, key)).get()).revision();
+    long second = ((KvAnswer.Stored) keys.execute(new KvOp.Put(key, key)).get()).revision();
+
+    KvStore.Notices watch = keys.watchBriefly(new KvWatch(KvOp.only(key), first)).get();
+
+    assertInstanceOf(BriefWatch.class, watch);
+    assertEquals(first, watch.next().get().getFirst().revision());
+    assertEquals(second, watch.next().get().getFirst().revision());
+    watch.end();
   }
 
   @Test

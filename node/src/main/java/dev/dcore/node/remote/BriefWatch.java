@@ -1,0 +1,106 @@
+package dev.dcore.node.remote;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.WatchMessages;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A client's watch that usually ends with its first notice, as that of a lock's waiter does. The
+/// first notice is the reply to a call, because a stream takes a new connection, which costs
+/// several times as much as a handover. The stream opens only if that call brings no notice, or if
+/// the watcher wants more. Thread-safe.
+final class BriefWatch implements KvStore.Notices {
+  /// How long the agent holds the call. A failover and a graceful shutdown wait for such calls, and
+  /// a longer wait dwarfs the cost of a connection.
+  static final Duration WAIT = Duration.ofMillis(250);
+
+  private static final byte[] NO_NOTICE = new byte[0];
+
+  private final long position;
+  private final Function<byte[], CompletableFuture<byte[]>> call;
+  private final Function<KvWatch, CompletableFuture<KvStore.Notices>> open;
+
+  // Guarded by this.
+  private KvWatch rest;
+  private boolean called;
+  private boolean ended;
+  private @Nullable CompletableFuture<KvStore.Notices> stream;
+
+  /// @param watch which must name its first revision
+  /// @param call reaches [#answer] at an agent
+  BriefWatch(
+      KvWatch watch,
+      Function<byte[], CompletableFuture<byte[]>> call,
+      Function<KvWatch, CompletableFuture<KvStore.Notices>> open) {
+    this.position = watch.from() - 1;
+    this.rest = watch;
+    this.call = call;
+    this.open = open;
+  }
+
+  /// The agent's end: returns the first notice, or no bytes if none comes within [#WAIT].
+  static CompletableFuture<byte[]> answer(KvStore store, byte[] watch, Scheduler scheduler)
+      throws MalformedFrame {
+    CompletableFuture<KvStore.Notices> begun = store.watch(WatchMessages.WATCHES.decode(watch));
+    return scheduler
+        .timeout(begun.thenCompose(KvStore.Notices::next), WAIT)
+        .handle(
+            (notices, failure) -> {
+              var _ = begun.thenAccept(KvStore.Notices::end);
+              // The stream reports a failure that lasts.
+              return failure != null || notices.isEmpty()
+                  ? NO_NOTICE
+                  : WatchMessages.NOTICES.encode(notices.getFirst());
+            });
+  }
+
+  @Override
+  public long position() {
+    return position;
+  }
+
+  @Override
+  public synchronized CompletableFuture<List<WatchNotice>> next() {
+    if (ended) {
+      return CompletableFuture.failedFuture(new IllegalStateException("the watch has ended"));
+    }
+    if (!called) {
+      called = true;
+      return call.apply(WatchMessages.WATCHES.encode(rest))
+          .exceptionally(_ -> NO_NOTICE)
+          .thenCompose(this::onReply);
+    }
+    if (stream == null) {
+      stream = open.apply(rest);
+    }
+    return stream.thenCompose(KvStore.Notices::next);
+  }
+
+  private synchronized CompletableFuture<List<WatchNotice>> onReply(byte[] reply) {
+    if (ended || reply.length == 0) {
+      return next();
+    }
+    try {
+      WatchNotice notice = WatchMessages.NOTICES.decode(reply);
+      rest = new KvWatch(rest.range(), notice.revision() + 1);
+      return CompletableFuture.completedFuture(List.of(notice));
+    } catch (MalformedFrame _) {
+      return next();
+    }
+  }
+
+  @Override
+  public synchronized void end() {
+    ended = true;
+    if (stream != null) {
+      var _ = stream.thenAccept(KvStore.Notices::end);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.dcore.node.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.coordinators.MemoryStore;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.node.context.Scheduler;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// Both ends of a brief watch, on a store in memory.
+class BriefWatchTest {
+  private static final byte[] KEY = Bytes.utf8("k");
+
+  @AutoClose private final KvStore store = new MemoryStore();
+  private final StoppedClock clock = new StoppedClock();
+  private final List<KvWatch> streams = new CopyOnWriteArrayList<>();
+
+  private BriefWatch watch(Function<byte[], CompletableFuture<byte[]>> call) {
+    return new BriefWatch(
+        new KvWatch(KvOp.only(KEY), put() + 1),
+        call,
+        rest -> {
+          streams.add(rest);
+          return store.watch(rest);
+        });
+  }
+
+  private CompletableFuture<byte[]> agent(byte[] watch, Scheduler scheduler) {
+    try {
+      return BriefWatch.answer(store, watch, scheduler);
+    } catch (MalformedFrame e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private long put() {
+    var _ = store.execute(new KvOp.Put(KEY, KEY)).join();
+    var found = (KvAnswer.Found) store.ask(new KvQuery.Get(KEY, 0), ReadLevel.LINEARIZABLE).join();
+    return found.items().getFirst().revision();
+  }
+
+  private static List<Long> revisions(CompletableFuture<List<WatchNotice>> notices) {
+    return notices.join().stream().map(WatchNotice::revision).toList();
+  }
+
+  @Test
+  void theFirstNoticeNeedsNoStreamAndTheStreamContinuesAfterIt() {
+    BriefWatch watch = watch(body -> agent(body, clock));
+    long first = put();
+    long second = put();
+
+    assertEquals(List.of(first), revisions(watch.next()));
+    assertEquals(List.of(), streams);
+    assertEquals(List.of(second), revisions(watch.next()));
+  }
+
+  @Test
+  void aLateNoticeComesOnTheStream() {
+    CompletableFuture<byte[]> reply = new CompletableFuture<>();
+    BriefWatch watch =
+        watch(body -> agent(body, Scheduler.SYSTEM).whenComplete((it, _) -> reply.complete(it)));
+    var next = watch.next();
+
+    assertEquals(0, reply.join().length);
+    assertEquals(List.of(put()), revisions(next));
+  }
+
+  @Test
+  void anAgentWithoutTheCallServesTheStream() {
+    BriefWatch watch = watch(_ -> CompletableFuture.failedFuture(new IOException("unsupported")));
+
+    assertEquals(List.of(put()), revisions(watch.next()));
+  }
+
+  @Test
+  void aWatchThatHasEndedOpensNoStream() {
+    CompletableFuture<byte[]> reply = new CompletableFuture<>();
+    BriefWatch watch = watch(_ -> reply);
+    var next = watch.next();
+
+    watch.end();
+    reply.complete(new byte[0]);
+
+    assertTrue(next.isCompletedExceptionally());
+    assertEquals(List.of(), streams);
+  }
+}
