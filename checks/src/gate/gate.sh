@@ -94,11 +94,11 @@ read_arguments() {
   fi
 }
 
-# The longest scenarios on real processes have one of the tags turn-1 to turn-6. The commit decides
+# The most expensive scenarios have one of the tags turn-1 to turn-8. The commit decides
 # which of them run; soak runs all.
 choose_turn() {
-  local tags=soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6
-  turn=turn-$(($(fresh_seed turn) % 6 + 1))
+  local tags=soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8
+  turn=turn-$(($(fresh_seed turn) % 8 + 1))
   options=("-Ddcore.test.excludedTags=${tags/,$turn/}" "${options[@]}")
 }
 
@@ -113,41 +113,48 @@ fresh_seed() {
 # Each writes Maven's output to a log of its own, so that steps can run at once. They do so in a
 # pipeline that carries nothing, since Ctrl-C would not reach a job in the background.
 
+# Most modules depend on the one before, so the build leaves a core idle. The tests of a module that is
+# built use it.
 check_all() {
-  local ended
-  stage "format, compile with Error Prone and NullAway, and the tests of the lower modules"
-  check_format >&3 | test_during_build >&3 | build_and_tell
-  ended=("${PIPESTATUS[@]}")
-  ((ended[0] == 0 && ended[2] == 0)) || return
-  stage 'structure, links and released API'
-  make_caches >&3 | test_part check static || return
-  stage "tests, with the scenarios of $turn"
-  test_at_low_priority simulated >&3 | test_part check libraries >&3 | test_part check product \
-    && ((ended[1] == 0))
+  test_lower_modules >&3 | test_simulator >&3 | build_and_test_the_rest
 }
 
-# Most modules depend on the one before, so the build leaves a core idle. These tests use it.
-test_during_build() {
+test_lower_modules() {
   local status=0
+  trap 'exit 130' INT
   await_building io || return
   (test_at_low_priority kernel -pl kernel) || status=1
   await_building sim && test_part check node -pl node --also-make && return "$status"
 }
 
-# await_building MODULE: waits until the modules below it are built. Fails if the build does.
-await_building() {
-  until grep -qs "Building $1 " "$steps/build.log"; do
-    [[ ! -f $steps/build-status ]] || return "$(<"$steps/build-status")"
-    sleep 0.1
-  done
+test_simulator() {
+  await_building cli && test_at_low_priority simulated -pl sim --also-make
 }
 
-build_and_tell() {
-  local status=0
-  build || status=1
-  echo "$status" >"$steps/build-status.new"
-  mv "$steps/build-status.new" "$steps/build-status"
-  return "$status"
+build_and_test_the_rest() {
+  trap 'exit 130' INT
+  stage 'format, compile with Error Prone and NullAway, and test each module that is built'
+  or_stop check_format >&3 | or_stop build || return
+  : >"$steps/built"
+  stage 'structure, links and released API'
+  make_caches >&3 | test_part check static || return
+  stage "the other tests, with the scenarios of $turn"
+  test_part check libraries >&3 | test_part check product
+}
+
+# or_stop COMMAND…: if it fails, the parts that still wait for the build do not start.
+or_stop() {
+  "$@" && return
+  : >"$steps/stopped"
+  return 1
+}
+
+# await_building MODULE: waits until the modules below it are built.
+await_building() {
+  until [[ -f $steps/built || -f $steps/stopped ]] || grep -qs "Building $1 " "$steps/build.log"; do
+    sleep 0.1
+  done
+  [[ ! -f $steps/stopped ]]
 }
 
 # test_at_low_priority PART ARGUMENT…: call it in a subshell, since it lowers its shell's priority.

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What goes wrong between processes at an agent's start is one sentence and an exit code.
 @Tag("slow")
+@Tag("soak")
+@Tag("turn-7")
 class AgentErrorsIT {
   private static final Duration SOON = Duration.ofMinutes(1);
 

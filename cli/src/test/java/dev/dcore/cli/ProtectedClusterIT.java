@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// protected while it runs.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-5")
+@Tag("turn-7")
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and dropped. The agents are real processes wherever `up` has something to decide.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-5")
+@Tag("turn-7")
 @Order(1)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -36,11 +36,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate and a password of its clients.
 @Needs("etcd")
+@Tag("soak")
+@Tag("turn-7")
 class EtcdSecurityIT {
   private static final KvOp.Put PUT = new KvOp.Put(new byte[] {1}, new byte[] {2});
 

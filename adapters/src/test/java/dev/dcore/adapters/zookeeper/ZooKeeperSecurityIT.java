@@ -39,11 +39,14 @@ import org.bouncycastle.util.io.pem.PemWriter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that wants a certificate of its clients, and keys that have an owner.
 @Needs("zookeeper")
+@Tag("soak")
+@Tag("turn-7")
 class ZooKeeperSecurityIT {
   private static Path own;
   private static Path strange;

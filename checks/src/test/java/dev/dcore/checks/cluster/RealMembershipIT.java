@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("turn-6")
+@Tag("turn-8")
 class RealMembershipIT {
   private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// connected by a bridge.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-4")
+@Tag("turn-8")
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern BLOCK = Pattern.compile("```sh hosts\n(.*?)```", Pattern.DOTALL);

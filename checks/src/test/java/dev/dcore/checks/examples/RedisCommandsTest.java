@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the example with a real `redis-server`.
 @Needs("redis-server")
+@Tag("soak")
+@Tag("turn-1")
 class RedisCommandsTest {
   private static final Path SOURCES = Path.of("").toAbsolutePath().resolveSibling("examples/redis");
   private static final int PIPELINES = 60;

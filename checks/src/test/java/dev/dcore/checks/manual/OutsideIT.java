@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// manual says and nothing else.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-4")
+@Tag("turn-8")
 class OutsideIT {
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and Jackson. For another release, pass `-Ddcore.vertx.versions=VERTX,NETTY,JACKSON`.
 @Tag("slow")
 @Tag("soak")
-@Tag("turn-4")
+@Tag("turn-5")
 class OutsideProjectIT {
   /// Vert.x, and the Netty and Jackson of its BOM.
   private static final String VERSIONS = "5.2.3,4.2.20.Final,2.21.8";

@@ -3,6 +3,7 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
@@ -16,9 +17,9 @@ import org.junit.jupiter.api.Test;
 /// The guarantees of the replicated store, each seed under its own subset of all kinds of faults.
 @Tag("slow")
 final class RaftPropertyTest {
-  private static final int SEEDS_OF_THREE = 500;
-  private static final int SEEDS_OF_FIVE = 150;
-  private static final int SEEDS_OF_KEPT = 150;
+  private static final int SEEDS_OF_THREE = Soak.ON ? 500 : 300;
+  private static final int SEEDS_OF_FIVE = Soak.ON ? 150 : 80;
+  private static final int SEEDS_OF_KEPT = Soak.ON ? 150 : 80;
 
   /// Many short runs find more than few long ones: each draws another swarm.
   private static final int FAULT_SECONDS = 10;
