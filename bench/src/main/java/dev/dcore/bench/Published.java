@@ -61,7 +61,7 @@ final class Published {
           new Part("etcd", 220, Kv::door),
           new Part("failover", 100, Kv::failover),
           new Part("membership", 340, RealMembership::published),
-          new Part("locks", 490, Coordination::locks),
+          new Part("locks", 590, Coordination::locks),
           new Part("queues", 75, Kv::queues),
           new Part("messaging", 165, Messaging::published),
           new Part("log", 85, (dcore, extent, _) -> Wal.published(dcore, extent)),

@@ -49,6 +49,12 @@ enum Access {
     return servers;
   }
 
+  /// Names the servers that it uses. An embedded node is a fourth replica, which would slow down a
+  /// client of the same servers, so it has its own.
+  String cluster() {
+    return this == RAFT ? "embedded" : servers.word();
+  }
+
   /// What [#connect] needs to know to reach the leader.
   List<String> known(KvSystem system) throws TestbedFailed, InterruptedException {
     return this == CLIENT ? List.of(system.home(system.leader()).toString()) : system.knownLeader();

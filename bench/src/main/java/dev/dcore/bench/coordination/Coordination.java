@@ -169,7 +169,7 @@ public final class Coordination {
   }
 
   private List<Row> race(List<Comparison> comparisons, Pace pace) throws InterruptedException {
-    Map<KvKind, KvSystem> servers = new EnumMap<>(KvKind.class);
+    Map<String, KvSystem> servers = new LinkedHashMap<>();
     Map<Access, Program> programs = new EnumMap<>(Access.class);
     try {
       for (Access access : comparisons.stream().flatMap(Coordination::both).distinct().toList()) {
@@ -202,11 +202,11 @@ public final class Coordination {
     boolean first = true;
     for (Map.Entry<Load, List<Program>> race : racing.entrySet()) {
       for (Program each : race.getValue()) {
-        KvKind servers = each.access().servers();
+        String cluster = each.access().cluster();
         long clients =
-            race.getValue().stream().filter(it -> it.access().servers() == servers).count();
+            race.getValue().stream().filter(it -> it.access().cluster().equals(cluster)).count();
         Duration warmUp = first ? pace.firstWarmUp.dividedBy(clients) : pace.warmUp;
-        boolean longer = servers != KvKind.ETCD || race.getKey() == Load.WATCHES;
+        boolean longer = each.access().servers() != KvKind.ETCD || race.getKey() == Load.WATCHES;
         each.take(race.getKey(), warmUp.multipliedBy(longer ? LONG_WARM_UPS : 1), false);
       }
       first = false;
@@ -231,13 +231,14 @@ public final class Coordination {
     return Stream.of(comparison.these(), comparison.those());
   }
 
-  private Program start(Access access, Map<KvKind, KvSystem> servers) throws InterruptedException {
+  private Program start(Access access, Map<String, KvSystem> servers) throws InterruptedException {
     Program program = new Program(access);
     try {
-      KvSystem system = servers.get(access.servers());
+      KvSystem system = servers.get(access.cluster());
       if (system == null) {
-        system = new KvSystem(new KvPlace(dcore, access.servers()));
-        servers.put(access.servers(), system);
+        Dcore own = dcore.in(dcore.scratch().resolve(access.cluster()));
+        system = new KvSystem(new KvPlace(own, access.servers()));
+        servers.put(access.cluster(), system);
       }
       program.start(dcore, system);
     } catch (TestbedFailed e) {

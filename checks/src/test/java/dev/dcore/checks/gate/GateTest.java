@@ -140,7 +140,9 @@ class GateTest {
 
     ended.is(0, "the scenarios of turn-");
     String turn = ended.said.replaceFirst("(?s).*the scenarios of (turn-.).*", "$1");
-    String others = "soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8 ".replace("," + turn, "");
+    String others =
+        "soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8 "
+            .replace("," + turn, "");
     assertTrue(read("calls").contains("-Ddcore.test.excludedTags=" + others), read("calls"));
   }
 

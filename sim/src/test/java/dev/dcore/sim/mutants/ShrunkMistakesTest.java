@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run that finds a known mistake is reduced to what a person can think about. In its turn `check` tries two
-/// mistakes, which depend on the commit, and `soak` all of them. Both assert the same.
+/// A run that finds a known mistake is reduced to what a person can think about. In its turn
+/// `check` tries two mistakes, which depend on the commit, and `soak` all of them. Both assert the
+/// same.
 @Tag("slow")
 @Tag("soak")
 @Tag("turn-8")
