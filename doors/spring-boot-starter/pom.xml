@@ -74,11 +74,6 @@
     </dependency>
 
     <dependency>
-      <groupId>dev.dcore</groupId>
-      <artifactId>dcore-testbed</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <scope>test</scope>
@@ -124,4 +119,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- `./dcore install` skips the tests, and does not build the testbed. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.dcore</groupId>
+          <artifactId>dcore-testbed</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -40,11 +40,6 @@
 
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-testbed</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.dcore</groupId>
       <artifactId>dcore-kernel</artifactId>
       <type>test-jar</type>
     </dependency>
@@ -81,4 +76,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- `./dcore install` skips the tests, and does not build the testbed. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.dcore</groupId>
+          <artifactId>dcore-testbed</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
