@@ -75,7 +75,7 @@ public final class Coordination {
       new Pace(31, 93, Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofSeconds(15), 0);
 
   private static final Pace QUICK =
-      new Pace(3, 3, Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1), 0);
+      new Pace(3, 3, Duration.ofMillis(500), Duration.ofSeconds(2), Duration.ofSeconds(1), 0);
 
   /// The loads of locks run the same code, and the first runs it most often.
   private static final Pace OF_LOCKS =
