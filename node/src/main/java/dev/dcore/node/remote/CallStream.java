@@ -252,6 +252,12 @@ final class CallStream {
       onEnded(new Reply(id, ErrorCode.PERMISSION_DENIED, refusal), roomBytes);
       return;
     }
+    if (call.kind() == CallFrames.Kind.NOTICE) {
+      // It waits for a change, which later calls may bring. A large notice is deferred like a read.
+      free(roomBytes);
+      execute(id, call, 0, true);
+      return;
+    }
     execute(id, call, roomBytes, !call.kind().writes());
     if (call.kind().writes()) {
       writeAuditedNanos = audit(OK, writeAuditedNanos, now);

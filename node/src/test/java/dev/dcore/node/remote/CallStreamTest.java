@@ -16,6 +16,8 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.GroupFailed;
@@ -205,6 +207,28 @@ class CallStreamTest {
       }
       assertEquals(Set.of(ErrorCode.OVERLOADED), codes);
       assertEquals(0, HELD_WRITES.availablePermits(), "none was repeated");
+    }
+  }
+
+  /// An attempt is repeated, because the waits also end first if the machine stalls.
+  @Test
+  void callsThatWaitForANoticeDelayNoOtherCall() throws Exception {
+    boolean overtook = false;
+    for (int attempt = 0; attempt < 20 && !overtook; attempt++) {
+      overtook = aReadOvertakesWaitingCalls();
+    }
+    assertTrue(overtook);
+  }
+
+  private static boolean aReadOvertakesWaitingCalls() throws IOException {
+    int waiting = 32;
+    byte[] key = Bytes.utf8("absent");
+    byte[] watch = WatchMessages.WATCHES.encode(new KvWatch(KvOp.only(key), 0));
+    byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(key, 0));
+    try (CallSocket socket = connect()) {
+      send(socket, new Call(Kind.NOTICE, "", watch), waiting);
+      socket.send(CallFrames.encode(waiting + 1, new Call(Kind.QUERY, "", query)));
+      return socket.receive().id() == waiting + 1;
     }
   }
 
