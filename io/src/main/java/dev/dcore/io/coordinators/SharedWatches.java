@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The watches of one program's contenders. The first few each get a watch of the store. Further
 /// ones share a watch of all keys of their kind, such as all locks, and are served from that.
 ///
-/// A store has only so many watches, and each watch of a client takes one of an agent's
+/// A store has only so many watches, and each lasting watch of a client takes one of an agent's
 /// connections. So a program that waits for thousands of locks does not use them up. Thread-safe.
 final class SharedWatches {
   /// A shared watch also hears of the locks of all other programs, so it pays only for a crowd.

@@ -164,7 +164,7 @@ final class NodeMeters implements Tracer, RequestListener, AutoCloseable {
   private <M extends Meter> M own(M meter) {
     registered.add(meter);
     if (removed) {
-      registry.remove(meter); // An event was under way on the node's loop.
+      registry.remove(meter); // An event was in flight on the node's loop.
     }
     return meter;
   }

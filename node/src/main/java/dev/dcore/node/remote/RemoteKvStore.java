@@ -38,9 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// The coordinator of a cluster, through any of its agents. Commands and queries share the client's
-/// [CallPipeline]. Keep-alives and watches have connections of their own, so that no backlog delays
-/// them.
+/// The coordinator of a cluster, through any of its agents. Commands, queries and the first notice
+/// of a [BriefWatch] share the client's [CallPipeline]. Keep-alives and the streams of watches have
+/// connections of their own, so that no backlog delays them.
 public final class RemoteKvStore implements KvStore {
   /// The call of a [BriefWatch] outlives a waiter that gives up, and must not crowd out others.
   private static final int NOTICES_MAX = CallPipeline.IN_FLIGHT_MAX / 8;
