@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The updates that read a key's concurrent values, and replace exactly those with a new one.
 ///
-/// Callers that update one key at once take turns, each with the result of the one before, and
-/// share one read and one write. Otherwise each would add a sibling, and wait for its own sync.
-/// Thread-safe.
+/// Callers that update one key at once take turns, each with the result of the one before.
+/// Otherwise each would add a sibling, and wait for its own sync. Those with the same quorum share
+/// one read and one write. Thread-safe.
 public final class Merges {
   /// Each holds one value. An object that is used again after it was dropped gets a new writer.
   private static final int AUTHORS_MAX = 1_024;
@@ -61,11 +61,9 @@ public final class Merges {
     }
   }
 
-  /// The quorum is part of it, so that a call that needs one replica never waits behind one that
-  /// needs a majority.
-  private record Target(ObjectId object, String key, Quorum quorum) {}
+  private record Target(ObjectId object, String key) {}
 
-  private record Turn(Step step, CompletableFuture<byte[]> result) {}
+  private record Turn(Quorum quorum, Step step, CompletableFuture<byte[]> result) {}
 
   private final CrdtPort replica;
   private final Scheduler scheduler;
@@ -82,7 +80,7 @@ public final class Merges {
   /// @return the step's result, once it or a later one is written
   synchronized CompletableFuture<byte[]> submit(
       ObjectId object, String key, Quorum quorum, Step step) throws DcoreException {
-    Target target = new Target(object, key, quorum);
+    Target target = new Target(object, key);
     List<Turn> turns = waiting.get(target);
     if (turns == null) {
       turns = new ArrayList<>();
@@ -93,7 +91,7 @@ public final class Merges {
           ErrorCode.OVERLOADED,
           turns.size() + " updates of this key are waiting: retry when some have ended");
     }
-    Turn turn = new Turn(step, new CompletableFuture<>());
+    Turn turn = new Turn(quorum, step, new CompletableFuture<>());
     turns.add(turn);
     return turn.result;
   }
@@ -110,7 +108,8 @@ public final class Merges {
   }
 
   private void merge(Target target, Author author, List<Turn> turns) {
-    Item read = replica.read(target.object, target.key, target.quorum).join();
+    Quorum quorum = turns.getFirst().quorum;
+    Item read = replica.read(target.object, target.key, quorum).join();
     List<byte[]> values = read.values();
     List<Runnable> answers = new ArrayList<>();
     for (Turn turn : turns) {
@@ -126,19 +125,26 @@ public final class Merges {
     }
     if (!answers.isEmpty()) {
       Change change = new Change.Replace(Texts.utf8(target.key), read.dots(), values.getFirst());
-      replica.write(target.object, List.of(change), target.quorum).join();
+      replica.write(target.object, List.of(change), quorum).join();
       answers.forEach(Runnable::run);
     }
   }
 
+  /// Takes all turns with the quorum of the oldest. While replicas are out of reach, a turn thus
+  /// waits for one timeout for each other quorum, and not for each other turn.
+  ///
   /// @return none if the serving thread is to end
   private synchronized List<Turn> take(Target target) {
     List<Turn> turns = waiting.remove(target);
     if (turns == null || turns.isEmpty()) {
       return List.of();
     }
-    waiting.put(target, new ArrayList<>());
-    return turns;
+    Quorum oldest = turns.getFirst().quorum;
+    List<Turn> taken = new ArrayList<>();
+    List<Turn> others = new ArrayList<>();
+    turns.forEach(turn -> (turn.quorum.equals(oldest) ? taken : others).add(turn));
+    waiting.put(target, others);
+    return taken;
   }
 
   private synchronized Author author(Target target) {
