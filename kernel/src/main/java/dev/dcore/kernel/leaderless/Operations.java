@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.leaderless.Questions.Read;
 import dev.dcore.kernel.leaderless.Questions.Update;
+import dev.dcore.kernel.leaderless.UpdateOrder.Turn;
 import dev.dcore.kernel.service.Host;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ record Operations(
     Author author,
     Enrolment enrolment,
     Quorums quorums,
+    UpdateOrder order,
     Counters counters,
     long bytesMax) {
   /// Keeps a deadline from overflowing.
@@ -48,23 +50,57 @@ record Operations(
     if (keys.isEmpty()) {
       answer.accept(Answer.of(List.of()));
     } else if (update.consistency().equals(Consistency.ONE)) {
-      enrolment.whenWritable(() -> apply(update, keys, answer, Runnable::run));
+      Runnable apply = () -> apply(update, keys, answer, Runnable::run);
+      if (order.isIdle() && replica.lineage() != 0) {
+        apply.run();
+      } else {
+        Turn turn = order.enter(lanes(update, keys));
+        enrolment.whenWritable(() -> turn.take(apply));
+      }
     } else {
+      Turn turn = order.enter(lanes(update, keys));
       long deadlineNanos = deadline(update.timeoutNanos());
-      enrolment.whenWritable(() -> updateAtQuorum(update, keys, deadlineNanos, answer));
+      enrolment.whenWritable(() -> updateAtQuorum(update, keys, turn, deadlineNanos, answer));
     }
   }
 
+  private static List<Object> lanes(Update update, List<Key> keys) {
+    List<Object> lanes = new ArrayList<>(keys);
+    if (update.caller() != Update.ANYONE) {
+      lanes.add(update.caller());
+    }
+    return lanes;
+  }
+
+  /// The fetch does not wait for the turn, so a caller's updates share their round trips.
   private void updateAtQuorum(
-      Update update, List<Key> keys, long deadlineNanos, Consumer<Answer<List<Entry>>> answer) {
+      Update update,
+      List<Key> keys,
+      Turn turn,
+      long deadlineNanos,
+      Consumer<Answer<List<Entry>>> answer) {
+    Consumer<String> unwritten = refusing(answer, ErrorCode.UNAVAILABLE, "; nothing was written");
     Consumer<String> unconfirmed =
         refusing(answer, ErrorCode.INDETERMINATE, "; the update may still reach all of them");
     quorums.fetch(
         keys,
         update.consistency(),
         deadlineNanos,
-        fetched -> apply(update, keys, answer, done -> fetched.spread(done, unconfirmed)),
-        refusing(answer, ErrorCode.UNAVAILABLE, "; nothing was written"));
+        fetched -> {
+          long latestNanos = Math.max(deadlineNanos, host.nowNanos());
+          turn.take(
+              () -> {
+                if (host.nowNanos() > latestNanos) {
+                  unwritten.accept("the time ran out while an earlier update waited for replicas");
+                } else {
+                  apply(update, keys, answer, done -> fetched.spread(done, unconfirmed));
+                }
+              });
+        },
+        why -> {
+          unwritten.accept(why);
+          turn.pass();
+        });
   }
 
   /// @param replicate runs its argument once enough other replicas have the update

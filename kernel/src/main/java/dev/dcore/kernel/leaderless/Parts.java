@@ -27,6 +27,7 @@ final class Parts {
   private final Member self;
   private final Storage storage;
   private final Counters counters = new Counters();
+  private final UpdateOrder order = new UpdateOrder();
   final Replica replica;
   final Catalog catalog;
   private final Roster roster;
@@ -65,6 +66,7 @@ final class Parts {
             author,
             enrolment,
             quorums,
+            order,
             counters,
             config.bytesMax());
   }

@@ -42,9 +42,22 @@ public final class Questions {
   /// changes replace what an earlier quorum wrote.
   ///
   /// @param timeoutNanos how long to wait for other replicas
+  /// @param caller updates that share a caller or a key are applied in the order of their questions
   public record Update(
-      ObjectId object, List<Change> changes, Consistency consistency, long timeoutNanos)
-      implements Question<Answer<List<Entry>>> {}
+      ObjectId object,
+      List<Change> changes,
+      Consistency consistency,
+      long timeoutNanos,
+      long caller)
+      implements Question<Answer<List<Entry>>> {
+    /// The caller of an update that is ordered only by its keys.
+    static final long ANYONE = 0;
+
+    public Update(
+        ObjectId object, List<Change> changes, Consistency consistency, long timeoutNanos) {
+      this(object, changes, consistency, timeoutNanos, ANYONE);
+    }
+  }
 
   /// Reads one key. Above [Consistency#ONE], the answer comes once as many replicas have saved it.
   public record Read(ObjectId object, byte[] key, Consistency consistency, long timeoutNanos)

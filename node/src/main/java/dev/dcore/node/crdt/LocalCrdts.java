@@ -53,7 +53,9 @@ final class LocalCrdts implements CrdtPort {
 
   private <A> CompletableFuture<A> update(
       ObjectId object, List<Change> changes, Quorum quorum, Function<List<Entry>, A> reader) {
-    var update = new Questions.Update(object, changes, quorum.level(), quorum.timeout().toNanos());
+    long caller = Thread.currentThread().threadId();
+    var update =
+        new Questions.Update(object, changes, quorum.level(), quorum.timeout().toNanos(), caller);
     return ask(update, reader, LocalCrdts::ofWrite);
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.sim.program;
 
 import static dev.dcore.kernel.crdt.Consistency.ALL;
 import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
+import static dev.dcore.kernel.crdt.Consistency.ONE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -174,6 +175,38 @@ final class CrdtsTest {
     assertEquals(callers, tally(at(1)).get().votes().value());
     assertThrows(ArithmeticException.class, () -> sums.update("k", _ -> Math.divideExact(1, 0)));
     assertEquals(List.of(callers), sums.get("k"));
+  }
+
+  @Test
+  void updatesAtDifferentLevelsTakeTurns() throws Exception {
+    var _ = start(1);
+    CrdtMultiMap<Integer> sums = at(1).multiMap("sums", Integer.class);
+    List<Callable<Integer>> callers = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      callers.add(() -> sums.update("k", values -> sum(values) + 1));
+      callers.add(() -> sums.update("k", values -> sum(values) + 1, MAJORITY));
+    }
+
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<?> each : threads.invokeAll(callers)) {
+        var _ = each.get();
+      }
+    }
+
+    assertEquals(List.of(callers.size()), sums.get("k"));
+  }
+
+  @Test
+  void aNodeAppliesTheCallsOfAThreadInOrderWhateverTheirLevels() throws Exception {
+    CrdtMap<String> map = start(3).node(1).crdts().map("m", String.class);
+    map.put("warm", "up", ALL);
+
+    var _ = map.putAsync("removed", "v", MAJORITY);
+    var _ = map.putAsync("kept", "v", ALL);
+    var _ = map.removeAsync("removed", ONE);
+    map.remove("warm");
+
+    assertEquals(Map.of("kept", "v"), map.entries());
   }
 
   /// The earlier writer's share comes back with a concurrent update, and would hide a new share

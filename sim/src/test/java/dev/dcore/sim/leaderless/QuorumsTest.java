@@ -1,0 +1,48 @@
+package dev.dcore.sim.leaderless;
+
+import static dev.dcore.kernel.crdt.Consistency.ALL;
+import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
+import static dev.dcore.kernel.crdt.Consistency.ONE;
+import static dev.dcore.sim.leaderless.Trio.MAP;
+import static dev.dcore.sim.leaderless.Trio.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Questions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Whom quorums count and ask, and in which order their updates take effect.
+class QuorumsTest {
+  private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
+
+  @Test
+  void anUpdateWaitsOnlyForEarlierOnesOfItsKeyOrItsCaller() {
+    record Call(String name, String key, Consistency level, long caller, int seconds) {}
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.isolate(trio.n3);
+    List<String> answers = new ArrayList<>();
+
+    for (Call call :
+        List.of(
+            new Call("stuck", "a", ALL, 1, 2),
+            new Call("overdue", "a", MAJORITY, 2, 1),
+            new Call("same key", "a", ONE, 3, 1),
+            new Call("same caller", "b", ONE, 3, 1),
+            new Call("unrelated", "c", ONE, 4, 1))) {
+      long nanos = Duration.ofSeconds(call.seconds).toNanos();
+      trio.n1.ask(
+          new Questions.Update(MAP, List.of(put(call.key, "v")), call.level, nanos, call.caller),
+          answer ->
+              answers.add(answer.ok() ? call.name : call.name + " " + answer.refusal().code()));
+    }
+    trio.cluster.runFor(Duration.ofSeconds(3));
+
+    assertEquals(
+        List.of("unrelated", "stuck UNAVAILABLE", "overdue UNAVAILABLE", "same key", "same caller"),
+        answers);
+  }
+}
