@@ -60,13 +60,13 @@ public final class WriteAheadLog implements AutoCloseable {
 
   /// The records of one batch.
   private static final class Group {
-    final SharedFuture durable;
+    final RecordFuture.Batch durable;
     final long first;
     long last;
 
     Group(long first, Executor callbacks) {
       this.first = first;
-      this.durable = new SharedFuture(callbacks);
+      this.durable = new RecordFuture.Batch(callbacks);
     }
   }
 
@@ -292,8 +292,9 @@ public final class WriteAheadLog implements AutoCloseable {
       groups.add(group);
     }
     group.last = sequence;
+    Appended appended = new Appended(sequence, group.durable.add());
     run(input);
-    return new Appended(sequence, group.durable);
+    return appended;
   }
 
   private void awaitRoom(BooleanSupplier accepted) {
@@ -307,13 +308,14 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   private Appended refused() {
-    SharedFuture failed = new SharedFuture(callbacks);
+    RecordFuture.Batch failed = new RecordFuture.Batch(callbacks);
+    Appended appended = new Appended(0, failed.add());
     LogUnavailable why = unavailable;
     failed.fail(
         new LogUnavailable(
             LogUnavailable.Fate.NOT_WRITTEN,
             why == null ? "the log is closed" : String.valueOf(why.getMessage())));
-    return new Appended(0, failed);
+    return appended;
   }
 
   private void step(LogInput input) {
@@ -399,8 +401,6 @@ public final class WriteAheadLog implements AutoCloseable {
     }
     List<Group> ready = List.copyOf(acknowledged);
     acknowledged.clear();
-    // Before another thread has the lock, which would tell of later records.
-    ready.forEach(group -> group.durable.succeed());
     lock.unlock();
     ready.forEach(group -> group.durable.wake());
   }
@@ -411,6 +411,7 @@ public final class WriteAheadLog implements AutoCloseable {
         for (Group group = groups.peek();
             group != null && group.last <= through;
             group = groups.peek()) {
+          group.durable.succeed();
           acknowledged.add(groups.remove());
         }
       }

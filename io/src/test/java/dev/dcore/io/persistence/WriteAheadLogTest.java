@@ -3,6 +3,7 @@ package dev.dcore.io.persistence;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -113,6 +115,20 @@ final class WriteAheadLogTest {
       ran.forEach(CompletableFuture::join);
     }
     assertEquals(IntStream.range(0, 20).boxed().toList(), order);
+  }
+
+  @Test
+  void stagesOfRecordsThatShareASyncRunInLogOrder() throws IOException {
+    int records = 2_000;
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
+      List<CompletableFuture<Void>> ran =
+          IntStream.range(0, records)
+              .mapToObj(i -> log.append(new byte[10]).durable().thenRun(() -> order.add(i)))
+              .toList();
+      ran.forEach(CompletableFuture::join);
+    }
+    assertIterableEquals(IntStream.range(0, records).boxed().toList(), order);
   }
 
   @Test

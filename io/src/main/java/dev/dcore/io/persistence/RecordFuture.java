@@ -1,5 +1,7 @@
 package dev.dcore.io.persistence;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -8,38 +10,64 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One future for all records of a batch. Many hold it, so only the log can complete it.
+/// The future of one record, which only the log can complete.
 ///
-/// Threads that wait are woken at once. Its dependents run on another thread: they may block,
-/// throw, or leave an interrupt behind, on which Java would close the file that the log's thread
-/// writes next.
-final class SharedFuture extends CompletableFuture<Void> {
+/// Threads that wait are woken at once, together with all that wait for the same [Batch]. Its
+/// dependents run on another thread: they may block, throw, or leave an interrupt behind, on which
+/// Java would close the file that the log's thread writes next.
+final class RecordFuture extends CompletableFuture<Void> {
   private static final String NOT_YOURS = "only the log knows when a record is durable";
 
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final Executor callbacks;
+  /// Records that become durable together. They cannot share one future, because a future runs its
+  /// dependents in no defined order. Guarded by the log's lock, except for [#wake].
+  static final class Batch {
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final List<RecordFuture> records = new ArrayList<>();
+    private final Executor callbacks;
 
-  SharedFuture(Executor callbacks) {
-    this.callbacks = callbacks;
+    Batch(Executor callbacks) {
+      this.callbacks = callbacks;
+    }
+
+    /// Returns the future of the next record. The batch must not have ended.
+    RecordFuture add() {
+      RecordFuture record = new RecordFuture(ended);
+      records.add(record);
+      return record;
+    }
+
+    /// Takes microseconds, however many threads wait: those are for [#wake].
+    void succeed() {
+      callbacks.execute(
+          () -> {
+            wake();
+            records.forEach(RecordFuture::succeed);
+          });
+    }
+
+    /// Wakes the threads that wait, after [#succeed].
+    void wake() {
+      ended.complete(null);
+    }
+
+    void fail(Throwable why) {
+      ended.completeExceptionally(why);
+      callbacks.execute(() -> records.forEach(record -> record.fail(why)));
+    }
   }
 
-  /// Takes microseconds, however many threads wait: those are for [#wake].
-  void succeed() {
-    callbacks.execute(
-        () -> {
-          wake();
-          super.complete(null);
-        });
+  private final CompletableFuture<Void> ended;
+
+  private RecordFuture(CompletableFuture<Void> ended) {
+    this.ended = ended;
   }
 
-  /// Wakes the threads that wait, after [#succeed].
-  void wake() {
-    ended.complete(null);
+  private void succeed() {
+    super.complete(null);
   }
 
-  void fail(Throwable why) {
-    ended.completeExceptionally(why);
-    callbacks.execute(() -> super.completeExceptionally(why));
+  private void fail(Throwable why) {
+    super.completeExceptionally(why);
   }
 
   @Override
