@@ -23,9 +23,11 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// its answer says what was handled, so nothing is sent twice to a receiver that runs. After a
 /// start the first one is empty too, since messages that were saved together are deleted together,
 /// and since its answer shows when the receiver knows numbers that these files never sent.
+///
+/// A member has two routes on a channel, one by its name and one by its id. They take turns in the
+/// order of their messages' numbers.
 final class Outbox {
   private static final byte[] NOTHING = {};
 
@@ -73,6 +78,9 @@ final class Outbox {
   private final Timers<Route.Name> rests;
   private final Choice jitter;
   private final Map<Route.Name, Route> routes = new LinkedHashMap<>();
+
+  /// Routes that wait for earlier messages on the other route to their member.
+  private final Set<Route> held = new LinkedHashSet<>();
 
   /// All that waits, by key.
   private final NavigableMap<Long, Kept> all = new TreeMap<>();
@@ -144,13 +152,13 @@ final class Outbox {
     KeptMessages messages =
         new KeptMessages(send.channel(), send.to(), send.timeoutNanos(), "", items);
     boolean few = dead.bytes() < DEAD_ROOMS * bytesMax;
-    long held = bytes + (few ? route(messages).deadBytes : dead.bytes());
-    if (held + messages.bytes() > bytesMax) {
+    long used = bytes + (few ? route(messages).deadBytes : dead.bytes());
+    if (used + messages.bytes() > bytesMax) {
       answer.accept(
           new Courier.Sent(
               ErrorCode.STORE_FULL,
               "messages that wait here, dead letters included, have "
-                  + held
+                  + used
                   + " bytes; the limit is "
                   + bytesMax));
       return;
@@ -267,10 +275,24 @@ final class Outbox {
   // --------------------------------------------------------------------------------- the receivers
 
   private void advance(Route route) {
+    ship(route);
+    if (!held.isEmpty()) {
+      List<Route> waiting = List.copyOf(held);
+      held.clear();
+      waiting.forEach(this::ship);
+    }
+  }
+
+  private void ship(Route route) {
     boolean idle = route.waiting.isEmpty() && route.unsure.isEmpty();
     boolean busy = route.inFlight || route.rests || route.savings > 0;
     Member to = idle || busy ? null : member(route.name.to());
     if (to == null) {
+      return;
+    }
+    long turnEnd = turnEnd(route, to);
+    if (route.next() > turnEnd) {
+      held.add(route);
       return;
     }
     if (!route.unsettled && !route.limitLifted) {
@@ -280,7 +302,7 @@ final class Outbox {
       return;
     }
     route.inFlight = true;
-    byte[] messages = route.unsettled ? NOTHING : gather(route);
+    byte[] messages = route.unsettled ? NOTHING : gather(route, turnEnd);
     Shipment shipment =
         new Shipment(
             route.name.channel(), route.name.to(), ++turn, route.next(), route.failures, messages);
@@ -292,12 +314,22 @@ final class Outbox {
         outcome -> onOutcome(route, outcome));
   }
 
-  private byte[] gather(Route route) {
+  /// The number at which a route must stop, because the member's other route has that message.
+  private long turnEnd(Route route, Member to) {
+    String alias = route.name.to().equals(to.name()) ? to.id().toString() : to.name();
+    Route other = routes.get(new Route.Name(route.name.channel(), alias));
+    if (other != null && other.savings > 0) {
+      return 0;
+    }
+    return other == null || other.waiting.isEmpty() ? Long.MAX_VALUE : other.next();
+  }
+
+  private byte[] gather(Route route, long turnEnd) {
     List<byte[]> lists = new ArrayList<>();
     int size = 0;
     for (Kept kept : route.waiting.values()) {
       byte[] saved = Invariant.present(keys.get(WAITING, kept.key), "what waits is saved");
-      if (size > 0 && size + saved.length > Shipment.BYTES_MAX) {
+      if (kept.next > turnEnd || (size > 0 && size + saved.length > Shipment.BYTES_MAX)) {
         break;
       }
       lists.add(saved);

@@ -2,6 +2,7 @@ package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
@@ -232,12 +233,18 @@ final class OutboxKeys {
     Map<Route.Name, Draft> open = new LinkedHashMap<>();
     List<Draft> drafts = new ArrayList<>();
     int bytes = 0;
+    boolean byId = false;
     for (Unsaved next = unsaved.peek(); next != null; next = unsaved.peek()) {
       bytes += next.bytes();
       if (bytes > NEW_BYTES_MAX && !drafts.isEmpty()) {
         break;
       }
       Route.Name name = new Route.Name(next.messages().channel(), next.messages().to());
+      if (byId != (NodeId.parse(name.to()) != null)) {
+        // A name and an id may mean one member, whose messages are numbered in their order.
+        byId = !byId;
+        open.clear();
+      }
       Draft draft = open.get(name);
       if (draft == null || !draft.add(next)) {
         draft = new Draft(next);

@@ -2,6 +2,7 @@ package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.context.Failures;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ final class ReliableSends {
   /// By member, until the loop takes them.
   private final Map<String, Batch> waiting = new HashMap<>();
 
+  /// Whether the last message gave its receiver's id instead of its name.
+  private boolean byId;
+
   ReliableSends(MessageBus bus, String channel) {
     this.bus = bus;
     this.channel = channel;
@@ -45,6 +49,11 @@ final class ReliableSends {
   /// @return the message's number, as soon as the message cannot be lost any more
   synchronized CompletableFuture<Long> send(String member, long timeoutNanos, Item message) {
     int bytes = MESSAGE_BYTES + message.body().length;
+    if (byId != (NodeId.parse(member) != null)) {
+      // A name and an id may mean one member, so this message must not join an earlier batch.
+      byId = !byId;
+      waiting.clear();
+    }
     Batch batch = waiting.get(member);
     boolean first =
         batch == null || batch.timeoutNanos != timeoutNanos || batch.bytes + bytes > BYTES_MAX;

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.delivery.DeadLetter;
 import dev.dcore.node.DeadLetters;
+import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.Received;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Subscription;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -74,6 +77,66 @@ final class ReliableChannelTest {
             Optional.empty(), sales(two).get("te", Integer.class).get(10, TimeUnit.SECONDS));
       }
     }
+  }
+
+  @Test
+  void messagesKeepTheirOrderWhetherTheyNameTheReceiverOrGiveItsId() throws Exception {
+    LocalCluster cluster = LocalCluster.start(2);
+    List<String> addresses = List.of("n2", cluster.node(2).members().getFirst().id().toString());
+    ReliableChannel sender = sales(cluster.node(1));
+    List<Integer> handled = new ArrayList<>();
+    sales(cluster.node(2))
+        .on(
+            Sale.class,
+            (sale, received) -> {
+              if (sale.count() == 0 && received.failures() == 0) {
+                throw new IllegalStateException("later messages must wait for the retry");
+              }
+              handled.add(sale.count());
+            });
+
+    List<CompletableFuture<Long>> numbers =
+        IntStream.range(0, 30)
+            .mapToObj(i -> sender.send(addresses.get(i % 3 % 2), new Sale("tea", i)))
+            .toList();
+    numbers.forEach(number -> sender.handled(number.join()).join());
+
+    assertEquals(IntStream.range(0, 30).boxed().toList(), handled);
+  }
+
+  @Test
+  void aDeadLetterUnderTheReceiversNameDoesNotHoldBackMessagesToItsId() throws Exception {
+    try (Node one = start("n1")) {
+      count(one);
+      sales(one).within(SHORT).send("n1", "unknown", 1).join();
+
+      String id = one.members().getFirst().id().toString();
+      long later = sales(one).send(id, new Sale("tea", 1)).join();
+      sales(one).handled(later).get(30, TimeUnit.SECONDS);
+
+      assertEquals(Optional.of(1), sales(one).get("tea", Integer.class).get());
+    }
+  }
+
+  @Test
+  void handlersOfDifferentSendersTakeTurnsAtTheValues() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    ReliableChannel receiver = sales(cluster.node(1));
+    receiver.on(
+        Sale.class,
+        (sale, received) -> {
+          Integer before = received.get(sale.item(), Integer.class);
+          Thread.sleep(SHORT);
+          received.put(sale.item(), (before == null ? 0 : before) + sale.count());
+        });
+
+    cluster.nodes().stream()
+        .map(ReliableChannelTest::sales)
+        .map(sender -> sender.send("n1", new Sale("tea", 1)).thenCompose(sender::handled))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertEquals(Optional.of(3), receiver.get("tea", Integer.class).get());
   }
 
   @Test
