@@ -24,7 +24,8 @@ public final class Backlog<T> {
     return new Backlog<>(new Overflow<T>(messagesMax, true, null));
   }
 
-  /// Keeps only the latest undelivered message for each key.
+  /// Keeps only the latest undelivered message for each key. Beyond 10,000 keys or 32 MiB, it drops
+  /// the keys that have waited longest.
   public static <T> Backlog<T> latest(Function<? super T, ?> key) {
     return new Backlog<>(new Overflow<T>(Overflow.MESSAGES_MAX, false, key));
   }

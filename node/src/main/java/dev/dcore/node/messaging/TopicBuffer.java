@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -57,7 +56,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   ///
   /// @param confirmation null unless the message came by the reliable channel [Messages#INBOX].
   ///   Until it is run, the sender keeps the message, and it comes again to a later watcher
-  record Unconfirmed<T>(Published<T> published, @Nullable Runnable confirmation) {
+  record Unconfirmed<T>(Published<T> published, int bytes, @Nullable Runnable confirmation) {
     void confirm() {
       if (confirmation != null) {
         confirmation.run();
@@ -72,7 +71,13 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   private final Deque<Arrived> waiting = new ArrayDeque<>();
 
   /// By the backlog's keys, if it has any.
-  private final SequencedMap<Object, Published<T>> latest = new LinkedHashMap<>();
+  private final SequencedMap<Object, Unconfirmed<T>> latest = new LinkedHashMap<>();
+
+  /// For [#waiting], and as much again for [#latest] if the backlog has keys.
+  private final long bytesMax;
+
+  private long latestBytes;
+  private long latestLost;
 
   private long bytes;
   private long lost;
@@ -89,13 +94,14 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     this.onClose = onClose;
     this.scheduler = scheduler;
     Function<? super T, ?> key = backlog.key();
+    this.bytesMax = key == null ? BYTES_MAX : BYTES_MAX / 2;
     if (key != null) {
       scheduler.execute(() -> sort(key));
     }
   }
 
   synchronized void add(Member from, byte[] body, @Nullable InboxText text) {
-    boolean full = waiting.size() >= backlog.messagesMax() || bytes + body.length > BYTES_MAX;
+    boolean full = waiting.size() >= backlog.messagesMax() || bytes + body.length > bytesMax;
     if (full && backlog.dropsNewest()) {
       skipped++;
       lose(text);
@@ -104,7 +110,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     waiting.add(new Arrived(from, body, skipped, text));
     skipped = 0;
     bytes += body.length;
-    while (waiting.size() > backlog.messagesMax() || (bytes > BYTES_MAX && waiting.size() > 1)) {
+    while (waiting.size() > backlog.messagesMax() || (bytes > bytesMax && waiting.size() > 1)) {
       Arrived oldest = waiting.remove();
       bytes -= oldest.body().length;
       lost += oldest.skipped() + 1;
@@ -126,7 +132,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
         Unconfirmed<T> next = read(POLL);
         if (next != null) {
           next.confirm(); // This backlog is meant to lose messages.
-          sort(key, next.published());
+          sort(key, next);
         }
       }
     } catch (InterruptedException _) {
@@ -134,21 +140,30 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
     }
   }
 
-  private void sort(Function<? super T, ?> key, Published<T> next) {
+  private void sort(Function<? super T, ?> key, Unconfirmed<T> next) {
     Object place;
     try {
-      place = key.apply(next.message());
+      place = key.apply(next.published().message());
     } catch (Throwable e) {
       LOG.warn("The key of a message cannot be found", e);
       return;
     }
     synchronized (this) {
-      latest.put(place, next);
-      if (latest.size() > backlog.messagesMax()) {
-        latest.pollFirstEntry();
-        lost++;
+      latestBytes += next.bytes();
+      latestLost += next.published().lost();
+      loseLatest(latest.put(place, next));
+      while (latest.size() > backlog.messagesMax()
+          || (latestBytes > bytesMax && latest.size() > 1)) {
+        loseLatest(latest.pollFirstEntry().getValue());
       }
       notifyAll();
+    }
+  }
+
+  private void loseLatest(@Nullable Unconfirmed<T> message) {
+    if (message != null) {
+      latestBytes -= message.bytes();
+      latestLost++;
     }
   }
 
@@ -170,8 +185,15 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   private synchronized @Nullable Unconfirmed<T> readLatest(Duration timeout)
       throws InterruptedException {
     boolean _ = scheduler.await(this, timeout.toNanos(), () -> closed || !latest.isEmpty());
-    Map.Entry<Object, Published<T>> first = latest.pollFirstEntry();
-    return first == null ? null : new Unconfirmed<>(first.getValue(), null);
+    if (latest.isEmpty()) {
+      return null;
+    }
+    Unconfirmed<T> first = latest.pollFirstEntry().getValue();
+    latestBytes -= first.bytes();
+    Published<T> next =
+        new Published<>(first.published().from(), first.published().message(), latestLost);
+    latestLost = 0;
+    return new Unconfirmed<>(next, first.bytes(), null);
   }
 
   private @Nullable Unconfirmed<T> read(Duration timeout) throws InterruptedException {
@@ -194,6 +216,7 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
       }
       return new Unconfirmed<>(
           new Published<>(next.from(), message, next.skipped()),
+          next.body().length,
           text == null ? null : text::confirm);
     }
     return null;
