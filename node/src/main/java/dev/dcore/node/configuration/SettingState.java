@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +70,20 @@ public final class SettingState<T> {
   }
 
   public Subscription onChange(Consumer<T> listener) {
+    AtomicBoolean wanted = new AtomicBoolean(true);
     callbacks.execute(
         () -> {
           listeners.add(listener);
-          listener.accept(value);
+          if (wanted.get()) {
+            listener.accept(value);
+          } else {
+            listeners.remove(listener);
+          }
         });
-    return () -> listeners.remove(listener);
+    return () -> {
+      wanted.set(false);
+      listeners.remove(listener);
+    };
   }
 
   /// Why the program cannot use these bytes, or empty.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,6 +44,20 @@ class SettingStateTest {
     CompletableFuture<List<Integer>> all = new CompletableFuture<>();
     group.run(() -> all.complete(heard));
     assertEquals(List.of(9, 5, 9), all.get(1, TimeUnit.MINUTES));
+  }
+
+  @Test
+  void aListenerThatIsClosedBeforeItsFirstCallIsNeverCalled() {
+    List<Runnable> pending = new ArrayList<>();
+    SettingState<Integer> limit =
+        new SettingState<>(pending::add, "k", new SettingValues<>(Integer.class, 9), _ -> "");
+    List<Integer> heard = new ArrayList<>();
+
+    limit.onChange(heard::add).close();
+    pending.forEach(Runnable::run);
+    limit.announce();
+
+    assertEquals(List.of(), heard);
   }
 
   @Test
