@@ -391,15 +391,17 @@ public final class Node implements Dcore {
   }
 
   /// Calls the listener with every membership change, one at a time and in order, on its own
-  /// virtual thread. Exceptions from the listener are logged.
+  /// virtual thread. A listener that falls far behind gets a [MemberChange.Resync] in place of the
+  /// changes that it missed. Exceptions from the listener are logged.
   ///
   /// @throws IllegalStateException if the node is closed
   public Subscription subscribe(Consumer<MemberChange> listener) {
     return context.subscribe(memberChanges(), listener);
   }
 
-  /// Calls the listener with this node's current stable view and every later one, one at a time and
-  /// in order, on its own virtual thread. Exceptions from the listener are logged.
+  /// Calls the listener with this node's current stable view and the later ones, one at a time and
+  /// in order, on its own virtual thread. A listener that falls far behind skips to the latest
+  /// view. Exceptions from the listener are logged.
   ///
   /// @throws IllegalStateException if the node is closed
   public Subscription subscribeStableView(Consumer<StableView> listener) {

@@ -457,9 +457,9 @@ public final class DcoreClient implements Dcore {
   /// Calls the listener with each message of a topic, one at a time, on its own virtual thread.
   /// Exceptions from the listener are logged, as are messages of another type.
   ///
-  /// If the agent fails, the client resubscribes at the next one, and messages published in between
-  /// are lost. Closing the subscription or the client waits for a running listener, and interrupts
-  /// it after 15 seconds.
+  /// The client subscribes in the background, and again at the next agent if its agent fails.
+  /// Messages published until then are lost. Closing the subscription or the client waits for a
+  /// running listener, and interrupts it after 15 seconds.
   public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
     RemoteSubscriber messages = new RemoteSubscriber(session.scheduler, topic);
     RemoteSubscriber.Handler<IOException> handler =
