@@ -1,5 +1,6 @@
 package dev.dcore.io.persistence;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -61,6 +62,41 @@ class CompactedLogTest {
           assertThrows(IllegalStateException.class, () -> log.add(records(0), 2 * KEYS))
               .getMessage());
       log.add(records(KEYS), 2 * KEYS);
+    }
+  }
+
+  @Test
+  void anAdditionThatThrowsInterruptedExceptionHasAddedNothing() throws Exception {
+    try (CompactedLog log = CompactedLog.open(directory.resolve("p"), KeyedLogConfig.DEFAULT)) {
+      Thread.currentThread().interrupt();
+      assertThrows(InterruptedException.class, () -> log.add(records(0), KEYS));
+
+      assertEquals(0, count(log));
+      log.add(records(0), KEYS);
+    }
+  }
+
+  @Test
+  void aScanIsASnapshotInKeyOrder() throws Exception {
+    try (CompactedLog log = CompactedLog.open(directory.resolve("p"), KeyedLogConfig.DEFAULT)) {
+      // Large enough for several pages.
+      log.add(
+          records(0).stream()
+              .map(each -> new KeyedRecord(each.key(), 1, 0, each.kind(), new byte[1_000]))
+              .toList(),
+          KEYS);
+      List<Key> keys = new ArrayList<>();
+
+      log.scan(
+          each -> {
+            if (keys.isEmpty()) {
+              assertDoesNotThrow(() -> log.add(records(KEYS), 2 * KEYS));
+            }
+            assertEquals(1, each.sequence());
+            keys.add(each.key());
+          });
+
+      assertEquals(records(0).stream().map(KeyedRecord::key).sorted().toList(), keys);
     }
   }
 

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The `main` of a [ResourceScenario]: nodes that run resources, and give orders for them.
@@ -101,6 +103,9 @@ final class ResourceUsers {
     private final Client client;
     private final Choice work;
 
+    /// The resources for which a method of this handler is running.
+    private final Set<String> busy = new TreeSet<>();
+
     Handler(Client client) {
       this.client = client;
       this.work = client.choices.choice("work");
@@ -108,7 +113,7 @@ final class ResourceUsers {
 
     @Override
     public void prepare(OwnedResource resource) throws IOException, InterruptedException {
-      Site.sleep(work.exponential(WORK_NANOS));
+      work(resource);
       if (work.chance(failing)) {
         throw new IOException("no luck");
       }
@@ -124,11 +129,32 @@ final class ResourceUsers {
     @Override
     public byte @Nullable [] stop(OwnedResource resource) throws InterruptedException {
       try {
-        Site.sleep(work.exponential(WORK_NANOS));
+        work(resource);
       } finally {
         checker.stopped(client, resource);
       }
       return null;
+    }
+
+    @Override
+    public void release(OwnedResource resource) {
+      checkIdle(resource);
+    }
+
+    private void work(OwnedResource resource) throws InterruptedException {
+      checkIdle(resource);
+      busy.add(resource.name());
+      try {
+        Site.sleep(work.exponential(WORK_NANOS));
+      } finally {
+        busy.remove(resource.name());
+      }
+    }
+
+    private void checkIdle(OwnedResource resource) {
+      if (busy.contains(resource.name())) {
+        throw new AssertionError(client + " runs two methods at once for " + resource.name());
+      }
     }
   }
 

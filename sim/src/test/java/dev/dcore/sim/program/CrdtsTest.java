@@ -212,6 +212,36 @@ final class CrdtsTest {
   /// The earlier writer's share comes back with a concurrent update, and would hide a new share
   /// that the same writer had begun from 0.
   @Test
+  void anUpdateKeepsAValueThatItsFunctionHasNotSeen() throws Exception {
+    var _ = start(2);
+    CrdtMultiMap<Integer> sums = at(1).multiMap("sums", Integer.class);
+    sums.put("k", 1);
+
+    int _ =
+        sums.update(
+            "k",
+            seen -> {
+              at(2).multiMap("sums", Integer.class).putAsync("k", 20, ALL).join();
+              return sum(seen) + 1;
+            });
+
+    assertEquals(Set.of(2, 20), Set.copyOf(sums.get("k")));
+  }
+
+  @Test
+  void elementsAreVisitedInTheOrderOfTheirUtf8Bytes() throws Exception {
+    var _ = start(1);
+    // As UTF-16, the last two have the opposite order.
+    List<String> ordered = List.of("", "Z", "a", "ab", "b", "é", "€", "Ａ", "😀");
+    at(1).set("s").addAll(ordered.reversed());
+    List<String> visited = new ArrayList<>();
+
+    at(1).set("s").forEach(visited::add);
+
+    assertEquals(ordered, visited);
+  }
+
+  @Test
   void aWriterIsNotReusedOnAStateThatLacksItsUpdates() throws Exception {
     LocalCluster cluster = start(2);
     Tally _ = vote(at(1), "ann");

@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.MemberReport;
+import dev.dcore.node.Node;
 import dev.dcore.node.Overview;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -48,6 +52,30 @@ final class LocalClusterTest {
     assertTrue(lease.held());
     Thread.sleep(LEASE_TIME.multipliedBy(15).dividedBy(100));
     assertFalse(lease.held());
+  }
+
+  @Test
+  void closingALeaseNeverFails() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    KeptLease withoutMajority = cluster.node(1).keyValues().lease(LEASE_TIME);
+    KeptLease withoutNode = cluster.node(1).keyValues().lease(LEASE_TIME);
+    cluster.cutOff(1);
+
+    assertDoesNotThrow(withoutMajority::close);
+    cluster.kill(1);
+    assertDoesNotThrow(withoutNode::close);
+  }
+
+  @Test
+  void concurrentChangesOfTagsAllTakeEffect() throws Exception {
+    Node node = LocalCluster.start(1).node(1);
+    List<String> keys = List.of("a", "b", "c", "d");
+
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      keys.forEach(key -> threads.execute(() -> node.changeTags(Map.of(key, "1"), List.of())));
+    }
+
+    assertTrue(node.tags().keySet().containsAll(keys), node.tags()::toString);
   }
 
   @Test
