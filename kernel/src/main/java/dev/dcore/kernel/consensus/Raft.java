@@ -111,7 +111,11 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
         }
       }
       case RaftInput.Propose(var proposals) -> {
-        proposals.forEach(this::onProposal);
+        String refusal = "";
+        for (RaftInput.Proposal each : proposals) {
+          refusal = refusal.isEmpty() ? refusalOf(each) : refusal;
+          onProposal(each, refusal);
+        }
         if (replica.leads()) {
           replication.replicate();
         }
@@ -274,15 +278,19 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     reconfiguration.onCommit();
   }
 
-  private void onProposal(RaftInput.Proposal proposal) {
-    String refusal = "";
+  private String refusalOf(RaftInput.Proposal proposal) {
     if (!replica.leads()) {
-      refusal = "this node is not the leader";
-    } else if (transfer.inProgress()) {
-      refusal = "the leadership is being transferred";
-    } else if (!replication.hasRoom(proposal.command().length)) {
-      refusal = "too many entries are waiting to be applied";
+      return "this node is not the leader";
     }
+    if (transfer.inProgress()) {
+      return "the leadership is being transferred";
+    }
+    return replication.hasRoom(proposal.command().length)
+        ? ""
+        : "too many entries are waiting to be applied";
+  }
+
+  private void onProposal(RaftInput.Proposal proposal, String refusal) {
     if (!refusal.isEmpty()) {
       replica.add(new RaftEffect.NotAccepted(proposal.ticket(), refusal, replica.leaderOrNull()));
       return;

@@ -49,7 +49,8 @@ public sealed interface RaftInput {
   record LogDurable(long index, long term) implements RaftInput {}
 
   /// Proposals that came together are sent together. Each ends with [RaftEffect.Accepted] or
-  /// [RaftEffect.NotAccepted] within the step.
+  /// [RaftEffect.NotAccepted] within the step. Once one is not accepted, neither are the later
+  /// ones, so none overtakes another.
   record Propose(List<Proposal> proposals) implements RaftInput {
     public Propose {
       proposals = List.copyOf(proposals);

@@ -74,7 +74,8 @@ final class GroupCallers {
   }
 
   /// @param own whether the replica itself proposes it, so that it is never refused
-  private record Proposal(Caller caller, Operation operation, boolean own) {}
+  /// @param previous the sequence of its session that has to be in the log before it, or 0
+  private record Proposal(Caller caller, Operation operation, boolean own, long previous) {}
 
   private record Writer(Consumer<GroupAnswer> answer, long index, long term) {}
 
@@ -83,9 +84,11 @@ final class GroupCallers {
   /// A request that came before the state is open.
   private record Early(Runnable again, Consumer<GroupAnswer> answer) {}
 
+  private final NodeId self;
   private final Companion companion;
   private final ReplicatedState state;
   private final ResultBudget results;
+  private final SessionOrder order = new SessionOrder();
   private final SessionDisuse disuse = new SessionDisuse();
 
   /// The time that a leader writes into entries: that of the state as it found it, and from there
@@ -107,6 +110,9 @@ final class GroupCallers {
 
   private List<Proposal> gathered = new ArrayList<>();
 
+  /// Whether a proposal has come since the last [#take] began.
+  private boolean added;
+
   private final Deque<Writer> writers = new ArrayDeque<>();
   private final PriorityQueue<Reader> readers =
       new PriorityQueue<>(Comparator.comparingLong(Reader::index).thenComparingLong(Reader::order));
@@ -123,7 +129,8 @@ final class GroupCallers {
 
   private ClientReply.@Nullable Stopped stopped;
 
-  GroupCallers(Companion companion, ReplicatedState state) {
+  GroupCallers(NodeId self, Companion companion, ReplicatedState state) {
+    this.self = self;
     this.companion = companion;
     this.state = state;
     this.results = new ResultBudget(state);
@@ -133,6 +140,7 @@ final class GroupCallers {
   void onRole(long nowNanos, boolean leader) {
     companionLeads = false;
     companion.follow();
+    order.forget();
     if (leader) {
       disuse.lead();
       results.lead();
@@ -147,7 +155,13 @@ final class GroupCallers {
   // ------------------------------------------------------------------------------------- proposals
 
   void add(Caller caller, Operation operation) {
-    gathered.add(new Proposal(caller, operation, caller.equals(Caller.NONE)));
+    add(caller, operation, 0);
+  }
+
+  /// @param previous as in [dev.dcore.kernel.store.ClientCall.WriteAfter], or 0
+  void add(Caller caller, Operation operation, long previous) {
+    gathered.add(new Proposal(caller, operation, caller.equals(Caller.NONE), previous));
+    added = true;
   }
 
   /// Time at which [#proposeDue] has something next.
@@ -206,7 +220,7 @@ final class GroupCallers {
       Operation due = state.historyDue(all, versionOfAll, nowNanos - appliedNanos);
       if (due != null) {
         historyProposed = true;
-        gathered.add(new Proposal(Caller.writer(_ -> historyProposed = false), due, true));
+        gathered.add(new Proposal(Caller.writer(_ -> historyProposed = false), due, true, 0));
       }
     }
   }
@@ -233,6 +247,10 @@ final class GroupCallers {
     return !gathered.isEmpty();
   }
 
+  boolean hasNewProposals() {
+    return added && hasProposals();
+  }
+
   /// Takes what was gathered, except the proposals that wait for the [ResultBudget].
   ///
   /// @param leads whether this node does; Raft says so to callers of one that does not
@@ -249,6 +267,7 @@ final class GroupCallers {
       String obstacle,
       boolean versionRises) {
     List<Proposal> taken = gathered;
+    added = false;
     gathered = new ArrayList<>();
     List<RaftInput.Proposal> allowed = new ArrayList<>(taken.size());
     long bytes = bytesInFlight;
@@ -260,14 +279,24 @@ final class GroupCallers {
         gathered.add(each);
       } else if (!results.admits(each.operation, bytes) && !each.own && obstacle.isEmpty()) {
         postpone(each);
-      } else if (!refused(each, bytes, all, obstacle)) {
+      } else if (!refused(each, bytes, all, obstacle) && !sentBack(each)) {
         byte[] entry = new ReplicatedEntry(clock(nowNanos), each.operation).encode();
         allowed.add(new RaftInput.Proposal(each.caller, entry));
         bytes += entry.length;
         results.onProposed(entry.length);
+        order.onProposed(each.operation);
       }
     }
     return new RaftInput.Propose(allowed);
+  }
+
+  /// Sends a command back to its client if it would overtake an earlier one.
+  private boolean sentBack(Proposal proposal) {
+    boolean overtakes = !order.allows(proposal.operation, proposal.previous);
+    if (overtakes) {
+      proposal.caller.answer(notLeader("an earlier write has to be repeated first", self));
+    }
+    return overtakes;
   }
 
   private void postpone(Proposal proposal) {
@@ -337,8 +366,10 @@ final class GroupCallers {
           caller.answer(stopped);
         }
       }
-      case RaftEffect.NotAccepted(Object _, String reason, NodeId leader) ->
-          caller.answer(notLeader(reason, leader));
+      case RaftEffect.NotAccepted(Object _, String reason, NodeId leader) -> {
+        order.forget();
+        caller.answer(notLeader(reason, leader));
+      }
       case RaftEffect.ReadFailed(Object _, String reason, NodeId leader) ->
           caller.answer(notLeader(reason, leader));
       case RaftEffect.Reconfigured ended -> caller.answer().accept(answerOf(ended));

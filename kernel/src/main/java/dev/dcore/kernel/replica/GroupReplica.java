@@ -148,6 +148,9 @@ public final class GroupReplica {
   /// Bytes of the answers to queries in this turn.
   private long answeredBytes;
 
+  /// Whether this node's client has repeated a command as the last turn ended.
+  private boolean needsTurn;
+
   /// @param bytes the backend of the state
   /// @param self this node, by which it votes if it does
   /// @param config without voters for the store that the node has for itself
@@ -180,7 +183,7 @@ public final class GroupReplica {
     this.backlog =
         new GroupBacklog(
             completions, this.disk::log, this.disk.terms(), (read, now) -> toRaft(now, read));
-    this.callers = new GroupCallers(machine.companion(), state.replicated());
+    this.callers = new GroupCallers(self, machine.companion(), state.replicated());
     this.hint = new CommitHint(completions);
     this.snapshots = new GroupSnapshots(choices);
     this.intake =
@@ -303,6 +306,8 @@ public final class GroupReplica {
   private void onCall(long nowNanos, ClientCall call, Consumer<GroupAnswer> answer) {
     switch (call) {
       case ClientCall.Write(Operation operation) -> callers.add(Caller.writer(answer), operation);
+      case ClientCall.WriteAfter(Operation.Execute command, long previous) ->
+          callers.add(Caller.writer(answer), command, previous);
       case ClientCall.Query(byte[] question, boolean linearizable) -> {
         if (linearizable) {
           read(nowNanos, new Caller(answer, () -> answer(question)));
@@ -466,7 +471,7 @@ public final class GroupReplica {
     if (!stopped.isEmpty()) {
       return NEVER;
     }
-    return appliesMore() ? Math.min(next, nowNanos) : next;
+    return appliesMore() || needsTurn ? Math.min(next, nowNanos) : next;
   }
 
   private boolean appliesMore() {
@@ -510,6 +515,7 @@ public final class GroupReplica {
   /// Requests that came together are proposed together.
   public void onTurnEnded(long nowNanos) {
     answeredBytes = 0;
+    needsTurn = false;
     if (callers.hasProposals() && !raft.asksForFeatures()) {
       Abilities all = raft.abilitiesOfAll();
       toRaft(
@@ -522,6 +528,7 @@ public final class GroupReplica {
               raft.obstacle(),
               versionRises(all)));
       heed(nowNanos);
+      needsTurn = callers.hasNewProposals();
     }
   }
 

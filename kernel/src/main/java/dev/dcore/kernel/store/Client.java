@@ -10,11 +10,10 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.store.ClientOperation.Kind;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -33,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 ///                                             ^            |
 ///                                             +--not answered
 /// ```
+///
+/// Commands take effect in the order in which they were submitted. They are sent in that order, to
+/// one node at a time, and each names its predecessor in flight ([ClientCall.WriteAfter]). When one
+/// is refused or lost, the leader therefore sends the later ones back, and the client repeats them
+/// from the oldest on, as in go-back-N.
 ///
 /// A command that was sent and not answered in time is [Outcome.Indeterminate]. Confined to its
 /// node's loop.
@@ -88,7 +92,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// Those of this session, by their numbers, until they are answered.
   private final LinkedHashMap<Long, ClientOperation> commands = new LinkedHashMap<>();
 
-  private final Deque<ClientOperation> unnumbered = new ArrayDeque<>();
+  /// Those of them that are in flight: in ascending order, and all at the same node.
+  private final LinkedHashSet<ClientOperation> sent = new LinkedHashSet<>();
+
+  private final TreeSet<ClientOperation> unnumbered = new TreeSet<>(ClientOperation.OLDEST_FIRST);
   private final ClientRoute toLeader = new ClientRoute();
 
   /// To this node's replica, which asks the leader how far it must be.
@@ -130,6 +137,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         if (!who.equals(NodeId.NONE)) {
           toLeader.onAnswered();
           toFollower.onAnswered();
+          if (!sent.isEmpty() && !sent.getFirst().asked.equals(who)) {
+            recallCommands();
+          }
         }
       }
       case ClientInput.Submit(long ticket, byte[] command, long timeout) ->
@@ -216,7 +226,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       return;
     }
     if (session.equals(SessionId.NONE)) {
-      openSession();
+      if (commands.isEmpty()) { // Those of an expired session may have to go first.
+        openSession();
+      }
       return;
     }
     while (!unnumbered.isEmpty() && lastSequence + 1 - firstIncomplete() < WINDOW_MAX) {
@@ -228,9 +240,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
   }
 
-  /// It was sent nowhere, so that another session will do.
+  /// It was executed nowhere, so that another session will do.
   private void numberAgain(ClientOperation command) {
-    command.sends = 0;
+    commands.remove(command.sequence);
     command.sequence = 0;
     unnumbered.add(command);
   }
@@ -249,16 +261,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void send(ClientRoute route, Effects<ClientEffect> effects) {
     while (byCall.isEmpty() || (byCall.size() < CALLS_MAX && callsBytes < CALLS_BYTES_MAX)) {
-      ClientOperation next = route.next(nowNanos);
+      ClientOperation next = route.next(nowNanos, this::isInTurn);
       if (next == null) {
         return;
       }
       if (next == opening && unnumbered.isEmpty()) {
         opening = null;
-      } else if (next.isCommand() && next.sends == 0 && !next.session.equals(session)) {
-        // Its session was forgotten before it was sent.
-        numberAgain(next);
-        number();
       } else {
         route.onSent(next);
         call(next, effects);
@@ -266,16 +274,42 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
   }
 
+  /// A retry waits until the later commands have come back, or each would be sent back again.
+  private boolean isInTurn(ClientOperation command) {
+    return sent.isEmpty()
+        || (sent.getLast().id < command.id && sent.getLast().asked.equals(leader));
+  }
+
   private void call(ClientOperation operation, Effects<ClientEffect> effects) {
     operation.call = calls.getAsLong();
     operation.askedAgainNanos = nowNanos + CALL_NANOS;
-    operation.sends++;
     operation.asked = target(operation);
     byCall.put(operation.call, operation);
     operation.callBytes =
         (long) operation.body.length + (answerBytes > LARGE_ANSWER_BYTES ? answerBytes : 0);
     callsBytes += operation.callBytes;
     effects.add(new ClientEffect.Call(operation.call, operation.asked, callOf(operation)));
+    if (operation.isCommand()) {
+      sent.add(operation);
+    }
+  }
+
+  /// An answer to the operation's last call is ignored from now on.
+  private void endCall(ClientOperation operation) {
+    if (byCall.remove(operation.call, operation)) {
+      callsBytes -= operation.callBytes;
+      sent.remove(operation);
+    }
+  }
+
+  /// Stops waiting for the node that has the commands in flight. They are sent again.
+  private void recallCommands() {
+    for (ClientOperation each : List.copyOf(sent)) {
+      endCall(each);
+      each.unsettled = true;
+      toLeader.remove(each);
+      toLeader.add(each);
+    }
   }
 
   private ClientCall callOf(ClientOperation operation) {
@@ -285,11 +319,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       case ASIDE -> new ClientCall.AskLeader(operation.body);
       case QUESTION -> new ClientCall.Query(operation.body, operation.level != ReadLevel.LOCAL);
       case COMMAND -> {
-        boolean current = operation.session.equals(session);
-        long first = current ? firstIncomplete() : operation.sequence;
-        Operation execute =
-            new Operation.Execute(operation.session, operation.sequence, first, operation.body);
-        yield new ClientCall.Write(execute);
+        Operation.Execute execute =
+            new Operation.Execute(
+                operation.session, operation.sequence, firstIncomplete(), operation.body);
+        yield sent.isEmpty()
+            ? new ClientCall.Write(execute)
+            : new ClientCall.WriteAfter(execute, sent.getLast().sequence);
       }
     };
   }
@@ -317,8 +352,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void onReply(
       ClientOperation operation, ClientReply reply, Effects<ClientEffect> effects) {
-    byCall.remove(operation.call);
-    callsBytes -= operation.callBytes;
+    endCall(operation);
     heed(operation.asked, reply);
     switch (reply) {
       case ClientReply.Written(Applied applied) -> {
@@ -463,12 +497,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       case RESULT_FORGOTTEN ->
           forgotten(operation, "it was applied, but its result is no longer kept", effects);
       case UNKNOWN_SESSION -> {
-        if (operation.session.equals(session)) {
-          session = SessionId.NONE;
-          commands.clear();
-        }
-        if (operation.sends == 1 && !closed) {
-          // It was never sent anywhere else, so it was not executed.
+        session = SessionId.NONE;
+        if (!operation.unsettled && !closed) {
           numberAgain(operation);
         } else {
           forgotten(operation, "the session has expired", effects);
@@ -506,10 +536,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       silent.add(each);
     }
     for (ClientOperation each : silent) {
-      byCall.remove(each.call);
-      callsBytes -= each.callBytes;
+      endCall(each);
       each.unsettled = true;
       again(each, NodeId.NONE, "", 0);
+    }
+    if (silent.stream().anyMatch(ClientOperation::isCommand)) {
+      recallCommands();
     }
   }
 
@@ -532,9 +564,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private void complete(ClientOperation operation, Outcome outcome, Effects<ClientEffect> effects) {
     byDeadline.remove(operation);
     commands.remove(operation.sequence, operation);
-    if (byCall.remove(operation.call, operation)) {
-      callsBytes -= operation.callBytes;
-    }
+    endCall(operation);
     operation.route.remove(operation);
     if (operation.isCommand() && operation.sequence == 0) {
       unnumbered.remove(operation);
@@ -543,8 +573,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   private void wake(Effects<ClientEffect> effects) {
-    long next = Math.min(toLeader.nextNanos(), toFollower.nextNanos());
-    next = Math.min(next, toState.nextNanos());
+    long next = Math.min(toLeader.nextNanos(nowNanos), toFollower.nextNanos(nowNanos));
+    next = Math.min(next, toState.nextNanos(nowNanos));
     if (!byDeadline.isEmpty()) {
       next = Math.min(next, byDeadline.first().deadlineNanos);
     }

@@ -5,6 +5,19 @@ public sealed interface ClientCall {
   /// Appends an operation to the log and applies it. Only a leader can do this.
   record Write(Operation operation) implements ClientCall {}
 
+  /// A [Write] of a command whose predecessor is still in flight. The leader appends it only behind
+  /// that one, and answers [ClientReply.NotLeader] otherwise. Leaders of releases 0.2 and 0.3 take
+  /// it for a plain [Write].
+  ///
+  /// @param previous the highest lower sequence for which the client has no outcome yet
+  record WriteAfter(Operation.Execute command, long previous) implements ClientCall {
+    public WriteAfter {
+      if (previous < 1 || previous >= command.sequence()) {
+        throw new IllegalArgumentException("a command follows an earlier one of its session");
+      }
+    }
+  }
+
   /// @param linearizable whether the result must reflect all previously acknowledged writes;
   ///   otherwise the replica's current state is read
   record Query(byte[] query, boolean linearizable) implements ClientCall {}

@@ -119,13 +119,16 @@ public final class ClientMessages {
               RecordCodec.<ClientMessage.Call>of("call")
                   .number(1, ClientMessage.Call::call)
                   .record(2, AddressCodec.ADVERTISED, ClientMessage.Call::replyTo)
-                  .oneOf(3, CALLS, ClientMessage.Call::what)
+                  .oneOf(3, CALLS, call -> withoutOrder(call.what()))
+                  .number(4, call -> previous(call.what()))
                   .build(
                       in ->
                           new ClientMessage.Call(
                               in.number(1),
                               in.record(2, AddressCodec.ADVERTISED),
-                              in.has(3) ? in.oneOf(3, CALLS) : new ClientCall.Unknown())))
+                              in.has(3)
+                                  ? withOrder(in.oneOf(3, CALLS), in.number(4))
+                                  : new ClientCall.Unknown())))
           .add(
               121,
               ClientMessage.Reply.class,
@@ -136,6 +139,23 @@ public final class ClientMessages {
           .build();
 
   private ClientMessages() {}
+
+  /// A [ClientCall.WriteAfter] travels as a write and one more field, which older releases skip.
+  private static ClientCall withoutOrder(ClientCall call) {
+    return call instanceof ClientCall.WriteAfter after
+        ? new ClientCall.Write(after.command())
+        : call;
+  }
+
+  private static long previous(ClientCall call) {
+    return call instanceof ClientCall.WriteAfter after ? after.previous() : 0;
+  }
+
+  private static ClientCall withOrder(ClientCall call, long previous) {
+    return previous != 0 && call instanceof ClientCall.Write(Operation.Execute command)
+        ? new ClientCall.WriteAfter(command, previous)
+        : call;
+  }
 
   /// Release 0.2 never means that no other node would take the call, whatever its sentence.
   private static ClientReply.NotLeader notLeader(RecordCodec.Values in) {

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.identity.NodeId;
+import java.util.Comparator;
 
 /// One operation of a [Client], until its outcome is known.
 final class ClientOperation {
@@ -12,6 +13,8 @@ final class ClientOperation {
     OPEN_SESSION,
     CLOSE_SESSION
   }
+
+  static final Comparator<ClientOperation> OLDEST_FIRST = Comparator.comparingLong(each -> each.id);
 
   /// In the order in which they came.
   final long id;
@@ -38,7 +41,6 @@ final class ClientOperation {
 
   NodeId asked = NodeId.NONE;
   long askedAgainNanos;
-  int sends;
 
   /// Whether it was sent and nothing came back that says what became of that.
   boolean unsettled;

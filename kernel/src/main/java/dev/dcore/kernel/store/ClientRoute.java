@@ -1,14 +1,19 @@
 package dev.dcore.kernel.store;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Operations on their way to the nodes that can answer them. While it is not known that anything
 /// there answers, one of them asks, and the others wait for its answer: so an outage costs the same
-/// however many wait for its end.
+/// however many wait for its end. The oldest operation goes first, also when it is a retry.
 final class ClientRoute {
-  private final LinkedHashMap<Long, ClientOperation> waiting = new LinkedHashMap<>();
+  private final TreeSet<ClientOperation> commands = new TreeSet<>(ClientOperation.OLDEST_FIRST);
+
+  /// These pass a command that has to wait for its turn.
+  private final TreeSet<ClientOperation> others = new TreeSet<>(ClientOperation.OLDEST_FIRST);
+
   private @Nullable ClientOperation asking;
   private boolean answers;
   private long againNanos = Long.MIN_VALUE;
@@ -18,22 +23,30 @@ final class ClientRoute {
 
   void add(ClientOperation operation) {
     operation.route = this;
-    waiting.put(operation.id, operation);
+    queueOf(operation).add(operation);
+  }
+
+  private Set<ClientOperation> queueOf(ClientOperation operation) {
+    return operation.isCommand() ? commands : others;
+  }
+
+  private boolean isEmpty() {
+    return commands.isEmpty() && others.isEmpty();
   }
 
   void remove(ClientOperation operation) {
     if (asking == operation) {
       asking = null;
     }
-    waiting.remove(operation.id);
+    queueOf(operation).remove(operation);
   }
 
-  /// Nothing answers here until a person has repaired it.
+  /// Nothing answers here until a person has repaired it. Only for a route without commands.
   void moveTo(ClientRoute other) {
     asking = null;
     answers = false;
-    waiting.values().forEach(other::add);
-    waiting.clear();
+    others.forEach(other::add);
+    others.clear();
   }
 
   boolean answers() {
@@ -45,12 +58,17 @@ final class ClientRoute {
   }
 
   /// Takes the next one that may be sent now, or null.
-  @Nullable ClientOperation next(long nowNanos) {
-    if (waiting.isEmpty() || (!answers && (asking != null || nowNanos < againNanos))) {
+  ///
+  /// @param inTurn whether the oldest waiting command may be sent
+  @Nullable ClientOperation next(long nowNanos, Predicate<ClientOperation> inTurn) {
+    if (isEmpty() || (!answers && (asking != null || nowNanos < againNanos))) {
       return null;
     }
-    Map.Entry<Long, ClientOperation> first = waiting.pollFirstEntry();
-    return first == null ? null : first.getValue();
+    boolean command =
+        !commands.isEmpty()
+            && (others.isEmpty() || commands.first().id < others.first().id)
+            && inTurn.test(commands.first());
+    return (command ? commands : others).pollFirst();
   }
 
   void onSent(ClientOperation operation) {
@@ -71,17 +89,18 @@ final class ClientRoute {
     return answers || asking == operation;
   }
 
-  /// It was not answered, which [#isNews], and goes again before the others.
+  /// It was not answered, which [#isNews], and goes again.
   void onUnanswered(ClientOperation operation, String reason, long again) {
-    waiting.putFirst(operation.id, operation);
+    add(operation);
     answers = false;
     asking = null;
     refusal = reason;
     againNanos = again;
   }
 
-  /// The time at which [#next] has something even if nothing happens before, or `Long.MAX_VALUE`.
-  long nextNanos() {
-    return waiting.isEmpty() || answers || asking != null ? Long.MAX_VALUE : againNanos;
+  /// The time at which a backoff ends that holds operations back, or `Long.MAX_VALUE`.
+  long nextNanos(long nowNanos) {
+    boolean backsOff = !isEmpty() && !answers && asking == null && againNanos > nowNanos;
+    return backsOff ? againNanos : Long.MAX_VALUE;
   }
 }

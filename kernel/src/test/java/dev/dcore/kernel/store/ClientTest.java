@@ -141,6 +141,60 @@ class ClientTest {
         effects.getLast());
   }
 
+  @Test
+  void commandsOfAnExpiredSessionGoBeforeNewerOnes() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+    List<ClientEffect.Call> old = calls().subList(1, 3);
+    effects.clear();
+    ClientReply expired =
+        new ClientReply.Written(new Applied.Rejected(2, Applied.Rejection.UNKNOWN_SESSION));
+    step(new ClientInput.Replied(old.getFirst().call(), LEADER, expired));
+    step(new ClientInput.Submit(9, new byte[] {3}, 10 * SECOND));
+    step(new ClientInput.Replied(old.getLast().call(), LEADER, expired));
+    reply(new ClientReply.Written(new Applied.Opened(3, new SessionId(3, 1))));
+
+    assertEquals(List.of("1", "2 after 1", "3 after 2"), commands());
+  }
+
+  @Test
+  void aNewLeaderGetsTheCommandsInFlightAtOnceAndFirst() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+    effects.clear();
+    step(new ClientInput.Leader(new NodeId(0, 2)));
+    step(new ClientInput.Submit(9, new byte[] {3}, 10 * SECOND));
+
+    assertEquals(List.of("1", "2 after 1", "3 after 2"), commands());
+  }
+
+  @Test
+  void commandsBehindARefusedOneAreRepeatedOnceAllHaveComeBack() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+    step(new ClientInput.Submit(9, new byte[] {3}, 10 * SECOND));
+    List<ClientEffect.Call> sent = calls().subList(1, 4);
+    effects.clear();
+    ClientReply back = new ClientReply.NotLeader("out of order", LEADER);
+    step(new ClientInput.Replied(sent.get(0).call(), LEADER, new ClientReply.Rejected(FULL)));
+    step(new ClientInput.Replied(sent.get(1).call(), LEADER, back));
+    assertEquals(List.of(), commands());
+    step(new ClientInput.Replied(sent.get(2).call(), LEADER, back));
+    reply(new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of())));
+
+    assertEquals(List.of("2", "3"), commands());
+  }
+
+  /// The body of each command that was sent, and the sequence that it follows.
+  private List<String> commands() {
+    List<String> sent = new ArrayList<>();
+    for (ClientEffect.Call call : calls()) {
+      if (call.what() instanceof ClientCall.Write(Operation.Execute command)) {
+        sent.add(String.valueOf(command.command()[0]));
+      } else if (call.what() instanceof ClientCall.WriteAfter(var command, long previous)) {
+        sent.add(command.command()[0] + " after " + previous);
+      }
+    }
+    return sent;
+  }
+
   private List<ClientEffect.Call> calls() {
     return effects.stream()
         .filter(ClientEffect.Call.class::isInstance)

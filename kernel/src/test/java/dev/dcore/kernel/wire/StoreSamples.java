@@ -56,6 +56,8 @@ public final class StoreSamples {
   public static Map<String, ClientCall> calls() {
     Map<String, ClientCall> all = new LinkedHashMap<>();
     all.put("write", new ClientCall.Write(new Operation.Execute(SESSION, 9, 7, VALUE)));
+    all.put(
+        "write-after", new ClientCall.WriteAfter(new Operation.Execute(SESSION, 9, 7, VALUE), 8));
     all.put("query", new ClientCall.Query(KEY, true));
     all.put("ask-leader", new ClientCall.AskLeader(KEY));
     all.put("unknown", new ClientCall.Unknown());

@@ -63,6 +63,10 @@ final class ProductRun {
     for (Feature feature : some(List.of(Feature.values()))) {
       workloads.put(feature.name().toLowerCase(Locale.ROOT), feature.workload.apply(course));
     }
+    // A draw of its own leaves the other draws as they are, and with them the mutants' seeds.
+    if (!settings.swarm() || simulation.choices("product").choice("ordered").chance(0.25)) {
+      workloads.put("pipelines", new Pipelines());
+    }
   }
 
   /// All of them, or in a swarm about a third, and at least one.

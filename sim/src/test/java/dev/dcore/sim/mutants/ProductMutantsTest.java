@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Faults that release 0.2 had, put back. The scenario `cluster` has to find each of them.
+/// Faults that earlier releases had, put back. The scenario `cluster` has to find each of them.
 @Tag("slow")
 @Tag("soak")
 class ProductMutantsTest {
@@ -84,7 +84,13 @@ class ProductMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handling.interrupt();",
               "",
-              727));
+              727),
+          new Mutant(
+              "lets-new-writes-overtake-those-at-a-lost-leader",
+              KERNEL + "store/Client.java",
+              "sent.add(operation);",
+              "",
+              4));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);

@@ -1,0 +1,108 @@
+package dev.dcore.sim.product;
+
+import static dev.dcore.sim.product.Workload.check;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptTopic;
+import dev.dcore.node.KeyValues;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/// One thread on each node issues writes without waiting for any. Those that are acknowledged take
+/// effect in the order of the calls: their revisions, job numbers and message numbers rise.
+final class Pipelines implements Workload {
+  /// With their pauses, about as long as an election.
+  private static final int CALLS_MAX = 16;
+
+  /// The leader refuses it, which leaves a gap among the writes in flight.
+  private static final byte[] LONG_KEY = new byte[StoreLimits.DEFAULT.keyBytesMax() + 1];
+
+  /// @param scale what the number is; only numbers of one scale can be compared
+  private record Call(String scale, CompletableFuture<Long> number) {}
+
+  private record Handles(KeyValues keys, JobQueue<Integer> queue, KeptTopic<Integer> topic) {}
+
+  @Override
+  public ApplicationRun start(Load load) {
+    String name = "pipeline-" + load.life.name;
+    Handles handles =
+        new Handles(
+            load.node().keyValues().bytes(),
+            load.node().queue(name, Integer.class),
+            load.node().durableTopic(name, Integer.class));
+    load.repeat("pipeline writes", 600, () -> round(load, handles));
+    return () -> {};
+  }
+
+  private static boolean round(Load load, Handles handles)
+      throws DcoreException, InterruptedException {
+    List<Call> calls = new ArrayList<>();
+    for (long left = load.draw.between(2, CALLS_MAX); left > 0; left--) {
+      if (load.sometimes(0.05)) {
+        var _ = handles.keys.put(LONG_KEY, new byte[0]);
+      }
+      calls.add(call(load, handles, calls.size()));
+      if (load.draw.chance(0.5)) {
+        Thread.sleep(load.millis(0, 400));
+      }
+    }
+    checkOrder(load.life, calls);
+    long _ = Dcore.await(handles.queue.deleteAll()); // No worker takes them.
+    return true;
+  }
+
+  private static Call call(Load load, Handles handles, int index) {
+    byte[] key = Bytes.utf8("pipeline/" + load.life.name);
+    byte[] value = Bytes.ofLong(index);
+    var transaction = new KvMutation.Txn(List.of(), List.of(new KvOp.Put(key, value)), List.of());
+    return switch (load.draw.below(5)) {
+      case 0 -> new Call("job number", handles.queue.put(index));
+      case 1 -> new Call("message number", handles.topic.publish(index));
+      case 2 ->
+          new Call("revision", handles.keys.transact(transaction).thenApply(KvAnswer::revision));
+      default -> new Call("revision", handles.keys.put(key, value).thenApply(KvAnswer::revision));
+    };
+  }
+
+  /// @throws DcoreException the last failure of a call, once all have ended
+  private static void checkOrder(Life life, List<Call> calls)
+      throws DcoreException, InterruptedException {
+    Map<String, Long> latest = new TreeMap<>();
+    DcoreException failure = null;
+    for (Call call : calls) {
+      try {
+        long number = Dcore.await(call.number);
+        long before = latest.getOrDefault(call.scale, Long.MIN_VALUE);
+        check(
+            number > before,
+            "a write of %s with the %s %d overtakes an earlier one, which got %d",
+            life,
+            call.scale,
+            number,
+            before);
+        latest.put(call.scale, number);
+      } catch (DcoreException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  @Override
+  public String pending(List<Life> lives) {
+    return "";
+  }
+}

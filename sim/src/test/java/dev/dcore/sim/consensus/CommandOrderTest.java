@@ -1,0 +1,154 @@
+package dev.dcore.sim.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.ClientCall;
+import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.KvMessages;
+import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.Operation;
+import dev.dcore.kernel.store.SessionId;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.sim.runtime.SimProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The commands of one node take effect in the order of their submission.
+final class CommandOrderTest {
+  private static final byte[] KEY = Bytes.utf8("key");
+  private static final KvOp.Put PUT = new KvOp.Put(KEY, KEY);
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// A leader has room for two large values.
+  private static final RaftConfig TIGHT =
+      new RaftConfig(500_000_000, 100_000_000, 256 << 10, 16, 2 << 20, 1 << 20, 16L << 20);
+
+  private final SimulatedGroup group =
+      new SimulatedGroup(
+          5,
+          3,
+          3,
+          _ -> new KvMachine(StoreLimits.DEFAULT),
+          voters -> GroupConfig.of(voters).withRaft(TIGHT));
+
+  /// The revisions of the acknowledged writes, by the number of their call.
+  private final SortedMap<Integer, Long> revisions = new TreeMap<>();
+
+  private int calls;
+
+  @BeforeEach
+  void start() {
+    group.startAll();
+    group.runFor(3);
+  }
+
+  @Test
+  void whenTheLeaderIsCutOff() {
+    SimProcess follower = follower();
+    stream(follower, 10);
+    BitSet cutOff = new BitSet();
+    cutOff.set(group.voters().indexOf(group.leader()));
+    group.simulation.network().split(cutOff);
+    stream(follower, 100);
+
+    assertInOrder(110);
+  }
+
+  @Test
+  void whenTheLeaderOfAMemberWithoutAReplicaIsCutOff() {
+    SimProcess member = group.client();
+    group.runFor(1);
+    stream(member, 10);
+    BitSet cutOff = new BitSet();
+    cutOff.set(group.voters().indexOf(group.leader()));
+    group.simulation.network().split(cutOff);
+    stream(member, 200);
+    group.runFor(3);
+
+    assertInOrder(210);
+  }
+
+  @Test
+  void whenAFullLeaderHasRoomOnlyForTheSmallOnes() {
+    SimProcess follower = follower();
+    for (int i = 0; i < 6; i++) {
+      submit(follower, new KvOp.Put(KEY, new byte[400 << 10]));
+      submit(follower, PUT);
+    }
+    group.runFor(1);
+
+    assertInOrder(12);
+  }
+
+  @Test
+  void whenSomeAreRefusedTheOthersDoNotWaitForATimer() {
+    for (int i = 0; i < 100; i++) {
+      submit(group.leader(), i % 2 == 0 ? new KvOp.Put(new byte[2_000], KEY) : PUT);
+    }
+    group.simulation.runFor(Duration.ofMillis(60).toNanos());
+
+    assertInOrder(50);
+  }
+
+  @Test
+  void aLeaderTakesACommandOnlyAfterItsPredecessor() {
+    var opened = (ClientReply.Written) call(new ClientCall.Write(new Operation.OpenSession(1)));
+    SessionId session = ((Applied.Opened) opened.applied()).session();
+    byte[] put = KvMessages.MUTATIONS.encode(PUT);
+    ClientCall second = new ClientCall.WriteAfter(new Operation.Execute(session, 2, 1, put), 1);
+
+    assertInstanceOf(ClientReply.NotLeader.class, call(second));
+    var _ = call(new ClientCall.Write(new Operation.Execute(session, 1, 1, put)));
+    assertInstanceOf(ClientReply.Written.class, call(second));
+  }
+
+  private ClientReply call(ClientCall call) {
+    return group.reply(group.leader(), new GroupRequest.Call(call));
+  }
+
+  private SimProcess follower() {
+    return group.node(1) == group.leader() ? group.node(2) : group.node(1);
+  }
+
+  private void stream(SimProcess at, int count) {
+    for (int i = 0; i < count; i++) {
+      submit(at, PUT);
+      group.simulation.runFor(Duration.ofMillis(20).toNanos());
+    }
+  }
+
+  private void submit(SimProcess at, KvOp.Put put) {
+    int call = calls++;
+    byte[] command = KvMessages.MUTATIONS.encode(put);
+    at.ask(
+        ticket -> new Command.Submit(ticket, command, TIMEOUT_NANOS),
+        delivery -> {
+          if (((Delivery.Completed) delivery).outcome() instanceof Outcome.Ok(byte[] body)) {
+            var answer = KvMessages.ANSWERS.decodeOrThrow(body, "it", IllegalStateException::new);
+            revisions.put(call, answer.revision());
+          }
+        });
+  }
+
+  private void assertInOrder(int acknowledged) {
+    List<Long> inOrderOfCalls = new ArrayList<>(revisions.values());
+    assertEquals(inOrderOfCalls.stream().sorted().distinct().toList(), inOrderOfCalls);
+    assertEquals(acknowledged, revisions.size());
+  }
+}
