@@ -6,16 +6,22 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import java.io.StringReader;
+import java.util.regex.Pattern;
 
 /// Parses a request as etcd's gateway does, where that differs from [JsonFormat].
 ///
 /// - Unknown fields are ignored, but an unknown name in an enum is refused. [JsonFormat] can only
 ///   ignore both, which would turn a misspelled comparison into another one.
+/// - A value must have the type of its field. [JsonFormat] would read the number 8080 or the word
+///   `my-key` as Base64, and accept a revision that the client has rounded to `1.8e15`.
 /// - Base64 may have line breaks, as `base64` and many libraries write it.
 final class JsonRequests {
   /// The parser's messages quote the request.
@@ -23,16 +29,23 @@ final class JsonRequests {
 
   private static final JsonFormat.Parser PARSER = JsonFormat.parser();
 
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+
+  /// The standard alphabet. With its padding, the length is also a multiple of four.
+  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*+={0,2}");
+
   private JsonRequests() {}
 
   /// @param type any message of the request's type
   static Message parse(String text, Message type) throws Status.Refusal {
     Message.Builder request = type.newBuilderForType();
+    JsonReader reader = new JsonReader(new StringReader(text));
+    reader.setStrictness(Strictness.STRICT);
     try {
-      JsonObject given = JsonParser.parseString(text).getAsJsonObject();
+      JsonObject given = JsonParser.parseReader(reader).getAsJsonObject();
       PARSER.merge(knownFields(given, type.getDescriptorForType()).toString(), request);
     } catch (InvalidProtocolBufferException | JsonParseException e) {
-      String reason = String.valueOf(e.getMessage());
+      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new Status.Refusal(
           Status.INVALID_ARGUMENT,
           reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
@@ -45,26 +58,52 @@ final class JsonRequests {
     for (FieldDescriptor field : type.getFields()) {
       JsonElement value =
           given.get(given.has(field.getName()) ? field.getName() : field.getJsonName());
-      if (value != null) {
-        known.add(field.getName(), normalized(value, field));
+      if (value != null && !value.isJsonNull()) {
+        known.add(field.getName(), field.isRepeated() ? list(value, field) : single(value, field));
       }
     }
     return known;
   }
 
-  /// Leaves a value of the wrong type for the parser to refuse.
-  private static JsonElement normalized(JsonElement value, FieldDescriptor field) {
-    return switch (value) {
-      case JsonArray elements -> {
-        JsonArray all = new JsonArray(elements.size());
-        elements.forEach(each -> all.add(normalized(each, field)));
-        yield all;
+  private static JsonArray list(JsonElement value, FieldDescriptor field) {
+    require(value.isJsonArray(), field, "an array");
+    JsonArray all = new JsonArray();
+    value.getAsJsonArray().forEach(each -> all.add(single(each, field)));
+    return all;
+  }
+
+  private static JsonElement single(JsonElement value, FieldDescriptor field) {
+    JsonPrimitive plain = value instanceof JsonPrimitive primitive ? primitive : null;
+    switch (field.getJavaType()) {
+      case MESSAGE -> {
+        require(value.isJsonObject(), field, "an object");
+        return knownFields(value.getAsJsonObject(), field.getMessageType());
       }
-      case JsonObject object when field.getType() == FieldDescriptor.Type.MESSAGE ->
-          knownFields(object, field.getMessageType());
-      case JsonPrimitive base64 when field.getType() == FieldDescriptor.Type.BYTES ->
-          new JsonPrimitive(base64.getAsString().replace("\n", "").replace("\r", ""));
-      default -> value;
-    };
+      case BYTE_STRING -> {
+        require(plain != null && plain.isString(), field, "a string in Base64");
+        String text = value.getAsString().replace("\n", "").replace("\r", "");
+        require(
+            text.length() % 4 == 0 && BASE64.matcher(text).matches(), field, "in padded Base64");
+        return new JsonPrimitive(text);
+      }
+      case BOOLEAN -> require(plain != null && plain.isBoolean(), field, "true or false");
+      case INT, LONG -> require(plain != null && isInteger(plain), field, "an integer in digits");
+      case ENUM ->
+          require(
+              plain != null && plain.isString() != isInteger(plain), field, "a name or an integer");
+      case STRING -> require(plain != null && plain.isString(), field, "a string");
+      case FLOAT, DOUBLE -> require(plain != null, field, "a number");
+    }
+    return value;
+  }
+
+  private static boolean isInteger(JsonPrimitive value) {
+    return INTEGER.matcher(value.getAsString()).matches();
+  }
+
+  private static void require(boolean holds, FieldDescriptor field, String expected) {
+    if (!holds) {
+      throw new JsonParseException("dcore: \"" + field.getName() + "\" must be " + expected);
+    }
   }
 }

@@ -99,6 +99,50 @@ class GatewayTest {
     }
   }
 
+  /// etcd refuses each of these. A lenient parser would store other bytes, or use another number.
+  @Test
+  void aValueOfAnotherTypeIsRefused() throws Exception {
+    List<String> fields =
+        List.of(
+            "'value':8080",
+            "'value':true",
+            "'value':['YQ==']",
+            "'value':abcd",
+            "'value':'abc'",
+            "'value':'my-k'",
+            "'prev_kv':'true'",
+            "'prev_kv':[true]",
+            "'lease':0.0",
+            "'lease':'0e0'",
+            "'lease':[0]");
+    for (String field : fields) {
+      String answer = post("/v3/kv/put", "{'key':'Zw=='," + field + "}");
+      assertTrue(answer.startsWith("400 ") && answer.contains("'code':3"), field + " " + answer);
+    }
+    for (String order : List.of("'1'", "1.0", "['ASCEND']")) {
+      String answer = post("/v3/kv/range", "{'key':'Zw==','sort_order':" + order + "}");
+      assertTrue(answer.startsWith("400 "), order + " " + answer);
+    }
+    assertEquals(
+        "200 {}",
+        post("/v3/kv/range", "{'key':'Zw==','sort_order':1,'limit':'5','revision':null}"));
+  }
+
+  @Test
+  void authenticationIsOffAsInAnEtcdWithoutUsers() throws Exception {
+    String text = "'etcdserver: authentication is not enabled'";
+
+    assertEquals(
+        "412 {'error':" + text + ",'code':9,'message':" + text + "}",
+        post("/v3/auth/authenticate", "{'name':'app','password':'unused'}"));
+    assertEquals("200 {}", post("/v3/auth/status", "{}"));
+  }
+
+  @Test
+  void defragmentationSucceeds() throws Exception {
+    assertEquals("200 {}", post("/v3/maintenance/defragment", "{}"));
+  }
+
   /// Read as the default, `EQUAL`, this comparison would succeed.
   @Test
   void aMisspelledComparisonIsRefused() throws Exception {
