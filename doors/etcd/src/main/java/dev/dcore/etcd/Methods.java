@@ -20,6 +20,10 @@ final class Methods {
   private static final String NO_AUTH =
       "etcd's users and roles are not supported; use client certificates: `dcore certs client`";
 
+  /// A client that has a password continues without it after exactly this error.
+  private static final Status AUTH_IS_OFF =
+      new Status(Status.FAILED_PRECONDITION, "etcdserver: authentication is not enabled");
+
   private final EtcdService service;
   private final Responses responses;
   private final Map<String, Method> grpc = new HashMap<>();
@@ -33,6 +37,7 @@ final class Methods {
     addLocks();
     addElections(service.elections());
     addMaintenance(service.members());
+    addAuth(service.members());
     addRefused();
   }
 
@@ -47,7 +52,8 @@ final class Methods {
 
   /// @param path what follows `/v3/`
   @Nullable Method ofGateway(String path) {
-    return path.startsWith("auth/") ? refused(NO_AUTH) : gateway.get(path);
+    Method method = gateway.get(path);
+    return method == null && path.startsWith("auth/") ? refused(NO_AUTH) : method;
   }
 
   /// @param paths in the gateway, separated by spaces
@@ -208,6 +214,8 @@ final class Methods {
         Wire.AlarmRequest.getDefaultInstance(),
         this::alarm,
         Function.identity());
+    // The store reclaims space by itself.
+    add("etcdserverpb.Maintenance/Defragment", "maintenance/defragment", headerOnly(members));
     add(
         "etcdserverpb.Cluster/MemberList",
         "cluster/member/list",
@@ -254,6 +262,23 @@ final class Methods {
         .build();
   }
 
+  /// Answers as an etcd without authentication does. A status without fields says "not enabled".
+  private void addAuth(EtcdMembers members) {
+    add(
+        "etcdserverpb.Auth/Authenticate",
+        "auth/authenticate",
+        Method.failing(Method.Kind.UNARY, AUTH_IS_OFF));
+    add("etcdserverpb.Auth/AuthStatus", "auth/status", headerOnly(members));
+    add("etcdserverpb.Auth/AuthDisable", "auth/disable", headerOnly(members));
+  }
+
+  private Method headerOnly(EtcdMembers members) {
+    return UnaryCall.method(
+        EMPTY,
+        _ -> members.status(),
+        status -> Wire.Done.newBuilder().setHeader(responses.header(status.revision())).build());
+  }
+
   private void addRefused() {
     Method change = refused("members are not changed through etcd's API; use `dcore voters`");
     for (String verb : List.of("Add", "Remove", "Update", "Promote")) {
@@ -270,10 +295,6 @@ final class Methods {
         maintenance + "Snapshot",
         "maintenance/snapshot",
         refused("etcd's snapshot format is not supported; use `dcore backup`"));
-    add(
-        maintenance + "Defragment",
-        "maintenance/defragment",
-        refused("the store needs no defragmentation; `dcore checkpoint` shortens its log"));
     add(
         maintenance + "MoveLeader",
         "maintenance/transfer-leadership",
