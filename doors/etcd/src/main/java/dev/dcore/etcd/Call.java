@@ -183,6 +183,11 @@ final class Call {
     return port.budget().admits(response.getSerializedSize());
   }
 
+  /// Returns whether this response is small enough to be sent at all.
+  boolean fits(Message response) {
+    return response.getSerializedSize() <= encoding.responseBytesMax(port.budget());
+  }
+
   /// Runs what sends a stream's next response as soon as there is memory for it, and after those
   /// before it. Streams share the values of an event, but each needs its own copy to send them.
   void whenRoom(long size, Runnable send) {
@@ -209,11 +214,11 @@ final class Call {
     if (finished) {
       return;
     }
-    int size = response.getSerializedSize();
-    if (size > encoding.responseBytesMax(port.budget())) {
+    if (!fits(response)) {
       finish(Status.of(EtcdError.RESPONSE_TOO_LARGE));
       return;
     }
+    int size = response.getSerializedSize();
     ChannelFuture written = encoding.write(response);
     port.budget().add(size);
     unsent++;

@@ -5,6 +5,7 @@ import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one request and one response.
@@ -33,19 +34,38 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   @Override
   @SuppressWarnings("unchecked") // It was parsed as the method's request.
   public void onRequest(Message request) throws Status.Refusal {
-    boolean reads = request instanceof Wire.RangeRequest;
     answer = start.start((Q) request);
-    call.await(answer, value -> reply(response.apply(value), reads));
+    boolean writes = mayWrite(request);
+    call.await(answer, value -> reply(response.apply(value), writes));
   }
 
-  private void reply(Message message, boolean reads) {
-    if (call.admits(message)) {
+  private void reply(Message message, boolean writes) {
+    if (call.fits(message) && call.admits(message)) {
       call.send(message, null);
       call.finish(Status.OK);
+    } else if (writes) {
+      // The write has taken effect, so its client must not learn that it was refused.
+      call.finish(Status.of(EtcdError.TIMEOUT));
     } else {
-      // A write has taken effect, so its client must not learn that it was refused.
-      call.finish(Status.of(reads ? EtcdError.TOO_MANY_REQUESTS : EtcdError.TIMEOUT));
+      call.finish(
+          Status.of(
+              call.fits(message) ? EtcdError.TOO_MANY_REQUESTS : EtcdError.RESPONSE_TOO_LARGE));
     }
+  }
+
+  private static boolean mayWrite(Message request) {
+    return switch (request) {
+      case Wire.RangeRequest _, Wire.TimeToLiveRequest _, Wire.LeaderRequest _, Wire.Empty _ ->
+          false;
+      case Wire.TxnRequest txn ->
+          Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+              .anyMatch(
+                  step ->
+                      step.hasRequestTxn()
+                          ? mayWrite(step.getRequestTxn())
+                          : !step.hasRequestRange());
+      default -> true;
+    };
   }
 
   /// A client that has gone no longer waits for a lock or an election.

@@ -166,6 +166,21 @@ class PortTest {
   }
 
   @Test
+  void aWriteWhoseResponseIsTooLargeIsNotReportedAsRefused() throws Exception {
+    cluster.node(1).keyValues().put("old", "x".repeat(100 << 10));
+    String request = "POST /v3/kv/%s HTTP/1.1\r\ncontent-length: %d\r\n\r\n%s";
+    String body = "{\"key\":\"b2xk\",\"prev_kv\":true}";
+    try (EtcdDoor door = open(new Port.Limits(100 << 10, 10, 10, NEVER));
+        PlainSocket client = new PlainSocket(door.endpoint())) {
+      String read = client.write(request.formatted("range", body.length(), body)).readThrough("}");
+      String put = client.write(request.formatted("put", body.length(), body)).readThrough("}");
+
+      assertTrue(read.contains("the response would be too large"), read);
+      assertTrue(put.contains("etcdserver: request timed out"), put);
+    }
+  }
+
+  @Test
   void callsBeyondTheLimitAreRefusedUntilOneEnds() throws Exception {
     try (EtcdDoor door = open(new Port.Limits(2 << 20, 10, 1, NEVER));
         GrpcClient client = new GrpcClient(door.endpoint())) {

@@ -49,7 +49,8 @@ final class Contenders {
   }
 
   /// Joins the queue, or takes over the place that the lease has, and waits to be first. If the
-  /// future is cancelled or fails while it waits, the contender leaves the queue.
+  /// future is cancelled or fails while it waits, the contender tries to leave the queue. That may
+  /// fail too, so once the key is written, every failure but its loss is reported as a timeout.
   ///
   /// @param value null to keep the value of an existing key
   /// @param gone the error if the key is deleted before its turn
@@ -101,8 +102,9 @@ final class Contenders {
     return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure(failure)));
   }
 
+  /// The waiters' keys stay, and a put of one may be in flight, which only a timeout expresses.
   void close() {
-    waiting.forEach(each -> each.outcome.completeExceptionally(new EtcdFailed(EtcdError.STOPPED)));
+    waiting.forEach(each -> each.outcome.completeExceptionally(new EtcdFailed(EtcdError.TIMEOUT)));
     watches.close();
   }
 
@@ -244,7 +246,9 @@ final class Contenders {
           step.thenAccept(next)
               .exceptionally(
                   failure -> {
-                    outcome.completeExceptionally(failure(failure));
+                    boolean joined = leaving.isDone();
+                    outcome.completeExceptionally(
+                        joined ? new EtcdFailed(EtcdError.TIMEOUT) : failure(failure));
                     return null;
                   });
     }

@@ -177,8 +177,8 @@ public final class EtcdService implements AutoCloseable {
     return store;
   }
 
-  /// Fails the calls that wait for a lock or an election. Their keys keep their places, so that the
-  /// clients can continue at another member.
+  /// Fails the calls that wait for a lock or an election with [EtcdError#TIMEOUT]. Their keys keep
+  /// their places, so that the clients can continue at another member.
   @Override
   public void close() {
     calls.close();

@@ -125,10 +125,26 @@ class EtcdLocksTest {
 
     closing.close();
 
-    assertFails(EtcdError.STOPPED, second);
+    assertFails(EtcdError.TIMEOUT, second);
+    assertFails(EtcdError.STOPPED, closing.locks().lock(NAME, 3));
     other.locks().unlock(held.key()).get();
     other.locks().lock(NAME, 2).get();
     assertFalse(third.isDone());
+  }
+
+  @Test
+  void aWaiterWhoseNodeStopsIsNotToldThatNothingHappened() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int follower = cluster.leader() % 3 + 1;
+    EtcdService other = Handles.make().etcd(cluster.node(cluster.leader()));
+    lock(other, 1).get();
+    CompletableFuture<Locked> waiter = queued(Handles.make().etcd(cluster.node(follower)), 2, 2);
+    assertFalse(Awaited.within(A_WHILE, waiter::isDone));
+
+    cluster.node(follower).close();
+
+    assertFails(EtcdError.TIMEOUT, waiter);
+    assertEquals(2, contenders(other));
   }
 
   @Test
