@@ -58,9 +58,7 @@ final class Contenders {
       byte[] name, long lease, byte @Nullable [] value, EtcdError gone, Function<Turn, T> result) {
     Contender<T> contender = new Contender<>(name, value, gone, result);
     if (lease == 0) {
-      contender.then(
-          calls.write(new EtcdRequest.LeaseGrant(0, TTL_SECONDS), EtcdResponse.Lease.class),
-          granted -> contender.join(granted.id()));
+      contender.then(calls.grant(0, TTL_SECONDS), granted -> contender.join(granted.id()));
     } else {
       contender.join(lease);
     }

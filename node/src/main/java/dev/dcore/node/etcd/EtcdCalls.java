@@ -46,6 +46,9 @@ final class EtcdCalls {
   /// The heap for each read that may have the loop's largest response, which is copied twice.
   private static final long HEAP_BYTES_PER_TURN = 32 << 20;
 
+  /// The ids of leases start here, above those that people and the state machine choose.
+  private static final long LEASE_ID_MIN = 1L << 62;
+
   private final Replica replica;
   private final Turns reads;
   private final Turns writes;
@@ -103,6 +106,18 @@ final class EtcdCalls {
   private static boolean isSerializable(List<EtcdRequest.Op> branch) {
     return branch.stream()
         .allMatch(op -> op instanceof EtcdRequest.Range range && range.serializable());
+  }
+
+  /// A chosen id is random, so a client that outlives its store finds none of its leases in the
+  /// next one. The state machine would derive the id from the log position, which repeats there.
+  ///
+  /// @param id 0 to choose one
+  CompletableFuture<EtcdResponse.Lease> grant(long id, long ttlSeconds) {
+    long granted =
+        id != 0
+            ? id
+            : replica.context().scheduler().random().nextLong(LEASE_ID_MIN, Long.MAX_VALUE);
+    return write(new EtcdRequest.LeaseGrant(granted, ttlSeconds), EtcdResponse.Lease.class);
   }
 
   <T extends EtcdResponse> CompletableFuture<T> write(EtcdRequest.Command command, Class<T> type) {

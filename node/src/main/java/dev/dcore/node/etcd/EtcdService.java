@@ -84,9 +84,9 @@ public final class EtcdService implements AutoCloseable {
 
   // ---------------------------------------------------------------------------------------- leases
 
-  /// @param id 0 to let the store choose
+  /// @param id 0 for a random one
   public CompletableFuture<EtcdResponse.Lease> leaseGrant(long id, long ttlSeconds) {
-    return calls.write(new EtcdRequest.LeaseGrant(id, ttlSeconds), EtcdResponse.Lease.class);
+    return calls.grant(id, ttlSeconds);
   }
 
   public CompletableFuture<EtcdResponse.Done> leaseRevoke(long id) {
