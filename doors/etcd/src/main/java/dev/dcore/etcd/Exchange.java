@@ -19,6 +19,11 @@ interface Exchange {
   /// Sends a whole response.
   ChannelFuture respond(HttpResponseStatus status, String contentType, byte[] body);
 
+  /// Sends a whole response of plain text, to which it adds a line break.
+  default ChannelFuture respondLine(HttpResponseStatus status, String text) {
+    return respond(status, "text/plain; charset=utf-8", JsonEncoding.bytes(text + "\n"));
+  }
+
   /// Begins a response whose body follows in parts.
   void begin(String contentType);
 

@@ -2,35 +2,133 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// `GET /health`. As in etcd, a member is healthy if it can read a key and has no alarm.
+/// One request for `/health`, `/livez` or `/readyz`, with etcd's checks, parameters and bodies.
+///
+/// `/health` answers in JSON. The other two answer in text, and serve each of their checks by name
+/// as well, such as `/readyz/linearizable_read`.
 final class HealthProbe implements Encoding {
   private static final byte[] KEY = JsonEncoding.bytes("health");
-  private static final Wire.Health HEALTHY = Wire.Health.newBuilder().setHealth("true").build();
+
+  /// @param run returns a future that fails if the check does
+  private record Check(String name, Supplier<CompletableFuture<?>> run) {}
 
   private final Exchange exchange;
+  private final EtcdService service;
+  private final List<String> parameters;
 
-  HealthProbe(Exchange exchange) {
+  /// Null for `/health`.
+  private final @Nullable List<Check> checks;
+
+  private HealthProbe(
+      Exchange exchange,
+      EtcdService service,
+      List<String> parameters,
+      @Nullable List<Check> checks) {
     this.exchange = exchange;
+    this.service = service;
+    this.parameters = parameters;
+    this.checks = checks;
   }
 
-  /// @param local whether the member's own replica may answer, without a quorum
-  /// @param needsSpace whether the `NOSPACE` alarm makes the member unhealthy
-  static Method method(EtcdService service, boolean local, boolean needsSpace) {
-    Wire.RangeRequest read =
-        Wire.RangeRequest.newBuilder()
-            .setKey(Responses.bytes(KEY))
-            .setCountOnly(true)
-            .setSerializable(local)
-            .build();
+  /// Returns null if the request is not for a probe.
+  static @Nullable HealthProbe of(Exchange exchange, EtcdService service) {
+    List<String> parts = List.of(exchange.path().split("[?&]", -1));
+    String path = parts.getFirst();
+    List<String> parameters = parts.subList(1, parts.size());
+    if (path.equals("/health")) {
+      return new HealthProbe(exchange, service, parameters, null);
+    }
+    String root = path.startsWith("/livez") ? "/livez" : "/readyz";
+    List<Check> checks = new ArrayList<>(root.equals("/livez") ? live(service) : ready(service));
+    if (path.equals(root)) {
+      checks.removeIf(each -> parameters.contains("exclude=" + each.name));
+      return new HealthProbe(exchange, service, parameters, checks);
+    }
+    checks.removeIf(each -> !path.equals(root + "/" + each.name));
+    return checks.isEmpty() ? null : new HealthProbe(exchange, service, parameters, checks);
+  }
+
+  private static List<Check> live(EtcdService service) {
+    return List.of(new Check("serializable_read", service::live));
+  }
+
+  /// There is no alarm for corruption: a replica that finds damage stops, and its reads fail.
+  private static List<Check> ready(EtcdService service) {
+    return List.of(
+        new Check("data_corruption", () -> CompletableFuture.completedFuture(true)),
+        new Check("serializable_read", () -> readKey(service, true)),
+        new Check("linearizable_read", () -> readKey(service, false)));
+  }
+
+  private static CompletableFuture<?> readKey(EtcdService service, boolean serializable) {
+    // Without a leader the read would wait for one, longer than a prober does.
+    if (!serializable && !service.hasLeader()) {
+      return CompletableFuture.failedFuture(new EtcdFailed(EtcdError.NO_LEADER));
+    }
+    return service.range(
+        new EtcdRequest.Range(
+            KEY,
+            new byte[0],
+            0,
+            0,
+            EtcdRequest.SortOrder.NONE,
+            EtcdRequest.SortTarget.KEY,
+            serializable,
+            false,
+            true,
+            EtcdRequest.Filter.NONE));
+  }
+
+  Method method() {
     return UnaryCall.method(
         Wire.Empty.getDefaultInstance(),
-        _ -> service.range(Requests.range(read)).thenCompose(_ -> service.members().alarms()),
-        alarms -> needsSpace && alarms.noSpace() ? unhealthy("ALARM NOSPACE") : HEALTHY);
+        _ -> checks == null ? checkHealth() : report(checks),
+        health -> health);
+  }
+
+  /// As in etcd, a member is healthy if it can read a key and has no alarm.
+  private CompletableFuture<Wire.Health> checkHealth() {
+    boolean local = parameters.contains("serializable=true");
+    boolean needsSpace = !parameters.contains("exclude=NOSPACE");
+    return (local ? service.live() : readKey(service, false))
+        .thenCompose(_ -> service.members().alarms())
+        .thenApply(
+            alarms ->
+                needsSpace && alarms.noSpace() ? health(false, "ALARM NOSPACE") : health(true, ""));
+  }
+
+  /// Runs the checks concurrently. The reason has a line for each.
+  private static CompletableFuture<Wire.Health> report(List<Check> checks) {
+    CompletableFuture<Wire.Health> all = CompletableFuture.completedFuture(health(true, ""));
+    for (Check check : checks) {
+      all =
+          all.thenCombine(
+              check.run.get().handle((_, failure) -> line(check, failure)),
+              (before, next) ->
+                  health(
+                      isHealthy(before) && isHealthy(next), before.getReason() + next.getReason()));
+    }
+    return all;
+  }
+
+  private static Wire.Health line(Check check, @Nullable Throwable failure) {
+    return failure == null
+        ? health(true, "[+]" + check.name + " ok\n")
+        : health(
+            false, "[-]" + check.name + " failed: " + EtcdService.failure(failure).text() + "\n");
   }
 
   @Override
@@ -39,21 +137,33 @@ final class HealthProbe implements Encoding {
   }
 
   @Override
-  public ChannelFuture write(Message health) {
-    return exchange.respond(
-        health.equals(HEALTHY) ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-        JsonEncoding.CONTENT_TYPE,
-        JsonEncoding.bytes(JsonEncoding.print(health)));
+  public ChannelFuture write(Message response) {
+    Wire.Health health = (Wire.Health) response;
+    HttpResponseStatus status =
+        isHealthy(health) ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
+    if (checks == null) {
+      return exchange.respond(
+          status, JsonEncoding.CONTENT_TYPE, JsonEncoding.bytes(JsonEncoding.print(health)));
+    }
+    if (!isHealthy(health)) {
+      return exchange.respondLine(status, health.getReason());
+    }
+    boolean verbose = parameters.stream().anyMatch(each -> each.matches("verbose(=.*)?"));
+    return exchange.respondLine(status, verbose ? health.getReason() + "ok" : "ok");
   }
 
   @Override
   public void finish(Status status) {
     if (!status.isOk()) {
-      var _ = write(unhealthy(status.text()));
+      var _ = write(health(false, status.text()));
     }
   }
 
-  private static Wire.Health unhealthy(String reason) {
-    return Wire.Health.newBuilder().setHealth("false").setReason(reason).build();
+  private static Wire.Health health(boolean healthy, String reason) {
+    return Wire.Health.newBuilder().setHealth(String.valueOf(healthy)).setReason(reason).build();
+  }
+
+  private static boolean isHealthy(Wire.Health health) {
+    return health.getHealth().equals("true");
   }
 }

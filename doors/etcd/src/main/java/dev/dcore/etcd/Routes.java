@@ -55,7 +55,7 @@ final class Routes {
       return probe(port, exchange, path);
     }
     if (!exchange.method().equals("POST")) {
-      text(exchange, HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed");
+      var _ = exchange.respondLine(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed");
       return null;
     }
     boolean requiresLeader = exchange.header("grpc-metadata-hasleader").equals("true");
@@ -80,22 +80,14 @@ final class Routes {
   }
 
   private @Nullable Call probe(Port port, Exchange exchange, String path) {
-    switch (path) {
-      case "/version" -> {
-        var _ = exchange.respond(HttpResponseStatus.OK, JsonEncoding.CONTENT_TYPE, VERSION);
-      }
-      case "/health", "/readyz", "/livez" -> {
-        boolean local = path.equals("/livez") || exchange.path().contains("serializable=true");
-        boolean needsSpace = path.equals("/health") && !exchange.path().contains("exclude=NOSPACE");
-        Method method = admit(HealthProbe.method(service, local, needsSpace), !local, null);
-        return Call.start(port, exchange, new HealthProbe(exchange), method, false);
-      }
-      default -> text(exchange, HttpResponseStatus.NOT_FOUND, "Not Found");
+    HealthProbe probe = HealthProbe.of(exchange, service);
+    if (probe != null) {
+      return Call.start(port, exchange, probe, probe.method(), false);
     }
+    var _ =
+        path.equals("/version")
+            ? exchange.respond(HttpResponseStatus.OK, JsonEncoding.CONTENT_TYPE, VERSION)
+            : exchange.respondLine(HttpResponseStatus.NOT_FOUND, "Not Found");
     return null;
-  }
-
-  private static void text(Exchange exchange, HttpResponseStatus status, String text) {
-    var _ = exchange.respond(status, "text/plain; charset=utf-8", JsonEncoding.bytes(text + "\n"));
   }
 }

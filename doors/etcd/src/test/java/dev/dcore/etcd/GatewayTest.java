@@ -206,6 +206,20 @@ class GatewayTest {
   }
 
   @Test
+  void livenessAndReadinessAnswerInTextAndByCheck() throws Exception {
+    for (String path : List.of("/livez", "/readyz", "/readyz/linearizable_read")) {
+      assertEquals("200 ok\n", get(path), path);
+    }
+    assertEquals("200 [+]serializable_read ok\nok\n", get("/livez/serializable_read?verbose"));
+    assertEquals(
+        "200 [+]data_corruption ok\n[+]linearizable_read ok\nok\n",
+        get("/readyz?exclude=serializable_read&exclude=unknown&verbose=1"));
+    for (String path : List.of("/livez/linearizable_read", "/livezz", "/readyz/")) {
+      assertEquals("404 Not Found\n", get(path), path);
+    }
+  }
+
+  @Test
   void aPipelinedRequestGetsNoAnswerThatIsNotItsOwn() throws Exception {
     try (PlainSocket socket = new PlainSocket(endpoint)) {
       String all =

@@ -217,6 +217,12 @@ class PortTest {
       assertEquals(none, client.open(PUT, Wire.Empty.getDefaultInstance(), true).end());
       String health = probe.write("GET /health HTTP/1.1\r\n\r\n").readThrough("}");
       assertTrue(health.contains(" 503 ") && health.contains("\"health\":\"false\""), health);
+      String ready = get(probe, "/readyz", "leader\n\n");
+      assertTrue(ready.contains(" 503 "), ready);
+      assertTrue(ready.contains("read ok\n[-]linearizable_read failed: etcdserver: no"), ready);
+      for (String path : List.of("/livez", "/readyz?exclude=linearizable_read")) {
+        assertTrue(get(probe, path, "ok\n").contains(" 200 "), path);
+      }
 
       cluster.heal();
       cluster.awaitHealthy().node(2).keyValues().put("lead", "again");
@@ -232,10 +238,12 @@ class PortTest {
         PlainSocket probe = new PlainSocket(door.endpoint())) {
       assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("x".repeat(800 << 10)))));
 
-      GrpcClient.await("the probe fails", () -> get(probe, "/health").contains("ALARM NOSPACE"));
-      assertTrue(get(probe, "/health").contains(" 503 "));
-      for (String path : List.of("/health?exclude=NOSPACE", "/readyz", "/livez")) {
-        assertTrue(get(probe, path).contains(" 200 "), path);
+      GrpcClient.await(
+          "the probe fails", () -> get(probe, "/health", "}").contains("ALARM NOSPACE"));
+      assertTrue(get(probe, "/health", "}").contains(" 503 "));
+      assertTrue(get(probe, "/health?exclude=NOSPACE", "}").contains(" 200 "));
+      for (String path : List.of("/readyz", "/livez")) {
+        assertTrue(get(probe, path, "ok\n").contains(" 200 "), path);
       }
     }
   }
@@ -260,9 +268,9 @@ class PortTest {
     return three;
   }
 
-  private static String get(PlainSocket probe, String path) {
+  private static String get(PlainSocket probe, String path, String end) {
     try {
-      return probe.write("GET " + path + " HTTP/1.1\r\n\r\n").readThrough("}");
+      return probe.write("GET " + path + " HTTP/1.1\r\n\r\n").readThrough(end);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -272,6 +272,25 @@ final class EtcdCalls {
     return probe.copy();
   }
 
+  /// Repeats that check until it succeeds, so that a member that no client has called yet serves
+  /// serializable reads when the majority is lost.
+  void prepare() {
+    if (!supported && !closed && !replica.context().isStopped()) {
+      var _ =
+          probe(0)
+              .exceptionally(
+                  _ -> {
+                    replica.context().scheduler().after(PROBE_PAUSE).execute(this::prepare);
+                    return false;
+                  });
+    }
+  }
+
+  /// Completes if this node's replica answers a query, however far behind it is.
+  CompletableFuture<?> live() {
+    return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.LOCAL);
+  }
+
   private CompletableFuture<Boolean> probe(int left) {
     return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.FOLLOWER)
         .exceptionallyCompose(

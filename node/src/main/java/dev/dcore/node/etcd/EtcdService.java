@@ -52,6 +52,7 @@ public final class EtcdService implements AutoCloseable {
     }
     EtcdService service = new EtcdService(store, label);
     service.members.poll();
+    service.calls.prepare();
     return service;
   }
 
@@ -171,6 +172,11 @@ public final class EtcdService implements AutoCloseable {
   /// does not yet. The calls of this class check that themselves.
   public CompletableFuture<?> supported() {
     return calls.supported();
+  }
+
+  /// Completes if this node's replica answers. It needs no leader, even after a restart.
+  public CompletableFuture<?> live() {
+    return calls.live();
   }
 
   StoreFeature store() {
