@@ -36,7 +36,8 @@ final class PageShell implements AutoCloseable {
   private static final Pattern NEVER_RUN =
       Pattern.compile("\\./dcore (check|test|soak|bench|install)\\b.*");
 
-  private static final Pattern PROGRAM = Pattern.compile("\\b(curl|dig|etcdctl|redis-cli) ");
+  private static final Pattern PROGRAM =
+      Pattern.compile("(?m)\\b(curl|dig|^etcd|etcdctl|redis-cli) ");
   private static final Pattern PORT =
       Pattern.compile("(?:127\\.0\\.0\\.1:|--dns |--etcd |-p )(\\d+)");
 

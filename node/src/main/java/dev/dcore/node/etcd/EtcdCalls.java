@@ -88,6 +88,9 @@ final class EtcdCalls {
 
   CompletableFuture<EtcdResponse.Txn> txn(EtcdRequest.Txn txn) {
     try {
+      if (LongTxn.is(txn)) {
+        return write(LongTxn.nested(txn), EtcdResponse.Txn.class).thenApply(LongTxn::flattened);
+      }
       EtcdRules.check(txn); // It bounds the depth of what follows.
       EtcdRules.checkDuplicates(txn);
     } catch (EtcdFailed e) {

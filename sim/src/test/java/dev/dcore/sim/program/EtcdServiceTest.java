@@ -16,6 +16,7 @@ import dev.dcore.kernel.etcd.EtcdRequest.Put;
 import dev.dcore.kernel.etcd.EtcdRequest.Range;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
@@ -33,9 +34,11 @@ import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +73,77 @@ class EtcdServiceTest {
     etcd.deleteRange(DeleteRange.of(KEY)).get();
 
     assertEquals(0, Handles.make().etcd(cluster.restart(late)).range(serializable()).get().count());
+  }
+
+  @Test
+  void aMemberThatNoClientHasCalledServesSerializableReadsWithoutAMajority() throws Exception {
+    LocalCluster cluster = withLastNode(new EarlierRelease());
+    EtcdService spare = Handles.make().etcd(cluster.node(2));
+    Thread.sleep(Duration.ofSeconds(3)); // Its first checks find the store not upgraded.
+    cluster.kill(3);
+    cluster.restart(3);
+    Handles.make().etcd(cluster.awaitHealthy().node(1)).put(Put.of(KEY, NUL, 0)).get();
+    Thread.sleep(Duration.ofSeconds(1));
+
+    cluster.kill(1);
+    cluster.kill(3);
+
+    assertEquals(1, spare.range(serializable()).get().count());
+  }
+
+  @Test
+  void aMemberThatRestartsWithoutAMajorityIsLiveButServesNoKeys() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    List.of(1, 2, 3).forEach(cluster::kill);
+    EtcdService alone = Handles.make().etcd(cluster.restart(1));
+
+    alone.live().get();
+    assertFails(EtcdError.NO_LEADER, alone.range(serializable()));
+  }
+
+  @Test
+  void anotherStoreGrantsOtherLeases() throws Exception {
+    TreeSet<Long> ids = new TreeSet<>();
+    for (int store = 0; store < 2; store++) {
+      try (LocalCluster cluster = LocalCluster.start(1)) {
+        EtcdService etcd = Handles.make().etcd(cluster.node(1));
+        for (int i = 0; i < 10; i++) {
+          assertTrue(ids.add(etcd.leaseGrant(0, 60).get().id()));
+          etcd.locks().lock(utf8("lock" + i), 0).get();
+        }
+        ids.addAll(etcd.leaseList().get().ids());
+      }
+    }
+
+    assertEquals(40, ids.size());
+    assertTrue(ids.first() > 0);
+  }
+
+  /// This is how `etcdctl make-mirror` repeats the deletion of a range.
+  @Test
+  void deletionsDoNotCountTowardsTheStepsOfAnUnconditionalTransaction() throws Exception {
+    EtcdService etcd = Handles.make().etcd(LocalCluster.start(1).node(1));
+    List<EtcdRequest.Op> steps = new ArrayList<>();
+    for (int i = 0; i < 25_000; i++) {
+      steps.add(DeleteRange.of(utf8("key/" + i)));
+    }
+    steps.add(Put.of(KEY, NUL, 0));
+    etcd.put(Put.of(utf8("key/1234"), NUL, 0)).get();
+
+    EtcdResponse.Txn done = etcd.txn(unconditional(steps)).get();
+
+    assertEquals(steps.size(), done.responses().size());
+    assertEquals(1, ((EtcdResponse.DeleteRange) done.responses().get(1_234)).deleted());
+    List<KeyValue> left = etcd.range(Range.of(NUL, NUL, 0, 0)).get().kvs();
+    assertEquals(List.of(done.revision()), left.stream().map(KeyValue::modRevision).toList());
+    steps.addFirst(Put.of(utf8("key/24999"), NUL, 0));
+    assertFails(EtcdError.DUPLICATE_KEY, etcd.txn(unconditional(steps)));
+    assertFails(
+        EtcdError.TOO_MANY_OPS, etcd.txn(unconditional(Collections.nCopies(129, Range.of(KEY)))));
+  }
+
+  private static EtcdRequest.Txn unconditional(List<EtcdRequest.Op> steps) {
+    return new EtcdRequest.Txn(List.of(), steps, List.of());
   }
 
   @Test

@@ -1,0 +1,68 @@
+package dev.dcore.node.etcd;
+
+import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.kernel.etcd.EtcdFailed;
+import dev.dcore.kernel.etcd.EtcdRequest;
+import dev.dcore.kernel.etcd.EtcdRequest.Op;
+import dev.dcore.kernel.etcd.EtcdRequest.Txn;
+import dev.dcore.kernel.etcd.EtcdResponse;
+import dev.dcore.kernel.etcd.EtcdRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Gatherers;
+
+/// An unconditional transaction that exceeds the limit of steps only by its deletions. A mirror
+/// sends one when its source deletes a range or ends a lease: a step for each key.
+///
+/// It runs as a tree of nested transactions, which is within the limit and just as atomic.
+final class LongTxn {
+  /// Three levels of this width are within [EtcdRules#OPERATIONS_MAX], and hold more keys than a
+  /// write may delete.
+  private static final int WIDTH = 32;
+
+  private static final int STEPS_MAX = WIDTH * WIDTH * WIDTH;
+
+  private LongTxn() {}
+
+  static boolean is(Txn txn) {
+    List<Op> steps = txn.success();
+    return steps.size() > EtcdRules.OPERATIONS_MAX
+        && txn.compares().isEmpty()
+        && txn.failure().isEmpty()
+        && steps.stream().noneMatch(Txn.class::isInstance)
+        && steps.stream().filter(step -> !(step instanceof EtcdRequest.DeleteRange)).count()
+            <= EtcdRules.OPERATIONS_MAX;
+  }
+
+  /// Returns a checked transaction with the same steps in the same order.
+  static Txn nested(Txn txn) throws EtcdFailed {
+    EtcdRules.require(txn.success().size() <= STEPS_MAX, EtcdError.TOO_MANY_KEYS);
+    Txn nested = of(grouped(grouped(txn.success())));
+    EtcdRules.check(nested);
+    EtcdRules.checkDuplicates(txn); // The rule for nested transactions is more lenient.
+    return nested;
+  }
+
+  /// Turns the response to [#nested] into the response to the client's transaction.
+  static EtcdResponse.Txn flattened(EtcdResponse.Txn response) {
+    List<EtcdResponse.Op> steps = new ArrayList<>();
+    collect(response, steps);
+    return new EtcdResponse.Txn(response.revision(), response.succeeded(), steps);
+  }
+
+  private static List<Op> grouped(List<Op> steps) {
+    return steps.stream().gather(Gatherers.windowFixed(WIDTH)).<Op>map(LongTxn::of).toList();
+  }
+
+  private static Txn of(List<Op> steps) {
+    return new Txn(List.of(), steps, List.of());
+  }
+
+  private static void collect(EtcdResponse.Op response, List<EtcdResponse.Op> steps) {
+    if (response instanceof EtcdResponse.Txn group) {
+      group.responses().forEach(each -> collect(each, steps));
+    } else {
+      steps.add(response);
+    }
+  }
+}
