@@ -76,8 +76,9 @@
     <snappy.version>1.1.10.7</snappy.version>
     <surefire.version>3.6.1</surefire.version>
 
-    <!-- `./dcore test` also leaves out what is tagged `slow`; `./dcore soak` leaves out nothing. -->
-    <dcore.test.excludedTags>soak-only</dcore.test.excludedTags>
+    <!-- `./dcore test` also leaves out what is tagged `slow`. `./dcore check` with all turns adds
+         `all-only`, and `./dcore soak` leaves out nothing. -->
+    <dcore.test.excludedTags>soak-only,all-only</dcore.test.excludedTags>
     <!-- Warnings are errors, so a check that asks for tautologies is off: MissingSummary wants a
          sentence before every `@return`. -->
     <!-- ArrayRecordComponent: messages carry bytes that are moved and never compared. -->

@@ -12,11 +12,11 @@ jobs:
   check:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade test builds a release from the history.
+          # The upgrade test builds the releases from the history.
           fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
@@ -31,7 +31,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade test builds a release from the history.
+          # The upgrade test builds the releases from the history.
           fetch-depth: 0
       - uses: actions/setup-java@v4
         with:

@@ -74,6 +74,11 @@
     </dependency>
 
     <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-kernel</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <scope>test</scope>

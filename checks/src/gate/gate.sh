@@ -6,17 +6,22 @@ source "$root/checks/src/gate/parts.sh"
 source "$root/checks/src/gate/programs.sh"
 # shellcheck source=checks/src/gate/summary.sh
 source "$root/checks/src/gate/summary.sh"
+# shellcheck source=checks/src/gate/turns.sh
+source "$root/checks/src/gate/turns.sh"
 
 # ----------------------------------------------------------------------------------------- commands
 
 gate_check() {
-  [[ ${1:--} == -* ]] || usage_error "check takes only --install and options for Maven, not '$1'"
+  [[ ${1:--} == -* ]] || usage_error "check takes only --all, --install and options for Maven, not '$1'"
   read_arguments check "$@"
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
+  # One JVM then runs the scenarios of all turns.
+  [[ -z $all_turns ]] || options=(-Ddcore.test.jvmLimitSeconds=2700 "${options[@]}")
   if [[ -n $chosen ]]; then
+    [[ -z $all_turns ]] || choose_turns
     gate check check_chosen
   else
-    choose_turn
+    choose_turns
     gate check check_all
   fi
 }
@@ -69,7 +74,7 @@ gate_soak() {
   fi
 }
 
-install=''
+install='' all_turns=''
 
 # read_arguments COMMAND ARGUMENT…: sets given_options to the arguments for Maven, and chosen if they
 # choose modules or tests. Then looks for the programs that the command's tests need.
@@ -80,6 +85,10 @@ read_arguments() {
   for argument in "$@"; do
     case $argument in
       --install) install=yes && continue ;;
+      --all)
+        [[ $command == check ]] || usage_error "--all goes with check; $command runs all turns anyway"
+        all_turns=yes && continue
+        ;;
       -pl* | --projects* | -rf* | --resume-from* | -Dtest=* | -Dit.test=*) chosen=yes ;;
     esac
     given_options+=("$argument")
@@ -92,14 +101,6 @@ read_arguments() {
   elif [[ -z $chosen ]]; then
     fail "this run may leave nothing out, but these are not installed:$missing_programs; $(install_line)"
   fi
-}
-
-# The most expensive scenarios have one of the tags turn-1 to turn-8. The commit decides
-# which of them run; soak runs all.
-choose_turn() {
-  local tags=soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8
-  turn=turn-$(($(fresh_seed turn) % 8 + 1))
-  options=("-Ddcore.test.excludedTags=${tags/,$turn/}" "${options[@]}")
 }
 
 # A positive number that the commit and the text $1 decide. Tests draw a part of their seeds from it.
@@ -138,7 +139,7 @@ build_and_test_the_rest() {
   : >"$steps/built"
   stage 'structure, links and released API'
   make_caches >&3 | test_part check static || return
-  stage "the other tests, with the scenarios of $turn"
+  stage "the other tests, with the scenarios of $scenarios"
   test_part check libraries >&3 | test_part check product
 }
 
@@ -267,6 +268,7 @@ gate() {
     printf 'modules whose tests did not run:%s\n' "$silent"
     [[ -n $chosen ]] || status=1
   fi
+  [[ $name != check || -n $chosen ]] || print_sample
   [[ -z $missing_programs ]] || printf 'not installed:%s\n%s\n' "$missing_programs" "$(install_line)"
   printf '%s %s after %d min %d s; all output is in %s\n%s\n' "$name" \
     "$( ((status == 0)) && echo passed || echo FAILED)" $((SECONDS / 60)) $((SECONDS % 60)) \

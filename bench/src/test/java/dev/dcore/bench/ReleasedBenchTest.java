@@ -7,7 +7,7 @@ import dev.dcore.bench.figures.Statistic;
 import dev.dcore.cli.Main;
 import dev.dcore.cli.released.CommandFacts;
 import dev.dcore.cli.released.JsonFields;
-import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

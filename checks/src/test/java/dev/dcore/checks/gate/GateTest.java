@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The verdicts of `./dcore check` and `soak`. The real scripts run on a project of two modules,
@@ -141,9 +142,33 @@ class GateTest {
     ended.is(0, "the scenarios of turn-");
     String turn = ended.said.replaceFirst("(?s).*the scenarios of (turn-.).*", "$1");
     String others =
-        "soak-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8 "
+        "soak-only,all-only,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7,turn-8 "
             .replace("," + turn, "");
     assertTrue(read("calls").contains("-Ddcore.test.excludedTags=" + others), read("calls"));
+  }
+
+  @Test
+  void allRunsEveryTurnAndSaysWhatStaysSampled() throws Exception {
+    report("io.BTest", 1, PASSES);
+
+    dcore(Map.of(), "check", "--all").is(0, "of all turns", "samples mutants, seeds and pages");
+    assertTrue(read("calls").contains("-Ddcore.test.excludedTags=soak-only "), read("calls"));
+    assertFalse(read("calls").contains("--all "), read("calls"));
+    assertTrue(Files.readString(ROOT.resolve(".ci/run")).contains("./dcore check --all"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a/consensus/Raft.java a/store/Kv.java a/etcd/Door.java, turn-5",
+    "a/consensus/Raft.java a/etcd/Door.java a/etcd/Port.java, turn-6",
+    "TaggedIT.java, turn-2"
+  })
+  void theTurnIsTheOneThatMostChangedFilesConcern(String files, String turn) throws Exception {
+    report("io.BTest", 1, PASSES);
+    write("TaggedIT.java", "@Tag(\"%s\")".formatted(turn));
+    write("bin/git", "#!/bin/sh\n[ \"$3\" != diff ] || printf '%s\\n' " + files + "\n");
+
+    dcore(Map.of(), "check").is(0, "the scenarios of " + turn, "only " + turn);
   }
 
   @Test

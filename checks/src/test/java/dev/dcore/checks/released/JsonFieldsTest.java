@@ -3,7 +3,7 @@ package dev.dcore.checks.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.released.JsonFields;
-import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

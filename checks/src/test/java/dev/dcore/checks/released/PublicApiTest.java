@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.released.ExportedClasses;
+import dev.dcore.kernel.released.PublicApi;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;

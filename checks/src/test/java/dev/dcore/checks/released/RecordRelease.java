@@ -6,15 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.Dcore;
+import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
@@ -31,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// is named:
 ///
 /// ```sh
-/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.2 -Ddcore.commit=140ee2b6
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.3 -Ddcore.commit=56d26a76
 /// ```
 ///
 /// Each recording is `NAME.zip`, the data directory, and `NAME.json`, what the agents answered
@@ -68,18 +71,30 @@ class RecordRelease {
   void cluster(String state, String end) throws Exception {
     String name = state + "-" + end;
     String shop = Path.of("src/test/java", Shop.class.getName().replace('.', '/')) + ".java";
-    release.run(directory, "up", "--detach", "--cluster", name, "--state", state, "--app", shop);
+    int port = FreePorts.find(3, Set.of()).getFirst();
+    release.run(
+        directory,
+        "up",
+        "--detach",
+        "--cluster=" + name,
+        "--state=" + state,
+        "--app=" + shop,
+        "--etcd=" + port,
+        "--etcd-insecure");
+    RecordedEtcd etcd = new RecordedEtcd(URI.create("http://127.0.0.1:" + port));
     LongLivedCertificates.replaceAll(calls.data());
     calls.awaitShop("n1", "holding", "false");
     calls.awaitShop("n2", "open", "true");
     calls.awaitShop("n3", "holding", "false");
     secrets();
     everything("early");
+    JsonObject earlyEtcd = etcd.record("early", 1_001);
     calls.shop("n1", "fill n2");
     for (String agent : List.of("n1", "n2", "n3")) {
       calls.agent(agent).post("/v1/store/checkpoint");
     }
     everything("late");
+    facts.put("etcd", List.of(earlyEtcd, etcd.record("late", 1_002)));
     questions.addAll(
         List.of("/v1/config/list", "/v1/resources?type=room", "/v1/message/dead?limit=100"));
     writeAnswers(name);
@@ -95,6 +110,8 @@ class RecordRelease {
     calls.awaitShop("n2", "sold held", "1");
     stop("n3", end);
     stop("n2", end);
+    // The port may be taken where the recording is opened.
+    new Dcore(directory).cluster().withEtcd(0, false).write(calls.data());
     archive(name);
   }
 
@@ -118,6 +135,7 @@ class RecordRelease {
     configuration(age);
     resource(age);
     messages(age);
+    questions.addAll(new RecordedCrdts(calls, age).record(List.of("n1", "n2", "n3")));
     calls.shop("n2", "journal " + age);
     calls.post("/v1/services/" + age, "port", 8080, "tag", List.of("v1", age));
     calls.agent("n2").post("/v1/services/" + age, "port", 8081);

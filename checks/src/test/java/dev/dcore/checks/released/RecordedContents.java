@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +23,7 @@ record RecordedContents(Calls calls, JsonObject facts) {
 
   /// What is not in the store, and so in no backup.
   private static final List<String> OF_NODES =
-      List.of("/v1/message/", "/v1/keys", "/v1/access", "/v1/certificates");
+      List.of("/v1/message/", "/v1/keys", "/v1/access", "/v1/certificates", "/v1/crdt");
 
   /// Fields that change with time or with a restart, by the beginning of the question.
   private static final Map<String, Set<String>> CHANGING =
@@ -192,6 +193,24 @@ record RecordedContents(Calls calls, JsonObject facts) {
       assertEquals("recorded;new;", calls.shop("n1", "say " + room + " new"));
       long token = calls.get("/v1/resources/explain", "name", room).number("fencingToken");
       assertTrue(token > recorded.number("fencingToken"), "the fencing token of a resource rises");
+    }
+  }
+
+  /// What recordings hold from 0.3 on.
+  void crdtsWork() throws IOException {
+    for (String age : AGES) {
+      new RecordedCrdts(calls, age).work(facts.object("answers"));
+    }
+  }
+
+  /// What recordings hold from 0.3 on.
+  void etcdWorks(URI endpoint, boolean fromBackup) throws Exception {
+    RecordedEtcd etcd = new RecordedEtcd(endpoint);
+    for (JsonObject recorded : facts.list("etcd")) {
+      if (!fromBackup) {
+        etcd.samePast(recorded);
+      }
+      etcd.leasesWork(recorded, fromBackup);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.dcore.cli.Dcore;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.cluster.FreePorts;
+import dev.dcore.etcd.EtcdDoor;
 import dev.dcore.kernel.contracts.StoredFiles;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Node;
@@ -111,6 +112,12 @@ final class Recording implements AutoCloseable {
     }
     Calls.await("the store answers", () -> calls().get("/v1/kv/list").containsKey("keys"));
     return this;
+  }
+
+  /// Serves etcd's API of the first agent in this JVM.
+  EtcdDoor etcdDoor() throws IOException {
+    return EtcdDoor.insecure(
+        agents.getFirst().node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
   ClusterFile cluster() throws Exception {

@@ -14,9 +14,6 @@ import java.util.List;
 ///
 /// @param root of its checkout
 record Release(Path root) {
-  /// The commit of release 0.2.
-  static final String LATEST = "140ee2b6";
-
   /// The first build may download libraries.
   private static final Duration BUILD_MAX = Duration.ofMinutes(10);
 

@@ -7,7 +7,7 @@ import dev.dcore.cli.Dcore;
 import dev.dcore.cli.Main;
 import dev.dcore.cli.released.CommandFacts;
 import dev.dcore.cli.released.JsonFields;
-import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.released.Promises;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.Node;
 import dev.dcore.node.OwnedResource;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.Main;
 import dev.dcore.cli.released.CommandFacts;
-import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.Dcore;
+import dev.dcore.etcd.EtcdDoor;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.admin.JsonObject;
@@ -27,7 +28,16 @@ class ReleasedDataIT {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2/memory-stopped", "0.2/memory-killed", "0.2/rocksdb-stopped"})
+  @ValueSource(
+      strings = {
+        "0.2/memory-stopped",
+        "0.2/memory-killed",
+        "0.2/rocksdb-stopped",
+        "0.3/memory-stopped",
+        "0.3/memory-killed",
+        "0.3/rocksdb-stopped",
+        "0.3/rocksdb-killed"
+      })
   void aClusterKeepsEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       assertEverything(name, recording.unpack(name).start());
@@ -58,6 +68,12 @@ class ReleasedDataIT {
     contents.coordinationWorks(/* fromBackup= */ false);
     contents.servicesBecomeHealthy();
     contents.tokensKeepTheirRoles();
+    if (!name.startsWith("0.2/")) {
+      contents.crdtsWork();
+      try (EtcdDoor door = recording.etcdDoor()) {
+        contents.etcdWorks(door.endpoint(), /* fromBackup= */ false);
+      }
+    }
 
     NodeBuilder joining = Node.builder().cluster(recording.cluster().cluster());
     joining.seeds(recording.cluster().nodes().getFirst().address());
@@ -66,7 +82,12 @@ class ReleasedDataIT {
 
   /// A backup has the store at one moment, without the history of its keys.
   @ParameterizedTest
-  @CsvSource({"0.2/memory-stopped, rocksdb", "0.2/rocksdb-stopped, memory"})
+  @CsvSource({
+    "0.2/memory-stopped, rocksdb",
+    "0.2/rocksdb-stopped, memory",
+    "0.3/memory-stopped, rocksdb",
+    "0.3/rocksdb-stopped, memory"
+  })
   void aBackupRestoresEverythingIntoTheOtherKindOfState(String name, String state)
       throws Exception {
     try (Recording recording = new Recording(directory)) {
@@ -75,12 +96,17 @@ class ReleasedDataIT {
       contents.sameAnswers(/* fromBackup= */ true);
       contents.storeWorks(/* fromBackup= */ true);
       contents.coordinationWorks(/* fromBackup= */ true);
+      if (!name.startsWith("0.2/")) {
+        try (EtcdDoor door = recording.etcdDoor()) {
+          contents.etcdWorks(door.endpoint(), /* fromBackup= */ true);
+        }
+      }
     }
   }
 
   /// The backup replaces what the first round has changed.
   @ParameterizedTest
-  @ValueSource(strings = "0.2/own")
+  @ValueSource(strings = {"0.2/own", "0.3/own"})
   void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       RecordedContents contents = new RecordedContents(recording.calls(), Recording.facts(name));

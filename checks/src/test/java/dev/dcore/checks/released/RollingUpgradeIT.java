@@ -12,11 +12,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Agents are replaced one by one with this build, by the steps in `docs/deploy.md`, while clients
 /// use them. No call fails, and nothing is lost.
@@ -54,27 +58,38 @@ class RollingUpgradeIT {
   @Test
   void agentsOfThisBuildAreReplaced() throws Exception {
     dcore.run("up", "--detach").succeeded();
-    replaceAll(agent -> dcore.run("leave", "--agent", agent).succeeded());
+    replaceAll(this::leave, /* withCrdts= */ true);
   }
 
-  @Test
-  @Tag("soak-only")
+  @ParameterizedTest
+  @CsvSource({"0.2, 140ee2b6", "0.3, 56d26a76"})
+  @Tag("all-only")
   @Needs("git")
-  void agentsOfTheLatestReleaseAreReplaced() throws Exception {
-    Release release = Release.built(Release.LATEST);
+  @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.
+  void agentsOfAReleaseAreReplaced(String version, String commit) throws Exception {
+    Release release = Release.built(commit);
     release.run(directory, "up", "--detach");
     assertEquals(List.of("n1", "n2", "n3"), agentsOf(release));
-    replaceAll(
-        agent -> {
-          dcore.run("drain", agent, "--wait").succeeded();
-          Thread.sleep(DRAINING);
-          dcore.run("leave", "--agent", agent).succeeded();
-        });
+    if (version.equals("0.2")) {
+      replaceAll(this::drainAndLeave, /* withCrdts= */ false);
+    } else {
+      replaceAll(this::leave, /* withCrdts= */ true);
+    }
     assertEquals(List.of(), agentsOf(release));
   }
 
+  private void leave(String agent) throws Exception {
+    dcore.run("leave", "--agent", agent).succeeded();
+  }
+
+  private void drainAndLeave(String agent) throws Exception {
+    dcore.run("drain", agent, "--wait").succeeded();
+    Thread.sleep(DRAINING);
+    leave(agent);
+  }
+
   /// Each agent has clients when its turn comes, and at least one of them is the leader.
-  private void replaceAll(Stop stop) throws Exception {
+  private void replaceAll(Stop stop, boolean withCrdts) throws Exception {
     ClusterFile cluster = dcore.cluster();
     Path data = directory.resolve(".dcore");
     try (Node member =
@@ -87,6 +102,9 @@ class RollingUpgradeIT {
                 .awaitUp(Calls.PATIENCE);
         UpgradeLoad load = new UpgradeLoad(data, member.queue("jobs", Integer.class), PAUSE)) {
       load.start();
+      if (withCrdts) {
+        load.startCrdts();
+      }
       load.awaitProgress();
       for (RecordedNode agent : cluster.nodes()) {
         stop.stop(agent.name());

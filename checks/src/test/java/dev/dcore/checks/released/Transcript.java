@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dcore.cli.Dcore;
 import dev.dcore.cli.Main;
 import dev.dcore.cli.released.JsonFields;
-import dev.dcore.cli.released.Promises;
+import dev.dcore.kernel.released.Promises;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.cli.Dcore;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.node.CrdtMap;
 import dev.dcore.node.Job;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.Subscription;
@@ -85,6 +87,18 @@ final class UpgradeLoad implements AutoCloseable {
     DcoreClient publisher = connect("n1");
     client("publisher", number -> assertEquals(number + 1, publisher.publishKept("news", number)));
     subscription = connect("n2").subscribeKept("news", "reader", Integer.class, messagesRead::add);
+  }
+
+  /// Adds a client that writes a replicated map through one agent, and reads it through another.
+  void startCrdts() throws IOException {
+    CrdtMap<Integer> written = connect("n1").crdts().map("map", Integer.class);
+    CrdtMap<Integer> read = connect("n3").crdts().map("map", Integer.class);
+    client(
+        "crdt-writer",
+        number -> {
+          written.put("key" + number, number, Consistency.MAJORITY);
+          assertEquals(Optional.of(number), read.get("key" + number, Consistency.MAJORITY));
+        });
   }
 
   /// A client of all agents that begins with this one, so that each agent has clients.
@@ -197,7 +211,21 @@ final class UpgradeLoad implements AutoCloseable {
       Dcore.await("all messages are kept", PATIENCE, () -> kept.contains(last));
     }
     assertEquals(numbers("publisher"), kept);
+    if (acknowledged.containsKey("crdt-writer")) {
+      assertEveryAgentGetsTheMap();
+    }
     System.out.println("acknowledged calls: " + acknowledged);
+  }
+
+  private void assertEveryAgentGetsTheMap() throws Exception {
+    List<Integer> written = numbers("crdt-writer");
+    for (String agent : AGENTS) {
+      CrdtMap<Integer> map = connect(agent).crdts().map("map", Integer.class);
+      Dcore.await(
+          agent + " has every entry of the map",
+          PATIENCE,
+          () -> map.entries().values().stream().sorted().toList().equals(written));
+    }
   }
 
   private void assertNoFailure() {

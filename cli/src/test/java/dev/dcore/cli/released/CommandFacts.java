@@ -2,6 +2,7 @@ package dev.dcore.cli.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.dcore.cli.released;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

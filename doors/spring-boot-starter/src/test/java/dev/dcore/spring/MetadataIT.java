@@ -3,6 +3,8 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.kernel.released.Promises;
+import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /// What the build has generated for IDEs.
 class MetadataIT {
+  private static final String RECORD = "properties-spring.txt";
   private static final Path FILE =
       Path.of("target/classes/META-INF/spring-configuration-metadata.json");
 
@@ -26,12 +29,27 @@ class MetadataIT {
     return component.getType().isRecord() ? names(name, component.getType()) : Stream.of(name);
   }
 
-  @Test
-  void everyPropertyHasADescriptionAndItsDefault() throws Exception {
+  private static Map<Object, Map<?, ?>> properties() throws IOException {
     Map<Object, Map<?, ?>> properties = new TreeMap<>();
     for (Object each : (List<?>) JSON.std.mapFrom(FILE.toFile()).get("properties")) {
       properties.put(((Map<?, ?>) each).get("name"), (Map<?, ?>) each);
     }
+    return properties;
+  }
+
+  @Test
+  void everyReleasedPropertyKeepsItsType() throws Exception {
+    Promises today = new Promises();
+    properties().forEach((name, each) -> today.add(name.toString(), "is " + each.get("type")));
+    today.recordIfAsked(RECORD);
+
+    assertThat(Promises.released(RECORD).values())
+        .allSatisfy(release -> assertThat(release.missingFrom(today)).isEmpty());
+  }
+
+  @Test
+  void everyPropertyHasADescriptionAndItsDefault() throws Exception {
+    Map<Object, Map<?, ?>> properties = properties();
 
     assertThat(names("dcore", DcoreProperties.class))
         .contains("dcore.client.agents")

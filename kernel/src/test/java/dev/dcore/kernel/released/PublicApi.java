@@ -1,8 +1,7 @@
-package dev.dcore.checks.released;
+package dev.dcore.kernel.released;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.dcore.cli.released.Promises;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
 /// A release promises facts about each type: its kind, supertypes, record components and members,
 /// and which methods a subtype has to implement. A later version keeps a promise if it offers the
 /// same fact, also by inheritance. It may add enum constants and permitted subtypes.
-final class PublicApi {
+public final class PublicApi {
   private static final String EXTENSIBLE = "can be extended";
   private static final String ABSTRACT = "requires ";
   private static final Pattern OWN_PREFIX =
@@ -45,12 +44,12 @@ final class PublicApi {
   private final Map<String, Class<?>> types = new TreeMap<>();
 
   /// @param exported all classes of the exported packages, whatever their access
-  PublicApi(Collection<Class<?>> exported) {
+  public PublicApi(Collection<Class<?>> exported) {
     exported.stream().filter(PublicApi::isVisible).forEach(type -> types.put(name(type), type));
   }
 
   /// What a release of these types promises.
-  Promises promises() {
+  public Promises promises() {
     Promises promises = new Promises();
     types.forEach(
         (name, type) -> {
@@ -73,7 +72,7 @@ final class PublicApi {
   }
 
   /// The promises that these types break, each as `TYPE: FACT`.
-  List<String> breaks(Promises released) {
+  public List<String> breaks(Promises released) {
     List<String> breaks = new ArrayList<>();
     for (String name : released.subjects()) {
       Class<?> type = types.get(name);

@@ -1,4 +1,4 @@
-package dev.dcore.checks.released;
+package dev.dcore.kernel.released;
 
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 
 /// The classes of the packages that a module exports to everyone. A jar without a module
 /// descriptor, such as that of `adapters`, exports all its packages.
-final class ExportedClasses {
+public final class ExportedClasses {
   private static final String SUFFIX = ".class";
 
   private ExportedClasses() {}
 
   /// @param module a jar, or a directory of classes
-  static List<Class<?>> of(Path module, ClassLoader loader)
+  public static List<Class<?>> of(Path module, ClassLoader loader)
       throws IOException, ClassNotFoundException {
     if (!Files.isDirectory(module)) {
       try (FileSystem jar = FileSystems.newFileSystem(module)) {

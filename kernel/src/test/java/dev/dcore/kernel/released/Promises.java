@@ -1,5 +1,6 @@
-package dev.dcore.cli.released;
+package dev.dcore.kernel.released;
 
+import dev.dcore.kernel.testing.ProjectRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 /// subject begins a line, and its facts follow, indented. `-Ddcore.release=VERSION` makes the tests
 /// write the files of a new release from today's code.
 public final class Promises {
-  private static final Path RELEASES = Path.of("../checks/src/test/resources/released/promises");
+  private static final Path RELEASES =
+      ProjectRoot.find().resolve("checks/src/test/resources/released/promises");
   private static final String INDENT = "  ";
 
   private final SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
@@ -45,6 +47,12 @@ public final class Promises {
   public static SortedSet<String> withdrawn(String version) throws IOException {
     Path file = RELEASES.resolve(version).resolve("withdrawn.txt");
     return parse(Files.exists(file) ? Files.readAllLines(file) : List.of()).subjects();
+  }
+
+  /// The lines of `additions.txt`: what has been exported since the latest release.
+  static List<String> additions() throws IOException {
+    return List.copyOf(
+        parse(Files.readAllLines(RELEASES.resolveSibling("additions.txt"))).subjects());
   }
 
   private static Promises parse(List<String> lines) {
