@@ -4,6 +4,7 @@ import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.node.queue.TakenJob;
 import dev.dcore.node.store.MachineSteps;
 import java.io.IOException;
@@ -83,7 +84,8 @@ public final class Job<T> {
         QueueMachine.NAME,
         QueueMessages.COMMANDS.encode(new QueueCommand.Ack(queue.name(), number(), fencingToken())),
         QueueMessages.ANSWERS.encode(new QueueAnswer.Changed(1)));
-    steps.beforeCommit(() -> queue.ending(job.receipt()));
+    steps.aroundCommit(
+        commit -> () -> queue.attempts().end(job.receipt(), commit, KvAnswer.Decided::succeeded));
   }
 
   /// Returns the job to the queue for its next attempt.

@@ -9,6 +9,7 @@ import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.node.context.Names;
 import dev.dcore.node.context.Texts;
 import dev.dcore.node.messaging.Payloads;
+import dev.dcore.node.queue.Attempts;
 import dev.dcore.node.queue.QueueCalls;
 import dev.dcore.node.queue.Queues;
 import dev.dcore.node.queue.Receipt;
@@ -93,7 +94,8 @@ public final class JobQueue<T> {
   /// Closing the worker lets a running job finish, and [Dcore#close] waits for it. If the shutdown
   /// interrupts a job, the job returns to the queue and the attempt is not counted. A handler is
   /// also interrupted if its job is deleted. If the worker cannot reach the store, the handler is
-  /// interrupted before another worker can take the job.
+  /// interrupted before another worker can take the job. A handler that acknowledges or releases
+  /// its own job is safe from these two interrupts once that call has succeeded.
   ///
   /// @throws IllegalArgumentException if the queue's name is invalid
   /// @throws IllegalStateException if the node or client is stopping or closed
@@ -258,14 +260,14 @@ public final class JobQueue<T> {
     return payloads.decode(body, type);
   }
 
-  void ending(Receipt receipt) {
-    queues.ending(receipt);
+  Attempts attempts() {
+    return queues.attempts();
   }
 
   private CompletableFuture<Boolean> end(
       String receipt, Function<Receipt, CompletableFuture<Boolean>> call) {
-    Receipt.parse(receipt).ifPresent(this::ending);
-    return ofReceipt(receipt, call);
+    return ofReceipt(
+        receipt, attempt -> attempts().end(attempt, () -> call.apply(attempt), held -> held));
   }
 
   private static CompletableFuture<Boolean> ofReceipt(

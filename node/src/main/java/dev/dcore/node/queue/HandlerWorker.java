@@ -7,7 +7,6 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +17,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
 
   private final String queue;
   private final Queues.Handler handler;
-  private final Set<Receipt> inHand;
+  private final Attempts attempts;
   private final OrderlyStop stop;
   private final Scheduler scheduler;
   private final Worker<RuntimeException> worker;
@@ -30,18 +29,17 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   private @Nullable Thread handling;
   private boolean stopped;
 
-  /// @param inHand the jobs whose handlers run, and have not ended the attempt themselves
   HandlerWorker(
       JobPort port,
       String queue,
       Duration visibility,
       Queues.Handler handler,
-      Set<Receipt> inHand,
+      Attempts attempts,
       OrderlyStop stop,
       Scheduler scheduler) {
     this.queue = queue;
     this.handler = handler;
-    this.inHand = inHand;
+    this.attempts = attempts;
     this.stop = stop;
     this.scheduler = scheduler;
     this.worker = new Worker<>(port, queue, visibility, this, Retry.logged(scheduler));
@@ -83,11 +81,16 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   }
 
   @Override
+  public boolean isEnding(TakenJob job) {
+    return attempts.isEnding(job.receipt());
+  }
+
+  @Override
   public Worker.Outcome run(TakenJob job) {
     synchronized (this) {
       handling = Thread.currentThread();
       stopped = false;
-      inHand.add(job.receipt());
+      attempts.add(job.receipt());
     }
     try {
       handler.handle(job);
@@ -104,7 +107,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
       return Worker.Outcome.FAILED;
     } finally {
       synchronized (this) {
-        inHand.remove(job.receipt());
+        attempts.remove(job.receipt());
       }
       boolean _ = Thread.interrupted(); // It was meant for the handler.
     }
@@ -116,7 +119,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
 
   @Override
   public synchronized boolean stop(TakenJob job, String why) {
-    if (handling == null || !inHand.contains(job.receipt())) {
+    if (handling == null || !attempts.isOpen(job.receipt())) {
       return false;
     }
     stopped = true;

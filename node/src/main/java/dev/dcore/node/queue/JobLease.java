@@ -31,6 +31,7 @@ final class JobLease implements AutoCloseable {
 
   private final Supplier<CompletableFuture<Boolean>> extension;
   private final Predicate<String> stop;
+  private final BooleanSupplier ending;
   private final Scheduler scheduler;
   private final long periodNanos;
 
@@ -46,15 +47,18 @@ final class JobLease implements AutoCloseable {
   /// @param extension restarts the visibility timeout, and says whether the worker still has the
   ///   job
   /// @param stop as [Worker.Runner#stop]
+  /// @param ending as [Worker.Runner#isEnding]
   /// @param askedNanos before the take was sent
   JobLease(
       Supplier<CompletableFuture<Boolean>> extension,
       Predicate<String> stop,
+      BooleanSupplier ending,
       Duration visibility,
       Scheduler scheduler,
       long askedNanos) {
     this.extension = extension;
     this.stop = stop;
+    this.ending = ending;
     this.scheduler = scheduler;
     this.periodNanos = TimeUnit.NANOSECONDS.convert(visibility) / PERIODS;
     this.confirmedNanos = askedNanos;
@@ -99,8 +103,10 @@ final class JobLease implements AutoCloseable {
     }
   }
 
+  /// The work's own acknowledgement also makes the store refuse an extension, so that refusal waits
+  /// for the acknowledgement's outcome. The deadline waits for nothing.
   private synchronized String whyStop() {
-    if (lost) {
+    if (lost && !ending.getAsBoolean()) {
       return "was deleted or went to another worker, or the store was restored";
     }
     return isOlderThan(PERIODS - 1) ? "could not be extended within its visibility timeout" : "";

@@ -13,9 +13,7 @@ import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -28,9 +26,7 @@ public final class Queues {
   private final QueueCalls calls;
   private final OrderlyStop stop;
   private final Scheduler scheduler;
-
-  /// The jobs whose handlers run, until this program ends the attempt itself.
-  private final Set<Receipt> inHand = ConcurrentHashMap.newKeySet();
+  private final Attempts attempts = new Attempts();
 
   public Queues(JobPort port, StorePort store, OrderlyStop stop, Scheduler scheduler) {
     this.port = port;
@@ -57,22 +53,20 @@ public final class Queues {
     return calls;
   }
 
+  public Attempts attempts() {
+    return attempts;
+  }
+
   public static QueueCommand.Put put(String queue, byte[] body, JobOptions options) {
     long delay = TimeUnit.NANOSECONDS.convert(options.delay());
     return new QueueCommand.Put(queue, options.id(), body, delay, options.attempts());
-  }
-
-  /// Says that this program is about to end an attempt. A handler that does so has not lost its
-  /// job, and is not interrupted.
-  public void ending(Receipt receipt) {
-    inHand.remove(receipt);
   }
 
   /// Starts a worker, which the orderly stop waits for.
   ///
   /// @throws IllegalStateException when that stop has begun
   public Subscription work(String queue, Duration visibility, Handler handler) {
-    return new HandlerWorker(port, queue, visibility, handler, inHand, stop, scheduler).start();
+    return new HandlerWorker(port, queue, visibility, handler, attempts, stop, scheduler).start();
   }
 
   /// As [JobPort#take], on another thread. Completing the future ends the wait, and so does the

@@ -45,6 +45,11 @@ public final class Worker<X extends Exception> {
     /// @return false when the job does not run; then this may be called again
     boolean stop(TakenJob job, String why);
 
+    /// Whether the work has a call in flight that would end its own attempt. Must not block.
+    default boolean isEnding(TakenJob job) {
+      return false;
+    }
+
     /// Whether no further job may begin.
     default boolean isStopping() {
       return false;
@@ -181,6 +186,7 @@ public final class Worker<X extends Exception> {
         new JobLease(
             () -> port.extend(queue, receipt, visibility),
             why -> runner.stop(job, why),
+            () -> runner.isEnding(job),
             visibility,
             scheduler,
             askedNanos)) {

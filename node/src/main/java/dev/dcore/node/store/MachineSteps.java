@@ -13,13 +13,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// What one attempt of a transaction asks of state machines, besides its keys. For one thread.
 public final class MachineSteps {
   private final StorePort store;
   private final List<StoreTransaction.Step> steps = new ArrayList<>();
-  private final List<Runnable> beforeCommit = new ArrayList<>();
+  private final List<UnaryOperator<Commit>> aroundCommit = new ArrayList<>();
   private final Map<String, byte[]> upgrades = new LinkedHashMap<>();
+
+  /// Sends the transaction to the store.
+  @FunctionalInterface
+  public interface Commit extends Supplier<CompletableFuture<KvAnswer.Decided>> {}
 
   public MachineSteps(StorePort store) {
     this.store = store;
@@ -34,8 +40,9 @@ public final class MachineSteps {
     steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), answer));
   }
 
-  public void beforeCommit(Runnable action) {
-    beforeCommit.add(action);
+  /// Wraps the commit, for a step that has to know when it begins and how it ends.
+  public void aroundCommit(UnaryOperator<Commit> wrapper) {
+    aroundCommit.add(wrapper);
   }
 
   /// Names the command that a state machine needs first when it refuses a step as unsupported.
@@ -49,14 +56,21 @@ public final class MachineSteps {
 
   public void clear() {
     steps.clear();
-    beforeCommit.clear();
+    aroundCommit.clear();
     upgrades.clear();
   }
 
   /// Executes the keys and all steps as one entry of the log.
   public CompletableFuture<KvAnswer.Decided> commit(KvMutation.Txn keys) {
     byte[] command = KvMessages.TRANSACTIONS.encode(new StoreTransaction(keys, steps));
-    beforeCommit.forEach(Runnable::run);
+    Commit commit = () -> submit(command);
+    for (UnaryOperator<Commit> wrapper : aroundCommit) {
+      commit = wrapper.apply(commit);
+    }
+    return commit.get();
+  }
+
+  private CompletableFuture<KvAnswer.Decided> submit(byte[] command) {
     return store
         .submit(StorePort.KEYS, command)
         .exceptionallyCompose(

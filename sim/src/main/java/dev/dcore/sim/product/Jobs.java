@@ -8,18 +8,22 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Job;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
+import dev.dcore.node.TextKeyValues;
 import dev.dcore.sim.program.Simulated;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A queue with a producer and a worker on each node. A job has one worker at a time, with rising
-/// tokens, and none before its delay has passed. What a worker commits with `ackIn` takes effect
-/// exactly once. No job begins on a closed worker, and every acknowledged job is done in the end.
+/// tokens, also after a failed acknowledgement, and none before its delay has passed. What a worker
+/// commits with `ackIn` takes effect exactly once. No job begins on a closed worker, and every
+/// acknowledged job is done in the end.
 final class Jobs implements Workload {
   private static final String DONE = "done/";
+  private static final String RACED = "raced/";
   private static final Duration VISIBILITY = Duration.ofSeconds(3);
   private static final JobOptions OPTIONS = JobOptions.DEFAULT.withAttempts(1_000);
 
@@ -65,7 +69,11 @@ final class Jobs implements Workload {
     check(waited >= put.delay.toNanos() * (1 - DRIFT), "%s begins before its delay", put.write);
     Turns.Turn attempt = put.attempts.begin(load.life, job.fencingToken());
     attempt.step();
-    attempt.work(load.dawdles() ? load.millis(3_000, 8_000) : load.millis(0, 400), load::isBusy);
+    Duration time = load.dawdles() ? load.millis(3_000, 8_000) : load.millis(0, 400);
+    if (load.sometimes(0.5)) {
+      loseARace(load.node().keyValues(), job);
+    }
+    attempt.work(time, load::isBusy);
     if (job.attempt() == 1 && load.sometimes(0.05)) {
       throw new IOException("the job fails on purpose");
     }
@@ -81,6 +89,23 @@ final class Jobs implements Workload {
                   return done;
                 });
     check(!again, "%s takes effect twice", put.write);
+  }
+
+  /// Tries to acknowledge the job in a transaction that meets a conflict, and gives up on its
+  /// retry.
+  private static void loseARace(TextKeyValues store, Job<Integer> job)
+      throws DcoreException, InterruptedException {
+    String key = RACED + job.number();
+    AtomicBoolean first = new AtomicBoolean(true);
+    store.transact(
+        keys -> {
+          if (first.getAndSet(false)) {
+            var _ = keys.get(key);
+            store.put(key, job.receipt());
+            job.ackIn(keys);
+          }
+          return true;
+        });
   }
 
   @Override

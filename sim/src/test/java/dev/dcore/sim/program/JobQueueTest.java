@@ -15,6 +15,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Workers whose node is cut off or halted.
 @ExtendWith(InSimulator.class)
@@ -40,6 +42,57 @@ final class JobQueueTest {
       assertEquals("attempt 1", said.poll(60, TimeUnit.SECONDS));
     }
     cluster.awaitHealthy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAcknowledgementThatGetsNoAnswerLeavesTheInterruptArmed(boolean release) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int follower = cluster.leader() % 3 + 1;
+    JobQueue<String> queue = cluster.node(follower).queue("jobs", String.class);
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    var _ = queue.put("long").get();
+    Duration visibility = Duration.ofSeconds(3);
+
+    var _ =
+        queue.work(
+            (text, job) -> {
+              cluster.cutOff(follower);
+              var _ = release ? job.release(Duration.ZERO) : job.ack();
+              waiting(said, new Semaphore(0)).handle(text, job);
+            },
+            visibility);
+
+    assertEquals("attempt 1", said.take());
+    assertEquals("interrupted", said.poll(visibility.toSeconds(), TimeUnit.SECONDS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyACommittedAcknowledgementDisarmsTheInterrupt(boolean conflict) throws Exception {
+    Node node = LocalCluster.start(1).node(1);
+    JobQueue<String> queue = node.queue("jobs", String.class);
+    BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    long number = queue.put("long").get();
+    var _ =
+        queue.work(
+            (text, job) -> {
+              node.keyValues()
+                  .transact(
+                      keys -> {
+                        if (keys.get("key").isEmpty()) {
+                          job.ackIn(keys);
+                          node.keyValues().put(conflict ? "key" : "other", "");
+                        }
+                        return true;
+                      });
+              waiting(said, new Semaphore(0)).handle(text, job);
+            });
+    assertEquals("attempt 1", said.take());
+
+    assertEquals(conflict, queue.delete(number).get());
+
+    assertEquals(conflict ? "interrupted" : null, said.poll(1, TimeUnit.MINUTES));
   }
 
   @Test
