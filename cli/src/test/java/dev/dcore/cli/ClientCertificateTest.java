@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Client;
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.secrets.Secrets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +56,35 @@ class ClientCertificateTest {
 
     client("n1/id", "1d").is(2, "a client's name");
     assertTrue(Files.notExists(directory.resolve("clients")));
+  }
+
+  private Dcore.Ended agent(String name) {
+    String authority = directory.resolve("credentials").toString();
+    String home = directory.resolve(name).toString();
+    return new Dcore(directory)
+        .runHere("certs", "issue", name, "--authority", authority, "--data-dir", home);
+  }
+
+  @Test
+  void anAgentAndAClientNeverShareAName() throws Exception {
+    makeAuthority();
+    agent("n1").succeeded();
+    client("app", "1d").succeeded();
+
+    client("n1", "1d").is(1, "the name of an agent");
+    agent("app").is(1, "the name of a client");
+
+    assertTrue(Files.notExists(directory.resolve("clients/n1")));
+    agent("n1").succeeded();
+  }
+
+  @Test
+  void aClientCannotTakeTheNameOfAMemberThatAnotherIssuerCertified() throws Exception {
+    makeAuthority();
+    var announced = new TreeMap<>(Map.of(Secrets.CERTIFICATE + "n2", Bytes.utf8("1f id")));
+    Credentials.keep(directory.resolve("credentials"), Secrets.NONE.with(announced, NodeId.NONE));
+
+    client("n2", "1d").is(1, "the name of an agent");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.io.runtime.StateKind;
 import dev.dcore.node.Node;
+import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,6 +144,9 @@ final class ClusterStart {
         Credentials.makeAuthority(authority, cluster.cluster());
       }
       if (!Credentials.areIn(own)) {
+        IssuedNames names = new IssuedNames(authority);
+        names.requireFreeForAgent(node.name());
+        names.addAgent(node.name());
         Peer peer = new Peer(cluster.cluster(), node.name(), Node.identity(home));
         // The certificate last, since what is before it is made again.
         Authority.load(authority).copyTo(own);

@@ -11,6 +11,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.api.None;
+import dev.dcore.node.security.IssuedNames;
 import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -245,8 +246,11 @@ public final class CertsCommand extends CommandGroup {
           throw new IOException(
               authority + " has no authority: make one with `dcore certs init " + authority + "`");
         }
+        IssuedNames names = new IssuedNames(authority);
+        names.requireFreeForAgent(name);
         Peer node = new Peer(cluster, name, Node.identity(directory));
         Credentials.issue(authority, node, hosts == null ? List.of() : hosts, to);
+        names.addAgent(name);
       } catch (IOException e) {
         throw new CommandFailed(String.valueOf(e.getMessage()), e);
       }

@@ -1,5 +1,6 @@
 package dev.dcore.cli.security;
 
+import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
@@ -8,11 +9,15 @@ import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Client;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +45,7 @@ final class ClientCertificateCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "NAME",
       converter = Word.class,
-      description = "The client's name, which should differ from those of the agents.")
+      description = "The client's name, which must differ from those of the agents.")
   private String name = "";
 
   @Option(
@@ -77,6 +82,7 @@ final class ClientCertificateCommand implements Callable<Integer> {
     try {
       Client client = new Client(Authority.load(issuer).cluster(), name);
       Path to = out == null ? data.path().resolve(Client.DIRECTORY).resolve(name) : out;
+      reserveName(issuer);
       X509Certificate issued = client.issue(issuer, valid, to);
       Instant ends = issued.getNotAfter().toInstant();
       return output.line(
@@ -89,6 +95,22 @@ final class ClientCertificateCommand implements Callable<Integer> {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// The agents of `dcore up` have copies of its authority, and each of them can issue.
+  private void reserveName(Path issuer) throws CommandFailed, IOException {
+    List<IssuedNames> issuers = new ArrayList<>(List.of(new IssuedNames(issuer)));
+    Optional<ClusterFile> cluster =
+        authority == null ? ClusterFile.read(data.path()) : Optional.empty();
+    for (ClusterFile.RecordedNode agent : cluster.map(ClusterFile::nodes).orElse(List.of())) {
+      issuers.add(new IssuedNames(agent.directory(data.path()).resolve(Credentials.DIRECTORY)));
+    }
+    for (IssuedNames each : issuers) {
+      each.requireFreeForClient(name);
+    }
+    for (IssuedNames each : issuers) {
+      each.addClient(name);
     }
   }
 }

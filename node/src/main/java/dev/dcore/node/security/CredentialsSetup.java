@@ -66,6 +66,7 @@ public record CredentialsSetup(
           Credentials.makeAuthority(own, cluster);
         }
       }
+      new IssuedNames(authority).requireFreeForAgent(member);
       Credentials.issue(authority, peer, hosts, own);
       return own;
     } catch (IOException e) {

@@ -186,6 +186,9 @@ public final class Issuance {
         return Enrolment.Reply.refused(refusal);
       }
       if (Authority.isIn(directory)) {
+        if (!own) {
+          new IssuedNames(directory).requireFreeForAgent(request.name());
+        }
         Enrolment.Reply reply = Enrolment.issue(directory, request, known);
         return own ? reply : admitted(request.name(), reply, known);
       }
