@@ -32,7 +32,8 @@ module dev.dcore.io {
   exports dev.dcore.io.retry to
       dev.dcore.adapters,
       dev.dcore.cli,
-      dev.dcore.node;
+      dev.dcore.node,
+      dev.dcore.sim;
   exports dev.dcore.io.runtime;
   exports dev.dcore.io.transport to
       dev.dcore.etcd,

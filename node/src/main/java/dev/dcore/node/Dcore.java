@@ -136,7 +136,8 @@ public interface Dcore extends AutoCloseable {
   /// again has no effect.
   ///
   /// If a handler calls this method, it only starts the shutdown, which then waits for that
-  /// handler.
+  /// handler. An interrupt does not shorten the shutdown, and the caller keeps its interrupt
+  /// status.
   @Override
   void close();
 }

@@ -540,7 +540,8 @@ public final class Node implements Dcore {
   /// running until the members that are stopping at the same time have completed these steps.
   ///
   /// If a handler calls this method, it only starts the shutdown, which then waits for that
-  /// handler.
+  /// handler. An interrupt does not shorten the shutdown, and the caller keeps its interrupt
+  /// status.
   @Override
   public void close() {
     lifecycle.close();

@@ -4,6 +4,7 @@ import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.retry.Uninterruptibly;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsPartialSuccess;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
 import java.io.ByteArrayOutputStream;
@@ -246,12 +247,8 @@ final class Outbox implements AutoCloseable {
       closed = true;
       notifyAll();
     }
-    try {
-      if (!sender.join(LAST_WORDS)) {
-        sender.interrupt();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    if (!Uninterruptibly.await(() -> sender.join(LAST_WORDS))) {
+      sender.interrupt();
     }
     client.shutdownNow();
   }

@@ -1,6 +1,7 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -137,12 +138,14 @@ final class Connection implements AutoCloseable {
     if (last != null) {
       ensemble.cleanUp(); // The program may exit before the client has ended.
       Thread end = Thread.ofVirtual().name("dcore-zookeeper").start(() -> end(last));
-      try {
-        if (reachable) {
-          end.join();
-        }
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
+      if (reachable) {
+        // ZooKeeper's client gives up when its connection times out.
+        boolean _ =
+            Uninterruptibly.await(
+                () -> {
+                  end.join();
+                  return true;
+                });
       }
     }
   }

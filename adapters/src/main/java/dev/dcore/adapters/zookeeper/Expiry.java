@@ -2,6 +2,7 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.retry.Backoff;
+import dev.dcore.io.retry.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -261,19 +262,16 @@ final class Expiry implements AutoCloseable {
   /// run for a moment, with no other one connected, would never free the lock of one that crashed.
   @Override
   public void close() {
-    try {
-      awaitBlocking();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Uninterruptibly.await(this::awaitBlocking);
     thread.interrupt();
   }
 
-  private synchronized void awaitBlocking() throws InterruptedException {
+  private synchronized boolean awaitBlocking() throws InterruptedException {
     long until =
         blocking.stream().mapToLong(path -> abandoned.getOrDefault(path, 0L)).max().orElse(0);
     while (!blocking.isEmpty() && thread.isAlive() && now() < until) {
       TimeUnit.NANOSECONDS.timedWait(this, until - now());
     }
+    return blocking.isEmpty();
   }
 }

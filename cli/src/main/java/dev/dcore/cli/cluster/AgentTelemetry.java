@@ -3,6 +3,7 @@ package dev.dcore.cli.cluster;
 import dev.dcore.adapters.telemetry.LogLine;
 import dev.dcore.adapters.telemetry.Span;
 import dev.dcore.adapters.telemetry.Telemetry;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.WriteTrace;
@@ -177,12 +178,8 @@ final class AgentTelemetry implements AutoCloseable {
   public void close() {
     traces.close();
     ending.countDown();
-    try {
-      for (Thread each : threads) {
-        each.join(LAST_WORDS);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+    for (Thread each : threads) {
+      boolean _ = Uninterruptibly.await(() -> each.join(LAST_WORDS));
     }
     telemetry.close();
   }

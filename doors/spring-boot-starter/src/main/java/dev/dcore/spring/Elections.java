@@ -11,9 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,15 +124,11 @@ final class Elections implements AutoCloseable {
     }
   }
 
+  /// Ignores interrupts, which would leave the leaderships to expire.
   private boolean awaitOver() {
-    try {
-      Candidacy.whenOver(candidacies).get(CLEANUP.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    } catch (ExecutionException | TimeoutException _) {
-      return false;
-    }
+    return Candidacy.whenOver(candidacies)
+        .handle((_, failure) -> failure == null)
+        .completeOnTimeout(false, CLEANUP.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 }

@@ -97,7 +97,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
     Hold hold = requireHold();
     boolean lost = hold.reportLoss();
     hold.add(lock.isShared(), -1);
-    // An interrupt would cut short the wait for the store's confirmation.
+    // An interrupt would cut a downgrade short.
     boolean interrupted = Thread.interrupted();
     try {
       if (hold.isUnlocked()) {

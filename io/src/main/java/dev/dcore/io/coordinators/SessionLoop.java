@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.coordinators.Session;
@@ -23,7 +24,11 @@ import org.jspecify.annotations.Nullable;
 /// The session of a program at a store, and all that it claims with it, on one thread.
 final class SessionLoop implements AutoCloseable {
   static final long NEVER = Long.MAX_VALUE;
-  private static final long LEAVE_MILLIS = 2_000;
+
+  /// A store that works has answered by then.
+  static final long ANSWER_NANOS = 2_000_000_000L;
+
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
   private static final String CLOSED = "the coordination is closed";
 
   /// A longer wait is for ever, and its end is still a `long`.
@@ -275,6 +280,12 @@ final class SessionLoop implements AutoCloseable {
     return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
   }
 
+  /// The end of the wait for an answer that is requested now. Even a caller whose time is over
+  /// needs the answer, to know whether it would have had to wait.
+  static long answerBy(long end) {
+    return Math.max(end, System.nanoTime() + ANSWER_NANOS);
+  }
+
   /// Waits until a future is done, in whatever way, or this closes.
   ///
   /// @return false when the time is over
@@ -331,13 +342,8 @@ final class SessionLoop implements AutoCloseable {
     return last.holder.asked;
   }
 
+  /// Without an answer, the store lets go when the session's time is over.
   private static void await(CompletableFuture<?> future) {
-    try {
-      var _ = future.get(LEAVE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException | ExecutionException _) {
-      // The store lets go when the session's time is over.
-    }
+    boolean _ = Uninterruptibly.await(future, LEAVE_TIMEOUT);
   }
 }

@@ -2,6 +2,7 @@ package dev.dcore.io.http;
 
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Tcp;
+import dev.dcore.io.retry.Uninterruptibly;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -112,11 +113,7 @@ public final class HttpPort implements AutoCloseable {
             answered = all;
             noteAnswered();
           });
-      try {
-        boolean _ = all.await(grace.toNanos(), TimeUnit.NANOSECONDS);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
+      boolean _ = Uninterruptibly.await(() -> all.await(grace.toNanos(), TimeUnit.NANOSECONDS));
     }
     close();
   }

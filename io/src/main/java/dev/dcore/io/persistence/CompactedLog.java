@@ -1,5 +1,6 @@
 package dev.dcore.io.persistence;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
@@ -134,11 +135,7 @@ public final class CompactedLog implements AutoCloseable {
   @Override
   public void close() {
     disk.close(lock::release);
-    try {
-      boolean _ = disk.awaitClosed(CLOSE_MAX);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(CLOSE_MAX));
     closed = true;
     failAll(CLOSED);
   }

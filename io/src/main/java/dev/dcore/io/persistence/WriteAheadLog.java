@@ -1,5 +1,6 @@
 package dev.dcore.io.persistence;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.log.Log;
@@ -446,14 +447,8 @@ public final class WriteAheadLog implements AutoCloseable {
   private void end() throws IOException {
     // The lock goes with the last operation of the disk, whether or not a caller waits for that.
     disk.close(directoryLock::release);
-    try {
-      if (!disk.awaitClosed(DISK_ENDS)) {
-        throw new IOException(
-            "the disk does not respond; the log's files stay locked until it does");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the log was closed");
+    if (!Uninterruptibly.await(() -> disk.awaitClosed(DISK_ENDS))) {
+      throw new IOException("the disk does not respond; the log's files stay locked until it does");
     }
   }
 }

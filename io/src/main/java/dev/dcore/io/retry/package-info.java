@@ -1,4 +1,5 @@
-/// The pauses between retries: [Backoff]. It is exported to this project's modules only.
+/// Retries: [Backoff] has the pauses between them, and [Uninterruptibly] repeats an interrupted
+/// wait. It is exported to this project's modules only.
 ///
 /// Invariant: this package never sleeps or reads a clock, so it works in virtual time too.
 @NullMarked

@@ -5,6 +5,7 @@ import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.DirectoryLock;
 import dev.dcore.io.platform.NodeDisk;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.kernel.base.Choices;
@@ -548,19 +549,17 @@ public final class NodeLoop implements AutoCloseable {
   }
 
   private void awaitClosed() {
-    try {
-      boolean free =
-          thread.awaitStopped()
-              && closed.await(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-              && disk.awaitClosed(CLOSE_WAIT);
-      if (!free) {
-        LOG.warn(
-            "Node {} stopped, but its disk is still busy; its directory stays locked until "
-                + "the disk has finished",
-            options.name());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    boolean free =
+        Uninterruptibly.await(
+            () ->
+                thread.awaitStopped()
+                    && closed.await(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                    && disk.awaitClosed(CLOSE_WAIT));
+    if (!free) {
+      LOG.warn(
+          "Node {} stopped, but its disk is still busy; its directory stays locked until "
+              + "the disk has finished",
+          options.name());
     }
   }
 
@@ -582,10 +581,8 @@ public final class NodeLoop implements AutoCloseable {
     try {
       if (thread != null) {
         thread.stop();
-        thread.awaitStopped();
+        boolean _ = Uninterruptibly.await(thread::awaitStopped);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } finally {
       if (lock != null) {
         lock.release();

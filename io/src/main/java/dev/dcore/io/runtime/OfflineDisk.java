@@ -1,6 +1,7 @@
 package dev.dcore.io.runtime;
 
 import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.persistence.DiskEvent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +30,8 @@ final class OfflineDisk {
     return event;
   }
 
-  void close() throws InterruptedException {
+  void close() {
     disk.close(() -> {});
-    disk.awaitClosed(SILENCE_MAX);
+    boolean _ = Uninterruptibly.await(() -> disk.awaitClosed(SILENCE_MAX));
   }
 }

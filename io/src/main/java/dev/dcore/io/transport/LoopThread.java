@@ -1,5 +1,6 @@
 package dev.dcore.io.transport;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -97,15 +98,10 @@ public final class LoopThread implements Loop {
     var _ = loop.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  /// As [#stop], but returns when its sockets are closed, or the caller is interrupted. Not to be
-  /// called on the loop.
+  /// As [#stop], but returns when its sockets are closed. Not to be called on the loop.
   public void stopAndWait() {
     stop();
-    try {
-      boolean _ = awaitStopped();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Uninterruptibly.await(this::awaitStopped);
   }
 
   @Override

@@ -14,7 +14,6 @@ import dev.dcore.kernel.persistence.log.LogIdentity;
 import dev.dcore.kernel.persistence.log.LogRecord;
 import dev.dcore.kernel.persistence.log.SyncPolicy;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -296,18 +295,9 @@ final class WriteAheadLogTest {
     append(log, 0, 10);
 
     Thread.currentThread().interrupt();
-    try {
-      log.close();
-    } catch (InterruptedIOException expected) {
-      // Unless the disk was faster.
-    }
+    log.close();
 
     assertTrue(Thread.interrupted(), "it stays interrupted");
-    for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (thread.getName().equals("dcore-disk-log")) {
-        thread.join();
-      }
-    }
     try (WriteAheadLog again = WriteAheadLog.open(directory, SMALL)) {
       assertEquals(10, readAll(again).size());
     }

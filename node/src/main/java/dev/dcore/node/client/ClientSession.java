@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.LoggerFactory;
 
 /// What a [DcoreClient] and its views share: the features of a node, over remote ports, and their
@@ -110,15 +109,8 @@ final class ClientSession {
         scheduler.execute(this::stopInOrder);
       }
     }
-    if (stop.awaitsCaller()) {
-      return;
-    }
-    try {
-      closed.get();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the stop never fails", e);
+    if (!stop.awaitsCaller()) {
+      closed.join();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Subscription;
@@ -116,7 +117,8 @@ public final class Lifecycle {
     return context.whenDown().whenComplete((_, _) -> halt());
   }
 
-  /// Stops in order and waits for that, unless the stop waits for the caller.
+  /// Stops in order and waits for that, unless the stop waits for the caller. Each step has a time
+  /// limit, so the wait ignores interrupts.
   public void close() {
     features.closing();
     CompletableFuture<Void> down = leave();
@@ -124,16 +126,11 @@ public final class Lifecycle {
       context.scheduler().execute(this::close);
       return;
     }
-    try {
-      released.get();
-      down.get(LEAVE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("stopped without telling all members", e);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } finally {
-      halt();
+    released.join();
+    if (!Uninterruptibly.await(down, LEAVE_TIMEOUT)) {
+      LOG.debug("{} stopped without telling all members", context.name());
     }
+    halt();
   }
 
   /// Stops at once, without telling any member.

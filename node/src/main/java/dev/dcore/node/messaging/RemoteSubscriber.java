@@ -97,22 +97,26 @@ public final class RemoteSubscriber {
   }
 
   /// No call begins after this. It waits for one that runs on another thread, and interrupts it
-  /// when the time is over.
+  /// when the time is over, or when the caller is interrupted during the wait.
   public synchronized void stop(Duration time) {
     stopped = true;
     if (Thread.currentThread().equals(handling)) {
       return;
     }
+    boolean interrupted = Thread.interrupted();
     try {
       boolean _ = scheduler.await(this, time.toNanos(), () -> handling == null);
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      interrupted = true;
     }
     if (events != null) {
       events.close();
     }
     if (handling != null) {
       handling.interrupt();
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }

@@ -156,7 +156,7 @@ public final class TopicFollower {
   }
 
   /// Closes, and waits until [#run] has returned, unless the handler itself calls this. The handler
-  /// is interrupted when the time is over or the caller is interrupted.
+  /// is interrupted when the time is over, or when the caller is interrupted during the wait.
   public void stop(Duration time) {
     synchronized (this) {
       close();
@@ -164,7 +164,8 @@ public final class TopicFollower {
         return;
       }
     }
-    boolean interrupted = !awaitEnd(time);
+    boolean interrupted = Thread.interrupted();
+    interrupted |= !awaitEnd(time);
     if (ended.getCount() > 0) {
       interrupt(Activity.HANDLING);
       interrupted |= !awaitEnd(CLEANUP);

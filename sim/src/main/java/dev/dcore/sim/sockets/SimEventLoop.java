@@ -1,5 +1,6 @@
 package dev.dcore.sim.sockets;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.io.transport.Loop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -50,11 +51,7 @@ final class SimEventLoop extends AbstractScheduledEventExecutor implements Event
 
   void stopAndWait() {
     loop.stop();
-    try {
-      boolean _ = loop.awaitStopped();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Uninterruptibly.await(loop::awaitStopped);
     stopped = true;
   }
 
