@@ -1,7 +1,8 @@
 package dev.dcore.node;
 
+import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.node.store.RenewedLeases;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 
 /// An automatically renewed lease in the replicated store. This program keeps it alive until the
 /// lease, or its node or client, is closed. Thread-safe.
@@ -19,23 +20,30 @@ public final class KeptLease implements AutoCloseable {
     return lease.id();
   }
 
-  /// Returns whether the lease is certainly still valid. To allow for clock drift, it is false for
+  /// Returns whether the lease has certainly not expired. To allow for clock drift, it is false for
   /// the last fifth of the TTL. Check it before each step that only the holder may take.
+  ///
+  /// If the lease is revoked by its ID or the store is restored, this turns false as soon as the
+  /// store refuses a renewal, or a write with this lease. Renewals are a third of the TTL apart.
   public boolean held() {
     return lease.held();
+  }
+
+  /// Waits for a write that names this lease.
+  <T> T await(CompletableFuture<T> write) throws GroupFailed, InterruptedException {
+    try {
+      return TextKeyValues.await(write);
+    } catch (GroupFailed e) {
+      lease.onFailure(e);
+      throw e;
+    }
   }
 
   /// Revokes the lease and deletes its keys. This method never fails: a lease that cannot be
   /// revoked now expires by itself.
   @Override
   public void close() {
-    try {
-      var _ = lease.revoke().get();
-    } catch (ExecutionException _) {
-      // It ends by itself.
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    boolean _ = Uninterruptibly.await(lease.revoke(), Group.TIMEOUT);
   }
 
   /// Stops renewing the lease. Its keys remain until it expires.

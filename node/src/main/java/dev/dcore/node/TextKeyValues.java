@@ -49,7 +49,7 @@ public final class TextKeyValues {
   /// lease ends.
   public void put(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
-    await(bytes.put(Texts.utf8(key), Texts.utf8(value), lease.id()));
+    lease.await(bytes.put(Texts.utf8(key), Texts.utf8(value), lease.id()));
   }
 
   public Optional<String> get(String key) throws GroupFailed, InterruptedException {
@@ -85,7 +85,7 @@ public final class TextKeyValues {
   public Compared putIfAbsent(String key, String value, KeptLease lease)
       throws GroupFailed, InterruptedException {
     return compared(
-        await(bytes.compareAndSet(Texts.utf8(key), null, Texts.utf8(value), lease.id())),
+        lease.await(bytes.compareAndSet(Texts.utf8(key), null, Texts.utf8(value), lease.id())),
         Optional.empty());
   }
 
@@ -150,7 +150,8 @@ public final class TextKeyValues {
       result = work.run(transaction);
     } catch (GroupFailed | InterruptedException e) {
       throw e;
-    } catch (Exception refusal) {
+    } catch (Exception | AssertionError | StackOverflowError refusal) {
+      // Stale or inconsistent reads can cause all of these.
       if (transaction.commit(false)) {
         throw refusal;
       }

@@ -1,7 +1,9 @@
 package dev.dcore.node.store;
 
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.KeyValues;
+import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
@@ -53,7 +55,7 @@ public final class RenewedLeases {
     private final Duration timeToLive;
     private final Thread renewer;
     private volatile long endNanos;
-    private volatile boolean revoked;
+    private volatile boolean ended;
 
     private Lease(KeyValues store, long id, Duration timeToLive, long askedNanos) {
       this.store = store;
@@ -72,11 +74,11 @@ public final class RenewedLeases {
     }
 
     private boolean lastsFor(long nanos) {
-      return !revoked && endNanos - scheduler.nanoTime() > nanos;
+      return !ended && endNanos - scheduler.nanoTime() > nanos;
     }
 
     public CompletableFuture<?> revoke() {
-      revoked = true;
+      ended = true;
       stopRenewing();
       try {
         return store.revokeLease(id);
@@ -90,6 +92,14 @@ public final class RenewedLeases {
       renewer.interrupt();
     }
 
+    /// Takes note of a failed call that named this lease. The store's word that the lease is gone
+    /// is final; after any other failure, the next renewal may be in time.
+    public void onFailure(Throwable failure) {
+      if (ErrorCode.of(failure) == ErrorCode.NOT_FOUND) {
+        ended = true;
+      }
+    }
+
     private void renew() {
       try {
         while (lastsFor(0)) {
@@ -98,8 +108,8 @@ public final class RenewedLeases {
           try {
             store.keepAlive(id).get();
             endNanos = asked + timeToLive.toNanos();
-          } catch (ExecutionException _) {
-            // The next attempt may be in time.
+          } catch (ExecutionException e) {
+            onFailure(Failures.causeOf(e));
           }
         }
       } catch (InterruptedException _) {

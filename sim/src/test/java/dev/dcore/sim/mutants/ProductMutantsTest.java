@@ -90,7 +90,19 @@ class ProductMutantsTest {
               KERNEL + "store/Client.java",
               "sent.add(operation);",
               "",
-              4));
+              4),
+          new Mutant(
+              "disarms-the-interrupt-before-an-acknowledgement-succeeds",
+              NODE + "queue/Attempts.java",
+              "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
+              "open.remove(receipt);",
+              1),
+          new Mutant(
+              "takes-a-refused-renewal-for-a-timeout",
+              NODE + "store/RenewedLeases.java",
+              "onFailure(Failures.causeOf(e));",
+              "",
+              1));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);

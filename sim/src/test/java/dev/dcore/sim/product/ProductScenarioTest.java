@@ -29,7 +29,7 @@ class ProductScenarioTest {
 
     assertEquals(List.of(), result.violations());
     Map<?, ?> work = assertInstanceOf(Map.class, result.figures().get("work"));
-    assertEquals(18, work.size(), work.toString());
+    assertEquals(19, work.size(), work.toString());
     assertFalse(work.containsValue(0), work.toString());
   }
 

@@ -3,23 +3,31 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.Grant;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.node.Coordinators;
+import dev.dcore.node.Dcore;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptLease;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.members.StoppingMembers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A stop that waits for other members.
+/// A stop that waits for handlers and for other members.
 @ExtendWith(InSimulator.class)
 final class NodeStopTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -57,6 +65,52 @@ final class NodeStopTest {
       assertTrue(acknowledged.getNow(false));
       left.getFirst().get();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInterruptedThreadStillClosesInOrder(boolean client) throws Exception {
+    LocalCluster cluster = LocalCluster.start(3, NodeBuilder::admin);
+    Dcore closing = client ? DcoreClient.connect(cluster.node(2).dataDirectory()) : cluster.node(2);
+    JobQueue<String> queue = cluster.node(1).queue("jobs", String.class);
+    var _ = queue.put("slow").get();
+    CountDownLatch begun = new CountDownLatch(1);
+    var _ =
+        closing
+            .queue("jobs", String.class)
+            .work(
+                (_, _) -> {
+                  begun.countDown();
+                  Thread.sleep(Duration.ofSeconds(3));
+                });
+    begun.await();
+
+    Thread.currentThread().interrupt();
+    closing.close();
+
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of(), queue.list(false, new byte[0], 1).get().jobs());
+  }
+
+  @Test
+  void anInterruptedThreadStillWaitsForItsGrantAndLeaseToEnd() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    int follower = cluster.leader() % 3 + 1;
+    Node node = cluster.node(follower);
+    Node other = cluster.node(cluster.leader());
+    Grant grant = node.locks().lock("l").acquire(PATIENCE);
+    KeptLease lease = node.keyValues().lease(PATIENCE);
+    node.keyValues().put("key", "", lease);
+
+    Thread.currentThread().interrupt();
+    grant.close();
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of(), other.locks().lock("l").contenders());
+
+    Thread.currentThread().interrupt();
+    lease.close();
+    assertTrue(Thread.interrupted());
+    assertEquals(Optional.empty(), other.keyValues().get("key"));
   }
 
   @Test
