@@ -129,9 +129,7 @@ public final class TextTransaction {
       return true;
     }
     long began = store.scheduler().nanoTime();
-    KvMutation.Txn keys = new KvMutation.Txn(compares, writes, reads);
-    KvAnswer.Decided decided =
-        TextKeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
+    KvAnswer.Decided decided = decide(compares, writes, reads);
     if (decided.succeeded()) {
       written.forEach((key, value) -> known.put(key, item(key, value, decided.revision())));
     } else {
@@ -141,10 +139,32 @@ public final class TextTransaction {
     return decided.succeeded();
   }
 
-  private void onConflict(KvAnswer.Decided decided) {
+  /// @param reads only save a round trip after a conflict, so they are dropped if they exceed a
+  ///   limit
+  private KvAnswer.Decided decide(List<KvCompare> compares, List<KvOp> writes, List<KvOp> reads)
+      throws GroupFailed, InterruptedException {
+    try {
+      return send(new KvMutation.Txn(compares, writes, reads));
+    } catch (GroupFailed e) {
+      if (e.code() != ErrorCode.LIMIT_EXCEEDED || reads.isEmpty()) {
+        throw e;
+      }
+      return send(new KvMutation.Txn(compares, writes, List.of()));
+    }
+  }
+
+  private KvAnswer.Decided send(KvMutation.Txn keys) throws GroupFailed, InterruptedException {
+    return TextKeyValues.await(steps.isEmpty() ? store.transact(keys) : steps.commit(keys));
+  }
+
+  /// Learns what the keys hold now: from the answer, or else by reading them again.
+  private void onConflict(KvAnswer.Decided decided) throws GroupFailed, InterruptedException {
     Iterator<KvAnswer.OfOp> found = decided.answers().iterator();
     for (String key : read) {
-      Optional<KvItem> now = ((KvAnswer.Found) found.next()).items().stream().findFirst();
+      Optional<KvItem> now =
+          found.hasNext()
+              ? ((KvAnswer.Found) found.next()).items().stream().findFirst()
+              : TextKeyValues.await(store.get(Texts.utf8(key), ReadLevel.LINEARIZABLE));
       Optional<KvItem> before = Objects.requireNonNull(known.put(key, now));
       if (!before.map(KvItem::revision).equals(now.map(KvItem::revision))
           && (written.containsKey(key) || conflicts >= CONFLICTS_TOLERATED)) {

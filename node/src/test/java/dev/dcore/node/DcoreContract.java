@@ -235,6 +235,24 @@ abstract class DcoreContract {
     assertFalse(await(held.ack()));
   }
 
+  @Test
+  void anAssertionEndsATransactionOnlyIfItsReadsWereCurrent() throws Exception {
+    String key = own("asserted");
+    TextKeyValues keys = at(1).keyValues();
+    TextKeyValues.Work<Boolean, RuntimeException> work =
+        tx -> {
+          String seen = tx.get(key).orElse("stale");
+          if (seen.equals("stale")) {
+            keys.put(key, "current");
+          }
+          throw new AssertionError(seen);
+        };
+
+    AssertionError thrown = assertThrows(AssertionError.class, () -> keys.transact(work));
+
+    assertEquals("current", thrown.getMessage());
+  }
+
   private static void bill(TextKeyValues keys, String key, Job<?> job) throws Exception {
     keys.transact(
         tx -> {
