@@ -51,7 +51,7 @@ class MemoryStoreTest extends LinearizableStoreContract implements RegistryContr
     try (MemoryStore store = new MemoryStore();
         LinearizableStore program = new LinearizableStore(store.connect(), "program")) {
       KvAnswer _ = store.execute(new KvOp.Put(ahead, new byte[0])).get();
-      long end = System.nanoTime() + Duration.ofMillis(3_400).toNanos();
+      long end = System.nanoTime() + Duration.ofMillis(2_400).toNanos();
       FutureTask<Grant> permit =
           new FutureTask<>(() -> program.semaphore("slow", 2).acquire(Duration.ZERO));
       Thread.startVirtualThread(permit);

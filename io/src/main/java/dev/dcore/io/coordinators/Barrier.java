@@ -2,13 +2,17 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;
+import dev.dcore.kernel.store.ReadLevel;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -62,7 +66,7 @@ public final class Barrier {
     while (true) {
       long began = System.nanoTime();
       try {
-        Optional<KvItem> found = look();
+        Optional<KvItem> found = look(end);
         boolean open = found.filter(item -> item.value().length == 0).isPresent();
         if (open || (round >= 0 && round != round(found))) {
           return;
@@ -82,11 +86,13 @@ public final class Barrier {
     }
   }
 
-  private Optional<KvItem> look() throws KvStoreFailed, InterruptedException {
+  private Optional<KvItem> look(long end) throws KvStoreFailed, InterruptedException {
     if (loop.isClosed()) {
       throw SessionLoop.closed();
     }
-    return StoreCalls.get(loop.store(), state);
+    var answer = loop.store().ask(new KvQuery.Get(state, 0), ReadLevel.LINEARIZABLE);
+    return StoreCalls.await(StoreCalls.answered(answer, end), KvAnswer.Found.class).items().stream()
+        .findFirst();
   }
 
   private static long round(Optional<KvItem> state) {
@@ -101,17 +107,27 @@ public final class Barrier {
     Lock.Queue queue = new Lock.Queue(at, prefix + "none/", at, 1);
     Lock arrivals = new Lock(loop, "the barrier", call, queue, null);
     try (Grant place = arrivals.acquire(Duration.ofNanos(end - System.nanoTime()))) {
-      if (count(arrivals.contenders()) < parties) {
+      if (count(StoreCalls.list(loop.store(), Bytes.utf8(at), end)) < parties) {
         return awaitEnd(round, place, end);
       }
-      change(KvCompare.revisionIs(state, round), OPEN);
+      var opened = change(KvCompare.revisionIs(state, round), OPEN);
+      if (!SessionLoop.isDoneBy(opened, SessionLoop.answerBy(end))) {
+        throw new KvStoreFailed(
+            ErrorCode.INDETERMINATE, "the store did not answer in time; the barrier may be open");
+      }
+      KvAnswer _ = StoreCalls.await(opened, KvAnswer.Decided.class);
       return true;
     }
   }
 
   /// The first one has said how many are to come.
-  private long count(List<Contender> arrived) {
-    List<String> calls = arrived.stream().map(Contender::name).distinct().toList();
+  private long count(List<KvItem> arrived) {
+    List<String> calls =
+        arrived.stream()
+            .sorted(Comparator.comparingLong(KvItem::createRevision))
+            .map(item -> Names.text(item.value()))
+            .distinct()
+            .toList();
     String own = parties + " ";
     if (!calls.isEmpty() && !calls.getFirst().startsWith(own)) {
       throw new IllegalArgumentException(
@@ -123,10 +139,10 @@ public final class Barrier {
 
   private boolean awaitEnd(long round, Grant place, long end)
       throws KvStoreFailed, InterruptedException {
-    KvStore.Notices notices =
-        StoreCalls.await(loop.watches().watch(new KvWatch(KvOp.only(state), 0)));
+    var watch = loop.watches().watch(new KvWatch(KvOp.only(state), 0));
     try {
-      while (round(look()) == round) {
+      KvStore.Notices notices = StoreCalls.await(StoreCalls.answered(watch, end));
+      while (round(look(end)) == round) {
         var next = notices.next();
         if (!loop.awaitDone(CompletableFuture.anyOf(next, place.ended()), end)) {
           throw new NotGranted(
@@ -139,18 +155,19 @@ public final class Barrier {
       }
       return true;
     } finally {
-      notices.end();
+      var _ = watch.thenAccept(KvStore.Notices::end);
     }
   }
 
   /// Closes the barrier if it is open.
   public void reset() throws KvStoreFailed, InterruptedException {
-    change(KvCompare.valueIs(state, OPEN), RESET);
+    KvAnswer _ =
+        StoreCalls.await(change(KvCompare.valueIs(state, OPEN), RESET), KvAnswer.Decided.class);
   }
 
-  private void change(KvCompare from, byte[] to) throws KvStoreFailed, InterruptedException {
+  private CompletableFuture<KvAnswer> change(KvCompare from, byte[] to) {
     KvMutation change =
         new KvMutation.Txn(List.of(from), List.of(new KvOp.Put(state, to)), List.of());
-    KvAnswer _ = StoreCalls.await(loop.store().execute(change), KvAnswer.Decided.class);
+    return loop.store().execute(change);
   }
 }

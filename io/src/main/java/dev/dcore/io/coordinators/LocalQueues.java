@@ -29,6 +29,9 @@ final class LocalQueues {
     private final SequencedSet<Turn> waiting = new LinkedHashSet<>();
     private int admitted;
 
+    /// When a caller last got the lock, or else when the first one came.
+    private long grantedNanos = System.nanoTime();
+
     /// The admitted caller whose request is not sent yet. The next one must not overtake it.
     private @Nullable Turn entering;
 
@@ -89,6 +92,20 @@ final class LocalQueues {
           line.entering = null;
           line.advance();
         }
+      }
+    }
+
+    /// Reports that the caller has the lock.
+    void granted() {
+      synchronized (LocalQueues.this) {
+        line.grantedNanos = System.nanoTime();
+      }
+    }
+
+    /// When a caller in this queue last got the lock.
+    long grantedNanos() {
+      synchronized (LocalQueues.this) {
+        return line.grantedNanos;
       }
     }
 

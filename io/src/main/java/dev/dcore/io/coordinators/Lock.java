@@ -27,16 +27,17 @@ public final class Lock {
   /// A caller without a timeout would otherwise never learn why it gets no session.
   private static final long WARN_NANOS = 30_000_000_000L;
 
-  /// A store that answers has said by then whether it is free.
-  private static final long LOOK_NANOS = 2_000_000_000L;
-
   /// The first wait at the gate. Each later one is twice as long, up to [#GATE_WAIT_NANOS_MAX].
   private static final long GATE_NANOS = 500_000_000L;
 
   private static final long GATE_WAIT_NANOS_MAX = 4_000_000_000L;
 
-  /// Longer than the lease of a program that has died in the gate.
-  private static final long GATE_NANOS_MAX = 20_000_000_000L;
+  /// How long a caller with a shorter timeout waits for a lock that looks free, while those ahead
+  /// of it get nowhere. Longer than a change of leaders takes.
+  private static final long STALL_NANOS = 5_000_000_000L;
+
+  /// The same while they get the lock one after the other, as a crowd of readers does.
+  private static final long CROWD_NANOS = 20_000_000_000L;
 
   /// The first wait in the program for a lock that is free after the caller's time is over.
   private static final long FREE_NANOS = 20_000_000L;
@@ -86,7 +87,9 @@ public final class Lock {
 
   /// Waits until this program holds the lock.
   ///
-  /// @param atMost the maximum wait; with zero, the lock is acquired only if it is free
+  /// @param atMost the maximum wait; with zero, the lock is acquired only if it is free. Finding
+  ///   that out can take a few seconds longer, or up to 20 behind a crowd of this program's callers
+  ///   that all get the lock
   /// @throws NotGranted if the wait times out
   /// @throws KvStoreFailed if the store refuses the request
   /// @throws IllegalArgumentException if others hold the semaphore with a different number of
@@ -119,7 +122,9 @@ public final class Lock {
   Grant acquireBy(long end) throws KvStoreFailed, InterruptedException {
     try (LocalQueues.Turn turn = loop.callers().join(id(), queue.competes())) {
       awaitAdmission(turn, end);
-      return acquire(turn, end);
+      Grant grant = acquire(turn, end);
+      turn.granted();
+      return grant;
     }
   }
 
@@ -127,7 +132,7 @@ public final class Lock {
   /// reader. A writer that is already waiting would not wait for that reader, so the grant then
   /// stays exclusive. It also does if the store does not answer.
   void downgrade(Grant grant) throws InterruptedException {
-    long end = System.nanoTime() + LOOK_NANOS;
+    long end = System.nanoTime() + SessionLoop.ANSWER_NANOS;
     Claim.Place place = place(Queue.ofReaders(queue.all, 1), grant.session().holder.held.join());
     ProtocolRunner reader = loop.claim(grant.session(), place, false);
     boolean moved = false;
@@ -155,20 +160,24 @@ public final class Lock {
   }
 
   /// A caller whose time is over waits on while enough is free for it and those ahead of it, who
-  /// then only delay it. When the session loop closes, each admitted caller fails and admits the
-  /// next.
+  /// then only delay it. A lock also looks free when the store lets nobody in, so they have to make
+  /// progress. When the session loop closes, each admitted caller fails and admits the next.
   private void awaitAdmission(LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
-    long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
+    long began = System.nanoTime();
     long until = end;
     for (long wait = FREE_NANOS; ; wait = Math.min(2 * wait, GATE_WAIT_NANOS_MAX)) {
       if (SessionLoop.isDoneBy(turn.admission(), until)) {
         return;
       }
-      if (!isFree(turn) || System.nanoTime() >= last) {
+      if (!isFree(turn)) {
         throw taken();
       }
-      until = System.nanoTime() + wait;
+      long last = Math.min(Math.max(began, turn.grantedNanos()) + STALL_NANOS, began + CROWD_NANOS);
+      if (System.nanoTime() >= last) {
+        throw unanswered("earlier callers of this program still wait for the store");
+      }
+      until = Math.min(System.nanoTime() + wait, last);
     }
   }
 
@@ -177,7 +186,7 @@ public final class Lock {
     KvQuery last =
         new KvQuery.Scan(KeyRange.ofPrefix(Bytes.utf8(queue.all)), queue.permits, true, 0);
     var answer = turn.query(() -> loop.store().ask(last, ReadLevel.LINEARIZABLE));
-    if (!loop.awaitDone(answer, System.nanoTime() + LOOK_NANOS)) {
+    if (!loop.awaitDone(answer, System.nanoTime() + SessionLoop.ANSWER_NANOS)) {
       throw unanswered("");
     }
     try {
@@ -227,10 +236,10 @@ public final class Lock {
   /// permits it gives up its place, so it backs off: otherwise a crowd would never get through.
   private Grant pass(Lock gate, SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
-    long last = Math.max(end, System.nanoTime() + GATE_NANOS_MAX);
+    long last = Math.max(end, System.nanoTime() + STALL_NANOS);
     for (long wait = GATE_NANOS; ; wait = Math.min(2 * wait, GATE_WAIT_NANOS_MAX)) {
       try {
-        return gate.enter(session, turn, Math.max(end, System.nanoTime() + wait));
+        return gate.enter(session, turn, Math.clamp(System.nanoTime() + wait, end, last));
       } catch (NotGranted e) {
         if (!e.taken()
             || System.nanoTime() >= last
@@ -244,7 +253,7 @@ public final class Lock {
   /// Keys of a semaphore's queue. A contender with more permits would break the limit that the
   /// holders rely on.
   private List<KvItem> requireSamePermits(long end) throws KvStoreFailed, InterruptedException {
-    List<KvItem> all = holders(Math.max(end, System.nanoTime() + LOOK_NANOS));
+    List<KvItem> all = holders(SessionLoop.answerBy(end));
     for (KvItem each : all) {
       String key = Names.text(each.key());
       int of = key.indexOf(OF_PERMITS, queue.all.length());
@@ -261,7 +270,7 @@ public final class Lock {
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     while (true) {
       try {
-        return StoreCalls.list(loop.store(), Bytes.utf8(queue.all));
+        return StoreCalls.list(loop.store(), Bytes.utf8(queue.all), end);
       } catch (KvStoreFailed e) {
         if (System.nanoTime() >= end) {
           throw unanswered(String.valueOf(e.getMessage()));
@@ -289,7 +298,7 @@ public final class Lock {
 
   private Grant enterQueue(SessionLoop.Open session, LocalQueues.Turn turn, long end)
       throws KvStoreFailed, InterruptedException {
-    long look = Math.max(end, System.nanoTime() + LOOK_NANOS);
+    long look = SessionLoop.answerBy(end);
     Claim.Place place = place(queue, awaitLease(session, look));
     ProtocolRunner own = loop.claim(session, place, System.nanoTime() < end);
     turn.entered();

@@ -64,6 +64,17 @@ public final class StoreCalls {
     }
   }
 
+  /// Waits for a read as long as [SessionLoop#answerBy] allows.
+  ///
+  /// @return the same future, which is done
+  static <T> CompletableFuture<T> answered(CompletableFuture<T> read, long end)
+      throws NotGranted, InterruptedException {
+    if (end != SessionLoop.NEVER && !SessionLoop.isDoneBy(read, SessionLoop.answerBy(end))) {
+      throw new NotGranted("the store did not answer in time", false);
+    }
+    return read;
+  }
+
   /// The reason of a future's failure; one that nothing is known of may have been done.
   static KvStoreFailed failure(@Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -83,11 +94,18 @@ public final class StoreCalls {
   /// Returns all keys with this prefix, reading them in pages.
   public static List<KvItem> list(KvStore store, byte[] prefix)
       throws KvStoreFailed, InterruptedException {
+    return list(store, prefix, SessionLoop.NEVER);
+  }
+
+  /// @param end of the caller's wait
+  static List<KvItem> list(KvStore store, byte[] prefix, long end)
+      throws KvStoreFailed, InterruptedException {
     List<KvItem> all = new ArrayList<>();
     KeyRange left = KeyRange.ofPrefix(prefix);
     while (true) {
       KvQuery page = new KvQuery.Scan(left, PAGE, false, 0);
-      var found = await(store.ask(page, ReadLevel.LINEARIZABLE), KvAnswer.Found.class);
+      var found =
+          await(answered(store.ask(page, ReadLevel.LINEARIZABLE), end), KvAnswer.Found.class);
       all.addAll(found.items());
       if (!found.more()) {
         return all;

@@ -55,8 +55,17 @@ final class StoreRegistry implements Registry {
   }
 
   private void say(Map<String, String> tags) throws KvStoreFailed, InterruptedException {
+    Map<String, String> before = announced;
     announced = Metadata.of(tags).asMap();
-    SessionLoop.Open session = put();
+    SessionLoop.Open session;
+    try {
+      session = put();
+    } catch (KvStoreFailed e) {
+      if (!e.indeterminate()) {
+        announced = before; // The next session must not announce what was refused.
+      }
+      throw e;
+    }
     if (takesPart.compareAndSet(false, true)) {
       keep(session);
     }

@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.Barrier;
 import dev.dcore.io.coordinators.FencedLock;
 import dev.dcore.io.coordinators.FencedReadWriteLock;
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.LockLost;
+import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvOp;
@@ -81,6 +84,27 @@ class JavaLocksTest {
     assertFalse(Awaited.within(A_WHILE, patient::isDone));
     lock.unlock();
     assertTrue(patient.get());
+  }
+
+  @Test
+  void aTimedWaitEndsSoonAtTheGateOfASemaphore() throws Exception {
+    LinearizableStore locks = locks();
+    var _ = locks.store().execute(new KvOp.Put(Bytes.utf8("dcore/gate/s/dead"), new byte[0])).get();
+
+    Future<Boolean> timed = start(() -> locks.semaphore("s", 2).asJavaLock().tryLock(1, SECONDS));
+
+    assertFalse(timed.get(6, SECONDS));
+  }
+
+  @Test
+  void aTimedWaitAtABarrierEndsSoonWithoutAMajority() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    Barrier barrier = cluster.node(1).locks().barrier("b", 2);
+    cluster.cutOff(1);
+
+    Future<?> timed = start(() -> assertThrows(KvStoreFailed.class, () -> barrier.await(A_WHILE)));
+
+    assertInstanceOf(NotGranted.class, timed.get(3, SECONDS));
   }
 
   @Test
