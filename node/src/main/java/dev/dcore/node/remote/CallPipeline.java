@@ -186,8 +186,7 @@ final class CallPipeline implements AutoCloseable {
     boolean onlyKeys = calls.stream().allMatch(each -> each.call.kind().isForKeys());
     List<AdminClient> without = new ArrayList<>();
     try {
-      return failover.ask(
-          true,
+      return failover.open(
           calls.getFirst().timeout,
           agent -> {
             try {
@@ -366,9 +365,10 @@ final class CallPipeline implements AutoCloseable {
       } else if (code.indeterminate() && mayRetry(pending, 0)) {
         leave();
         again.add(pending);
-      } else if (code == ErrorCode.UNAVAILABLE && failover.agentCount() > 1) {
-        // The agent may be cut off from the others, so the caller's retry goes to the next one.
-        checked = checked.isDone() ? scheduler.supply(this::leaveIfReplaceable) : checked;
+      } else if (failover.suggestsLeaving(code)) {
+        if (checked.isDone()) {
+          checked = scheduler.supply(() -> failover.leaveAfter(code, agent));
+        }
         var _ =
             checked.whenComplete((_, _) -> fail(pending, new GroupFailed(code, reply.sentence())));
       } else {
@@ -377,14 +377,6 @@ final class CallPipeline implements AutoCloseable {
       if (retired || !waiting.isEmpty()) {
         sendable.signal();
       }
-    }
-
-    private boolean leaveIfReplaceable() {
-      boolean leaves = failover.isAt(agent) && failover.isReplaceable(agent);
-      if (leaves) {
-        failover.leave(agent);
-      }
-      return leaves;
     }
 
     /// The agent has taken none of the calls in flight. If it is leaving, it refuses the next

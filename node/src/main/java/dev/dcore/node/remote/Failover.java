@@ -13,7 +13,9 @@ import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.AgentStatus;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends each call to one of a cluster's agents. It stays with the agent that answered last, and
-/// moves on when that one drains, leaves or fails. Thread-safe.
+/// moves on when that one drains, leaves, fails or [may be cut off][#leaveAfter]. Thread-safe.
 ///
 /// A call goes to the next agent only if it had no effect or is idempotent, and to each once:
 /// [dev.dcore.node.store.Retry] repeats that with backoff. It fails with [Refused] or [NoAnswer],
@@ -41,6 +43,9 @@ public final class Failover implements AutoCloseable {
 
   /// A call with no more time than this, such as a keep-alive, spends none of it on that question.
   private static final Duration HURRIED = Duration.ofSeconds(3);
+
+  /// How long an agent has to open a stream while another might. Well below the lease of a lock.
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int UNAUTHORIZED = 401;
   private static final int FAILED = 500;
@@ -177,6 +182,23 @@ public final class Failover implements AutoCloseable {
     }
   }
 
+  /// Whether an agent that fails a call with this code may be cut off from the others.
+  boolean suggestsLeaving(ErrorCode code) {
+    return code == ErrorCode.UNAVAILABLE && agentCount() > 1;
+  }
+
+  /// Sends the caller's retry to the next agent, if the failure [suggests it][#suggestsLeaving] and
+  /// that agent has the same keys and leases. May block.
+  ///
+  /// @return whether the agent was left
+  boolean leaveAfter(ErrorCode code, AdminClient agent) {
+    boolean leaves = suggestsLeaving(code) && isAt(agent) && isReplaceable(agent);
+    if (leaves) {
+      leave(agent);
+    }
+    return leaves;
+  }
+
   /// Sends the next call to this agent, if it is known.
   void prefer(AdminClient agent) {
     Choice next = choice;
@@ -212,6 +234,36 @@ public final class Failover implements AutoCloseable {
   /// answer a withdrawn call, and is not left for that.
   <T> T ask(Future<?> withdrawn, Duration timeout, Attempt<T> attempt) throws IOException {
     return ask(new Policy(false, withdrawn::isDone), timeout, attempt);
+  }
+
+  /// As [#ask(boolean, Duration, Attempt)], for an attempt that only opens a stream. A frozen agent
+  /// holds it up for [#OPEN_TIMEOUT]. Agents get the whole timeout only when none with the same
+  /// keys and leases is quicker, since a busy machine holds one up for seconds.
+  <T> T open(Duration timeout, Attempt<T> attempt) throws IOException {
+    List<AdminClient> slow = new ArrayList<>();
+    Attempt<T> hurried =
+        agent -> {
+          if (!slow.isEmpty() && !isReplaceable(agent)) {
+            throw new Refused(UNAVAILABLE, "it cannot replace the agent " + slow.getFirst().name());
+          }
+          try {
+            return attempt.at(agent);
+          } catch (SocketTimeoutException e) {
+            slow.add(agent);
+            throw e;
+          }
+        };
+    if (timeout.compareTo(HURRIED) > 0) {
+      avoidDraining();
+      try {
+        return ask(true, OPEN_TIMEOUT, hurried);
+      } catch (IOException e) {
+        if (slow.isEmpty()) {
+          throw e;
+        }
+      }
+    }
+    return ask(true, timeout, attempt);
   }
 
   private <T> T ask(Policy policy, Duration timeout, Attempt<T> attempt) throws IOException {
@@ -252,6 +304,12 @@ public final class Failover implements AutoCloseable {
         return answer;
       } catch (Refused e) {
         failure = e;
+        if (!isGivenUp(policy) && !mayMoveOn(e, policy)) {
+          if (i > 0 && suggestsLeaving(e.code())) {
+            choice = next;
+          }
+          boolean _ = leaveAfter(e.code(), agent);
+        }
       } catch (IOException e) {
         failure = new NoAnswer(agent, e);
         if (!isGivenUp(policy) && !mayMoveOn(failure, policy)) {
