@@ -29,8 +29,7 @@ public final class CrdtCounter {
     return await(addAsync(amount, level));
   }
 
-  /// Like [#add(long, Consistency)], but returns at once. A node applies such calls in order; a
-  /// client's can overtake each other.
+  /// Like [#add(long, Consistency)], but returns at once. Such calls take effect in order.
   public CompletableFuture<Long> addAsync(long amount, Consistency level) {
     return object.add(amount, level);
   }

@@ -38,8 +38,8 @@ public final class CrdtMultiMap<V> {
     await(putAsync(key, value, level));
   }
 
-  /// Like [#put(String, Object, Consistency)], but returns at once. A node applies such calls in
-  /// order; a client's can overtake each other.
+  /// Like [#put(String, Object, Consistency)], but returns at once. Such calls for one key take
+  /// effect in order.
   public CompletableFuture<Void> putAsync(String key, V value, Consistency level) {
     return object.put(key, value, level);
   }
@@ -54,8 +54,8 @@ public final class CrdtMultiMap<V> {
     await(removeAsync(key, level));
   }
 
-  /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
-  /// a client's can overtake each other.
+  /// Like [#remove(String, Consistency)], but returns at once. Such calls for one key take effect
+  /// in order.
   public CompletableFuture<Void> removeAsync(String key, Consistency level) {
     return object.remove(key, level);
   }

@@ -36,8 +36,8 @@ public final class CrdtSet {
     await(addAsync(element, level));
   }
 
-  /// Like [#add(String, Consistency)], but returns at once. A node applies such calls in order; a
-  /// client's can overtake each other.
+  /// Like [#add(String, Consistency)], but returns at once. Such calls for one element take effect
+  /// in order.
   public CompletableFuture<Void> addAsync(String element, Consistency level) {
     return object.put(element, PRESENT, level);
   }
@@ -68,8 +68,8 @@ public final class CrdtSet {
     await(removeAsync(element, level));
   }
 
-  /// Like [#remove(String, Consistency)], but returns at once. A node applies such calls in order;
-  /// a client's can overtake each other.
+  /// Like [#remove(String, Consistency)], but returns at once. Such calls for one element take
+  /// effect in order.
   public CompletableFuture<Void> removeAsync(String element, Consistency level) {
     return object.remove(element, level);
   }

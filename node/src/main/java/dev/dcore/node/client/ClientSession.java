@@ -11,6 +11,7 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.crdt.AgentCrdts;
 import dev.dcore.node.crdt.CrdtSession;
+import dev.dcore.node.crdt.UpdateOrder;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.queue.ClientJobs;
 import dev.dcore.node.queue.Queues;
@@ -45,6 +46,7 @@ final class ClientSession {
   final Scheduler scheduler;
   final OrderlyStop stop;
   private final RenewedLeases leases;
+  private final UpdateOrder crdtUpdates;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   // Guarded by this.
@@ -56,6 +58,7 @@ final class ClientSession {
     this.remote = remote;
     this.scheduler = scheduler;
     this.stop = OrderlyStop.ofClient(scheduler);
+    this.crdtUpdates = new UpdateOrder(scheduler);
     this.leases = new RenewedLeases(scheduler);
   }
 
@@ -72,7 +75,10 @@ final class ClientSession {
         make.textKeyValues(make.keyValues(remote.connect(timeout), scheduler), leases, store),
         new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler),
-        CrdtSession.of(new AgentCrdts(agents, stop), new Payloads(Codec.JSON_RECORDS), scheduler));
+        CrdtSession.of(
+            new AgentCrdts(agents, stop, crdtUpdates),
+            new Payloads(Codec.JSON_RECORDS),
+            scheduler));
   }
 
   /// @throws IllegalStateException when the client is closed
@@ -121,6 +127,7 @@ final class ClientSession {
       throw new IllegalStateException("nothing interrupts the stop", e);
     } finally {
       stop.halt();
+      crdtUpdates.drain();
       remote.close();
       stop.cutShort();
       closed.complete(null);

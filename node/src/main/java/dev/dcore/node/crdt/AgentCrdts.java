@@ -3,6 +3,7 @@ package dev.dcore.node.crdt;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions.Listed;
 import dev.dcore.kernel.leaderless.Questions.Page;
@@ -24,11 +25,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The replica of the agent that a client is connected to.
-public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPort {
+public record AgentCrdts(StoreAgents agents, OrderlyStop stop, UpdateOrder order)
+    implements CrdtPort {
   @Override
   public CompletableFuture<Long> add(String counter, long amount, Quorum quorum) {
-    var add = new CrdtApi.Add(counter, amount, level(quorum));
-    return call(CrdtApi.ADD, add, quorum.timeout(), CrdtApi.Counted::count);
+    return order.add(
+        new ObjectId(counter, Kind.COUNTER),
+        amount,
+        quorum,
+        agents.waiting(quorum.timeout()).timeout(),
+        sum ->
+            ask(CrdtApi.ADD, new CrdtApi.Add(counter, sum, level(quorum)), quorum.timeout())
+                .count());
   }
 
   @Override
@@ -36,7 +44,14 @@ public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPo
   public CompletableFuture<Void> write(ObjectId object, List<Change> changes, Quorum quorum) {
     var edits = new CrdtApi.Edits(changes.stream().map(AgentCrdts::edit).toList());
     var update = new CrdtApi.Update(Target.of(object), level(quorum), edits);
-    return call(CrdtApi.UPDATE, update, quorum.timeout(), _ -> null);
+    return order.update(
+        object,
+        changes.stream().map(change -> Texts.of(change.key())).toList(),
+        agents.waiting(quorum.timeout()).timeout(),
+        () -> {
+          var _ = ask(CrdtApi.UPDATE, update, quorum.timeout());
+          return null;
+        });
   }
 
   private static Edit edit(Change change) {
@@ -118,24 +133,23 @@ public record AgentCrdts(StoreAgents agents, OrderlyStop stop) implements CrdtPo
     return new Level(quorum.level().toString(), StoreAgents.roundedUp(quorum.timeout()));
   }
 
-  /// @param wait how long the agent may wait for other replicas
   private <Q, A, R> CompletableFuture<R> call(
       Endpoint<Q, A> endpoint, Q request, Duration wait, Function<A, R> reader) {
-    return agents
-        .scheduler()
-        .supply(
-            () -> {
-              try {
-                return reader.apply(agents.waiting(wait).call(endpoint, request));
-              } catch (DcoreException e) {
-                // No operation reports a missing key in this way, so the route is missing.
-                throw e.code() == ErrorCode.NOT_FOUND
-                    ? new DcoreException(
-                        ErrorCode.UNSUPPORTED,
-                        "the agent's release has no replicated data types: upgrade it",
-                        e)
-                    : e;
-              }
-            });
+    return agents.scheduler().supply(() -> reader.apply(ask(endpoint, request, wait)));
+  }
+
+  /// @param wait how long the agent may wait for other replicas
+  private <Q, A> A ask(Endpoint<Q, A> endpoint, Q request, Duration wait) throws DcoreException {
+    try {
+      return agents.waiting(wait).call(endpoint, request);
+    } catch (DcoreException e) {
+      // No operation reports a missing key in this way, so the route is missing.
+      throw e.code() == ErrorCode.NOT_FOUND
+          ? new DcoreException(
+              ErrorCode.UNSUPPORTED,
+              "the agent's release has no replicated data types: upgrade it",
+              e)
+          : e;
+    }
   }
 }

@@ -1,0 +1,140 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.node.TooManyRequests;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.crdt.CrdtPort.Quorum;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a client's updates of each key in order. Every update is an HTTP request of its own, so it
+/// is sent only when the earlier updates of its keys have ended. Additions that wait for the same
+/// counter are sent as one. Thread-safe.
+public final class UpdateOrder {
+  /// How long a client that closes waits for its updates: as long as for its calls to the store.
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// Sends an addition.
+  @FunctionalInterface
+  interface Adder {
+    /// @return the count after it
+    long add(long amount) throws DcoreException;
+  }
+
+  private record Key(ObjectId object, String key) {}
+
+  /// Additions that are sent as one.
+  private record Sum(Quorum quorum, AtomicLong amount, CompletableFuture<Long> count) {
+    boolean takes(long more, Quorum other) {
+      long sum = amount.get() + more;
+      return quorum.equals(other) && !count.isDone() && (sum < amount.get()) == (more < 0);
+    }
+  }
+
+  private final Scheduler scheduler;
+
+  // Guarded by this.
+
+  /// Done when all updates of the key have ended. Never fails.
+  private final Map<Key, CompletableFuture<?>> ends = new LinkedHashMap<>();
+
+  /// For the counters whose latest update is a sum that has not been sent.
+  private final Map<ObjectId, Sum> sums = new LinkedHashMap<>();
+
+  private int updates;
+
+  public UpdateOrder(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /// Sends an update in its turn, on a thread of its own.
+  ///
+  /// @param timeout for its turn
+  synchronized <T extends @Nullable Object> CompletableFuture<T> update(
+      ObjectId object, List<String> names, Duration timeout, Callable<T> send) {
+    if (updates >= TooManyRequests.REQUESTS_MAX) {
+      return CompletableFuture.failedFuture(new TooManyRequests());
+    }
+    updates++;
+    sums.remove(object);
+    List<Key> keys = names.stream().map(name -> new Key(object, name)).toList();
+    CompletableFuture<?> earlier = allOf(keys.stream().filter(ends::containsKey).map(ends::get));
+    CompletableFuture<Boolean> own = new CompletableFuture<>();
+    CompletableFuture<?> end = CompletableFuture.allOf(earlier, own);
+    keys.forEach(key -> ends.put(key, end));
+    var _ = end.thenRun(() -> onEnded(keys, end));
+    return scheduler.supply(
+        () -> {
+          try {
+            if (!await(earlier, timeout)) {
+              throw new DcoreException(
+                  ErrorCode.OVERLOADED,
+                  "earlier updates of this key are still waiting: retry when they have ended");
+            }
+            return send.call();
+          } finally {
+            own.complete(true); // Before the caller's code runs, which may update the key again.
+          }
+        });
+  }
+
+  /// As [#update], for an addition.
+  ///
+  /// @return the count after this addition
+  synchronized CompletableFuture<Long> add(
+      ObjectId counter, long amount, Quorum quorum, Duration timeout, Adder adder) {
+    Sum sum = sums.get(counter);
+    if (sum == null || !sum.takes(amount, quorum)) {
+      AtomicLong total = new AtomicLong();
+      Callable<Long> send = () -> adder.add(seal(counter, total));
+      sum = new Sum(quorum, total, update(counter, List.of(""), timeout, send));
+      sums.put(counter, sum);
+    }
+    AtomicLong total = sum.amount;
+    long soFar = total.addAndGet(amount);
+    // A thread for each, since one caller's code may block.
+    return sum.count.thenApplyAsync(count -> count - (total.get() - soFar), scheduler);
+  }
+
+  /// No further addition joins the sum.
+  private synchronized long seal(ObjectId counter, AtomicLong total) {
+    sums.computeIfPresent(counter, (_, sum) -> sum.amount.equals(total) ? null : sum);
+    return total.get();
+  }
+
+  private synchronized void onEnded(List<Key> keys, CompletableFuture<?> end) {
+    updates--;
+    for (Key key : keys) {
+      if (ends.remove(key, end)) {
+        sums.remove(key.object);
+      }
+    }
+  }
+
+  /// Lets the updates that were issued end, for at most [#CLOSE_TIMEOUT].
+  public void drain() {
+    CompletableFuture<?> all;
+    synchronized (this) {
+      all = allOf(ends.values().stream());
+    }
+    boolean _ = await(all, CLOSE_TIMEOUT);
+  }
+
+  private static CompletableFuture<?> allOf(Stream<CompletableFuture<?>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private boolean await(CompletableFuture<?> end, Duration timeout) {
+    return end.isDone()
+        || scheduler.timeout(end.thenApply(_ -> true), timeout).exceptionally(_ -> false).join();
+  }
+}
