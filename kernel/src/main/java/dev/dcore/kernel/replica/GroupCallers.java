@@ -280,14 +280,24 @@ final class GroupCallers {
       } else if (!results.admits(each.operation, bytes) && !each.own && obstacle.isEmpty()) {
         postpone(each);
       } else if (!refused(each, bytes, all, obstacle) && !sentBack(each)) {
-        byte[] entry = new ReplicatedEntry(clock(nowNanos), each.operation).encode();
-        allowed.add(new RaftInput.Proposal(each.caller, entry));
-        bytes += entry.length;
-        results.onProposed(entry.length);
-        order.onProposed(each.operation);
+        bytes += propose(nowNanos, results.observed(each.caller), each.operation, allowed);
+        Operation trim = results.trimDue();
+        if (trim != null) {
+          bytes += propose(nowNanos, Caller.NONE, trim, allowed);
+        }
       }
     }
     return new RaftInput.Propose(allowed);
+  }
+
+  /// @return the bytes of the entry
+  private int propose(
+      long nowNanos, Caller caller, Operation operation, List<RaftInput.Proposal> batch) {
+    byte[] entry = new ReplicatedEntry(clock(nowNanos), operation).encode();
+    batch.add(new RaftInput.Proposal(caller, entry));
+    results.onProposed(entry.length);
+    order.onProposed(operation);
+    return entry.length;
   }
 
   /// Sends a command back to its client if it would overtake an earlier one.
@@ -368,6 +378,7 @@ final class GroupCallers {
       }
       case RaftEffect.NotAccepted(Object _, String reason, NodeId leader) -> {
         order.forget();
+        trimsBefore = -1; // It may have been a trim.
         caller.answer(notLeader(reason, leader));
       }
       case RaftEffect.ReadFailed(Object _, String reason, NodeId leader) ->

@@ -1,5 +1,9 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.replica.GroupCallers.Caller;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.SessionId;
@@ -7,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Bounds the results of the entries that a leader has proposed and not yet applied. A small
 /// command can have a large result, which every replica stores for retries. The leader can trim
@@ -14,6 +19,9 @@ import java.util.Set;
 ///
 /// A command that does not fit waits, and so do the later ones of its session. Other sessions'
 /// commands with small results pass it.
+///
+/// The result of a user's command is unknown, and is expected to be like recent ones. That can be
+/// wrong, so a trim follows every few such commands in flight.
 final class ResultBudget {
   /// Half of what sessions hold before they are trimmed, and sixteen of the largest values.
   private static final long BYTES_MAX = 8L << 20;
@@ -26,6 +34,16 @@ final class ResultBudget {
 
   /// The heap that a waiting command takes beside its bytes.
   private static final int CALL_BYTES = 256;
+
+  /// Expected of a user's command until this leader has seen some results.
+  private static final int FIRST_USER_BYTES = 1 << 20;
+
+  /// Users' commands in flight between two trims. Sessions exceed their limit by at most this many
+  /// results, and a burst takes 6 % more entries.
+  private static final int UNTRIMMED_MAX = 16;
+
+  /// Changes nothing while sessions are within their limit.
+  private static final Operation TRIM = new Operation.TrimSessions(0, 2 * BYTES_MAX);
 
   /// @param end the value of [#proposedBytes] after the entry
   private record Sized(long end, long bytes) {}
@@ -46,12 +64,21 @@ final class ResultBudget {
   /// The result of the command that was admitted last, until its entry is proposed.
   private long admittedBytes;
 
+  /// Whether that command is for a user's state machine.
+  private boolean admittedUsers;
+
+  /// Follows the largest recent result of a user's command.
+  private long userBytes;
+
+  private int untrimmed;
+
   ResultBudget(ReplicatedState state) {
     this.state = state;
   }
 
   /// This node leads now, and does not know the sizes of the entries that earlier leaders left.
   void lead() {
+    userBytes = FIRST_USER_BYTES;
     largest.clear();
     largest.add(new Sized(proposedBytes, Integer.MAX_VALUE));
   }
@@ -68,6 +95,9 @@ final class ResultBudget {
     while (!largest.isEmpty() && largest.getFirst().end() <= applied) {
       largest.removeFirst();
     }
+    if (bytesInFlight == 0) {
+      untrimmed = 0;
+    }
     waiting.clear();
     waitingBytes = 0;
   }
@@ -75,6 +105,7 @@ final class ResultBudget {
   /// Returns whether the operation may be proposed in this batch.
   boolean admits(Operation operation, long bytesInFlight) {
     admittedBytes = 0;
+    admittedUsers = false;
     if (!(operation instanceof Operation.Execute execute)) {
       return !(operation instanceof Operation.CloseSession(SessionId id) && waiting.contains(id));
     }
@@ -84,7 +115,11 @@ final class ResultBudget {
     byte[] command = execute.command();
     long entryBytesMax =
         Math.max(command.length, largest.isEmpty() ? 0 : largest.getFirst().bytes());
-    long bytes = state.resultBytesMax(command, bytesInFlight + command.length, entryBytesMax);
+    admittedUsers = state.isForUserMachine(command);
+    long bytes =
+        admittedUsers
+            ? userBytes
+            : state.resultBytesMax(command, bytesInFlight + command.length, entryBytesMax);
     if (bytes <= SMALL_BYTES) {
       return true;
     }
@@ -104,6 +139,33 @@ final class ResultBudget {
       return waitingBytes <= WAITING_BYTES_MAX;
     }
     return true;
+  }
+
+  /// Returns the caller of the operation that was admitted last, whose result this budget sees.
+  Caller observed(Caller caller) {
+    if (!admittedUsers) {
+      return caller;
+    }
+    return Caller.writer(
+        answer -> {
+          if (answer
+              instanceof GroupAnswer.Replied(ClientReply.Written(Applied.Executed executed))) {
+            userBytes = Math.max(executed.result().length, userBytes - userBytes / 8);
+          }
+          caller.answer().accept(answer);
+        });
+  }
+
+  /// Returns the trim that has to follow the operation that was proposed last, or null. It counts
+  /// as admitted.
+  @Nullable Operation trimDue() {
+    if (!admittedUsers || ++untrimmed < UNTRIMMED_MAX) {
+      return null;
+    }
+    untrimmed = 0;
+    admittedBytes = 0;
+    admittedUsers = false;
+    return TRIM;
   }
 
   /// The operation that was admitted last is proposed.

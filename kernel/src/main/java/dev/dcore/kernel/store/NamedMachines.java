@@ -90,6 +90,11 @@ public final class NamedMachines implements StateMachine {
     return decided;
   }
 
+  boolean isForUserMachine(byte[] command) {
+    Request request = Request.of(command);
+    return request != null && named.get(request.name) instanceof UserMachine;
+  }
+
   private static StateWriter writerOf(Request request, StateWriter state) {
     return state.of(request.keys(), Math.max(1, request.version(state)));
   }

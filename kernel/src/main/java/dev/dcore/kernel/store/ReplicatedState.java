@@ -344,6 +344,13 @@ public final class ReplicatedState {
     return txn == null ? 0 : KvResultSize.bytesMax(txn, reader(), bytesInFlight, entryBytesMax);
   }
 
+  /// Returns whether a [UserMachine] executes the command, so that the size of its result cannot be
+  /// known in advance.
+  public boolean isForUserMachine(byte[] command) {
+    return machine instanceof UserMachine
+        || (machine instanceof NamedMachines all && all.isForUserMachine(command));
+  }
+
   private boolean hasKeyValues() {
     return machine instanceof KvMachine || machine instanceof NamedMachines;
   }
