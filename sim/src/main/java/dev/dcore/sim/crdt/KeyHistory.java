@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// There are two rules. A write that is known to be superseded must be absent. A write that is
 /// known to have happened must be present, unless a chain of updates that may supersede each other
-/// leads from it to a value that is present, or to a deletion.
+/// leads from it to a value that is present, or to a deletion, or unless the write itself may have
+/// been discarded.
 final class KeyHistory<V> {
   /// The writes that are known to have happened, and those that are known to be superseded.
   record Knowledge(BitSet written, BitSet superseded) {
@@ -49,6 +50,7 @@ final class KeyHistory<V> {
   private final Consumer<Anomaly> anomalies;
   private final List<Update<V>> updates = new ArrayList<>();
   private final Map<V, Update<V>> writes = new LinkedHashMap<>();
+  private final Map<V, List<Update<V>>> discards = new LinkedHashMap<>();
   private final BitSet everRead = new BitSet();
 
   KeyHistory(String key, boolean lastWriterWins, Consumer<Anomaly> anomalies) {
@@ -65,6 +67,12 @@ final class KeyHistory<V> {
     }
     updates.add(update);
     return update;
+  }
+
+  Update<V> discard(View view, V value) {
+    Update<V> discard = begin(view, null, new BitSet()).replaces(List.of());
+    discards.computeIfAbsent(value, _ -> new ArrayList<>()).add(discard);
+    return discard;
   }
 
   /// An update that ends now cannot supersede writes from this index on. With timestamps it can,
@@ -139,7 +147,7 @@ final class KeyHistory<V> {
     missing.andNot(known.superseded());
     missing.andNot(found);
     for (Update<V> write : updates(missing)) {
-      if (!mayBeSuperseded(write, found)) {
+      if (!mayBeDiscarded(write) && !mayBeSuperseded(write, found)) {
         List<@Nullable V> values = new ArrayList<>();
         updates(found).forEach(each -> values.add(each.value));
         report(lost, reader + " finds " + values + " and misses " + write);
@@ -159,6 +167,11 @@ final class KeyHistory<V> {
     BitSet found = identify(values, replica);
     checkOrder(found, replica);
     BitSet _ = checkReflects(found, promised, replica, Kind.LOST_UPDATE, Kind.RESURRECTION);
+  }
+
+  private boolean mayBeDiscarded(Update<V> write) {
+    return discards.getOrDefault(write.value, List.of()).stream()
+        .anyMatch(each -> !each.isRejected());
   }
 
   private boolean mayBeSuperseded(Update<V> write, BitSet found) {

@@ -63,6 +63,12 @@ public final class Session<K, V> {
     return keys.apply(key).begin(view(key), value, new BitSet()).replaces(List.of());
   }
 
+  /// Begins the discard of a write that the store is allowed to lose. Unlike a deletion, it
+  /// explains only the absence of that value, and not of the values that the write replaced.
+  public Update<V> discard(K key, V value) {
+    return keys.apply(key).discard(view(key), value);
+  }
+
   private Update<V> replace(K key, @Nullable V value) {
     View view = view(key);
     BitSet past = new BitSet();

@@ -2,7 +2,10 @@ package dev.dcore.sim.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
+import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.time.Duration;
@@ -79,6 +82,7 @@ final class Aftermath {
       return false;
     }
     fleet.discards.rejectUnreported();
+    fleet.resets.settle(states.values().iterator().next().getOrDefault(Data.QUOTA, List.of()));
     states.forEach(
         (member, state) -> {
           fleet.history.settled(member.name(), state);
@@ -134,7 +138,7 @@ final class Aftermath {
         && await("only the counters are left", () -> isAtRest(this::isMinimal))
         && await(
             "the counters have folded the shares of retired writers",
-            () -> isAtRest(status -> areFolded(status, counters(last), earlier)))
+            () -> haveFolded(last, earlier))
         && await(
             "there are no more lineages than the " + fleet.lineagesMax() + " that were founded",
             () -> isAtRest(status -> status.lineages() <= fleet.lineagesMax()));
@@ -151,6 +155,21 @@ final class Aftermath {
         .map(counter -> member.entry(new Row(counter, "")))
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /// An addition folds only once its member has pulled from all others, so this repeats an empty
+  /// one.
+  private boolean haveFolded(Replica member, List<Dot> earlier) {
+    if (!isAtRest(_ -> true)) {
+      return false;
+    } else if (isAtRest(status -> areFolded(status, counters(member), earlier))) {
+      return true;
+    }
+    List<Change> nothing = List.of(new Change.Add(0));
+    for (ObjectId counter : Data.COUNTERS) {
+      member.ask(new Questions.Update(counter, nothing, Consistency.ONE, 0), _ -> {});
+    }
+    return false;
   }
 
   /// @param earlier the counters' dots before the last additions
@@ -184,9 +203,7 @@ final class Aftermath {
   private boolean isAtRest(Predicate<Status> wanted) {
     List<Status> all =
         fleet.members().stream().map(Replica::status).filter(Objects::nonNull).toList();
-    return fleet.rostersAgree()
-        && all.stream().map(Status::digest).distinct().count() == 1
-        && all.stream().allMatch(wanted);
+    return fleet.replicasAgree() && all.stream().allMatch(wanted);
   }
 
   /// Repeats a call on each member until it is done, since a member may still restart.
@@ -213,6 +230,7 @@ final class Aftermath {
       operator.tend();
       fleet.simulation.runFor(LOOK_NANOS);
     }
+    fleet.look();
     return fleet.violations().isEmpty();
   }
 

@@ -113,6 +113,7 @@ public final class CrdtScenario {
       if (!fleet.promises.quorumsOverlap() && (fleet.rosterIsFixed() || fleet.rostersAgree())) {
         fleet.promises.beginQuorumSessions();
       }
+      fleet.look();
       simulation.runFor(LOOK_NANOS);
     }
     Aftermath after = new Aftermath(fleet, operator, workload);

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The scenario's objects, and how their entries become the keys and values of a history.
 ///
@@ -22,9 +23,17 @@ import java.util.Map;
 /// a total then say exactly which additions it includes, and whether it includes one twice.
 final class Data {
   static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
+
+  /// The counter that is also deleted. A concurrent addition can bring back others that a session
+  /// has seen deleted, so [Resets] checks it instead of the session guarantees.
+  static final Row QUOTA = new Row(new ObjectId("quota", Kind.COUNTER), "");
+
   static final List<ObjectId> COUNTERS =
-      List.of(new ObjectId("visits", Kind.COUNTER), new ObjectId("stock", Kind.COUNTER));
-  static final List<ObjectId> OBJECTS = List.of(MAP, COUNTERS.get(0), COUNTERS.get(1));
+      List.of(
+          new ObjectId("visits", Kind.COUNTER),
+          new ObjectId("stock", Kind.COUNTER),
+          QUOTA.object());
+  static final List<ObjectId> OBJECTS = Stream.concat(Stream.of(MAP), COUNTERS.stream()).toList();
 
   /// The digits that fit in a `long`.
   static final int ADDITIONS_MAX = 31;

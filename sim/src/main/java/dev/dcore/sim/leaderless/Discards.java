@@ -4,98 +4,113 @@ import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.crdt.Update;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /// The one way in which a value may vanish although its disk survives: its writer is retired while
-/// its member is unknown to the roster. That needs a forgotten member or a lost disk.
+/// its member is exposed. See [Exposure].
 ///
-/// The history gets a pending deletion for each value that is at risk. The deletion stands if the
-/// member reports that it has discarded updates or was forgotten. Otherwise it is rejected in the
-/// end, so a silent discard is a lost update. If the member lost its disk after the write, the
-/// report must come from a member that had the value.
+/// The history gets a pending discard for each such value. It stands if the member reports that it
+/// has discarded updates or was forgotten. Otherwise it is rejected in the end, so a silent discard
+/// is a lost update. If the member lost its disk after the write, the report must come from a
+/// member that had the value.
+///
+/// A discard does not excuse the loss of an earlier value, unless an exposed member has retired
+/// writers too. Two sides can then each discard what the other wrote over that value.
 final class Discards {
-  private record Written(Replica author, Row row, long value) {}
+  private static final class Written {
+    final Replica author;
+    final Row row;
+    final long value;
+    final List<Update<Long>> discards = new ArrayList<>();
 
-  private record Pending(Written written, Update<Long> deletion) {}
+    /// Its author has been exposed or has lost its disk, and the replicas have not agreed since.
+    boolean atRisk;
+
+    boolean orphan;
+    boolean reported;
+
+    Written(Replica author, Row row, long value) {
+      this.author = author;
+      this.row = row;
+      this.value = value;
+    }
+  }
 
   private final Session<Row, Long> session;
-  private final Set<String> forgotten = new LinkedHashSet<>();
-  private final Set<String> warned = new LinkedHashSet<>();
-  private final List<Written> safe = new ArrayList<>();
-  private final List<Pending> pending = new ArrayList<>();
-
-  /// Values whose author has lost its disk since.
-  private final Set<Written> orphans = new LinkedHashSet<>();
-
-  private boolean diskLost;
+  private final Exposure exposure;
+  private final List<Written> written = new ArrayList<>();
   private boolean retired;
+  private boolean retiredOnBothSides;
 
-  Discards(Session<Row, Long> session) {
+  Discards(Session<Row, Long> session, Exposure exposure) {
     this.session = session;
+    this.exposure = exposure;
   }
 
-  /// Returns whether the roster may ever have lacked the member.
-  boolean isExposed(Replica member) {
-    return diskLost || forgotten.contains(member.name());
+  void onWriting(Replica author, Row row, long value) {
+    Written write = new Written(author, row, value);
+    written.add(write);
+    write.atRisk = exposure.isExposed(author);
+    write.reported = exposure.isWarned(author);
+    if (retired && write.atRisk) {
+      endanger(write);
+    }
   }
 
-  void onForgotten(String member) {
-    forgotten.add(member);
-    warned.remove(member);
-  }
-
-  /// The warning also covers what the member writes before it has enrolled again.
-  void onWarned(Replica member) {
-    warned.add(member.name());
-    pending.removeIf(
-        each ->
-            orphans.contains(each.written)
-                && member.hasHeard(each.written.row, each.written.value));
-    onReported(member);
+  void onExposed(Replica member) {
+    by(member).forEach(each -> each.atRisk = true);
   }
 
   /// A member that has lost its disk cannot report anything about it.
   void onDiskLost(Replica member) {
-    diskLost = true;
-    safe.stream().filter(each -> each.author == member).forEach(orphans::add);
+    onExposed(member);
     onReported(member);
-  }
-
-  void onWriting(Replica author, Row row, long value) {
-    Written written = new Written(author, row, value);
-    if (retired && isExposed(author)) {
-      endanger(written);
-    } else {
-      safe.add(written);
-    }
+    by(member).forEach(each -> each.orphan = true);
   }
 
   /// A value that has reached the retiring member is not at risk.
   void onRetired(Replica by) {
     retired = true;
-    for (Written each : List.copyOf(safe)) {
-      if (isExposed(each.author) && !by.hasHeard(each.row, each.value)) {
-        safe.remove(each);
+    retiredOnBothSides |= exposure.isExposed(by);
+    for (Written each : written) {
+      if (each.atRisk && !by.hasHeard(each.row, each.value)) {
         endanger(each);
       }
     }
   }
 
+  void onWarned(Replica member) {
+    for (Written each : written) {
+      boolean held =
+          each.author == member || (each.orphan && member.hasHeard(each.row, each.value));
+      each.reported |= held && each.atRisk;
+    }
+  }
+
   void onReported(Replica member) {
-    pending.removeIf(each -> each.written.author == member);
+    by(member).forEach(each -> each.reported |= !each.discards.isEmpty());
+  }
+
+  void onAgreed() {
+    written.forEach(each -> each.atRisk = false);
+    retiredOnBothSides = false;
   }
 
   void rejectUnreported() {
-    pending.forEach(each -> each.deletion.rejected());
-    pending.clear();
+    written.stream()
+        .filter(each -> !each.reported)
+        .forEach(each -> each.discards.forEach(Update::rejected));
+    written.clear();
   }
 
-  private void endanger(Written written) {
-    Update<Long> deletion = session.delete(written.row).replaces(List.of(written.value));
-    if (!warned.contains(written.author.name())) {
-      pending.add(new Pending(written, deletion));
-    }
+  private List<Written> by(Replica author) {
+    return written.stream().filter(each -> each.author == author).toList();
+  }
+
+  private void endanger(Written write) {
+    write.discards.add(
+        retiredOnBothSides
+            ? session.delete(write.row).replaces(List.of(write.value))
+            : session.discard(write.row, write.value));
   }
 }

@@ -32,7 +32,9 @@ final class Fleet implements Observer {
   final LeaderlessConfig config;
   final ReplicaHistory<Row, Long> history = ReplicaHistory.keepingConcurrentWrites();
   final Promises promises = new Promises(history);
-  final Discards discards = new Discards(promises.anyone());
+  private final Exposure exposure = new Exposure(this::onExposed);
+  final Discards discards = new Discards(promises.anyone(), exposure);
+  final Resets resets = new Resets(exposure);
 
   private final List<Replica> all = new ArrayList<>();
   private final int founders;
@@ -92,6 +94,27 @@ final class Fleet implements Observer {
             .allMatch(status -> status != null && roster(status).equals(names));
   }
 
+  /// Returns whether all members also have the same data.
+  boolean replicasAgree() {
+    return members().stream()
+                .map(Replica::status)
+                .map(status -> status == null ? 0 : status.digest())
+                .distinct()
+                .count()
+            == 1
+        && rostersAgree();
+  }
+
+  /// Ends the excuses whose cause is over.
+  void look() {
+    exposure.look();
+    if (replicasAgree()) {
+      exposure.onAgreed(members());
+      discards.onAgreed();
+      resets.onAgreed(members());
+    }
+  }
+
   static List<String> roster(Status status) {
     return status.roster().stream().map(Status.Peer::name).toList();
   }
@@ -110,8 +133,24 @@ final class Fleet implements Observer {
   /// @param mark see [Promises#mark]
   void onDiskLost(Replica replica, int mark) {
     founderLost |= lineageFounders.contains(replica);
+    exposure.onLost(replica);
     discards.onDiskLost(replica);
+    resets.onDiskLost(replica);
     promises.onDataLost(replica, mark);
+  }
+
+  /// The replica has got a copy of a directory from the time of the mark.
+  void onRestored(Replica replica, int mark) {
+    exposure.onRestored(replica, mark);
+  }
+
+  private void onExposed(Replica member) {
+    discards.onExposed(member);
+    resets.onExposed(member);
+  }
+
+  private Replica named(String name) {
+    return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
   @Override
@@ -145,26 +184,32 @@ final class Fleet implements Observer {
   private void onTrace(Replica replica, LeaderlessTrace trace) {
     switch (trace) {
       case LeaderlessTrace.LineageFounded _ -> lineageFounders.add(replica);
-      case LeaderlessTrace.ReplicaEnrolled _, LeaderlessTrace.ReplicaDeparted _ ->
-          onRosterChanged();
+      case LeaderlessTrace.ReplicaEnrolled(String member) -> {
+        exposure.onEnrolled(replica, named(member), promises.mark());
+        onRosterChanged();
+      }
+      case LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
-        discards.onForgotten(member);
+        exposure.onForgotten(named(member));
         onRosterChanged();
       }
       case LeaderlessTrace.WritersRetired _ -> {
         count("writers_retired");
         discards.onRetired(replica);
+        resets.onRetired();
       }
       case LeaderlessTrace.UnsentUpdatesDiscarded _ -> {
         count("updates_discarded");
-        if (!discards.isExposed(replica)) {
-          violate(
-              replica.name() + " discards updates, but it was not forgotten and no disk was lost");
+        if (!exposure.wasEverExposed(replica)) {
+          violate(replica.name() + " discards updates, but it was neither forgotten nor restored");
         }
         discards.onReported(replica);
       }
-      case LeaderlessTrace.ForgottenWhileAway _ -> discards.onWarned(replica);
+      case LeaderlessTrace.ForgottenWhileAway _ -> {
+        exposure.onWarned(replica);
+        discards.onWarned(replica);
+      }
       case LeaderlessTrace.ReplicaStopped _ -> {
         if (!replica.process.disk().failing()) {
           violate(replica.name() + " stops on a healthy disk: " + TraceText.of(trace));

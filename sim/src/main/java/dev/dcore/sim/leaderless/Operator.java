@@ -210,6 +210,7 @@ final class Operator {
           powerOff(victim);
           victim.process.disk().load(backup);
           fleet.onDiskLost(victim, mark);
+          fleet.onRestored(victim, mark);
           after(QUICK_NANOS, () -> fleet.start(victim));
         });
   }
@@ -229,6 +230,7 @@ final class Operator {
   /// The others forget the victim as soon as they can, and restart until writers need retiring.
   private void strand(Replica victim, Replica other, Choices choices) {
     sendAway(Action.FORGOTTEN_WHILE_AWAY, victim, ABSENCE_NANOS_MAX, choices.choice("away"));
+    workload.overwriteOldKey(victim);
     for (long at = 0; at < ABSENCE_NANOS_MAX; at += SLOT_NANOS) {
       after(at, () -> forget(victim, other));
     }
@@ -271,6 +273,7 @@ final class Operator {
             powerOff(victim);
             dismiss(victim);
             spare.process.disk().load(copy);
+            fleet.onRestored(spare, 0);
             admit(spare);
           }
         });

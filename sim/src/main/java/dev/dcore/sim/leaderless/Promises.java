@@ -23,15 +23,17 @@ import java.util.function.Consumer;
 final class Promises {
   private static final class Promise {
     final Replica origin;
-    final int copies;
+    final int copiesMin;
     final List<Update<Long>> updates;
     final BitSet lost = new BitSet();
+    int copies;
 
     /// The value of [#answers] when it was acknowledged.
     int acknowledged = Integer.MAX_VALUE;
 
-    Promise(Replica origin, int copies, List<Update<Long>> updates) {
+    Promise(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
       this.origin = origin;
+      this.copiesMin = copiesMin;
       this.copies = copies;
       this.updates = updates;
     }
@@ -75,8 +77,11 @@ final class Promises {
   }
 
   /// Records a call, and returns what takes its answer.
-  Consumer<Answer<?>> begin(Replica origin, int copies, List<Update<Long>> updates) {
-    Promise promise = new Promise(origin, copies, updates);
+  ///
+  /// @param copiesMin the replicas that must acknowledge it, whatever the rosters say
+  /// @param copies the same while every roster lists all members
+  Consumer<Answer<?>> begin(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
+    Promise promise = new Promise(origin, copiesMin, quorumsOverlap ? copies : copiesMin, updates);
     open.add(promise);
     return answer -> {
       answers++;
@@ -87,7 +92,7 @@ final class Promises {
         promise.acknowledged = answers;
         binding.add(promise);
         acknowledged += updates.size();
-        acknowledgedInQuorum += copies > 1 && quorumsOverlap ? updates.size() : 0;
+        acknowledgedInQuorum += promise.copies > 1 && quorumsOverlap ? updates.size() : 0;
       } else if (answer.ok() || answer.refusal().code() == ErrorCode.INDETERMINATE) {
         updates.forEach(Update::indeterminate);
       } else {
@@ -129,6 +134,7 @@ final class Promises {
   void endQuorumSessions() {
     majorities.end();
     writeAll.end();
+    open.forEach(promise -> promise.copies = promise.copiesMin);
     quorumsOverlap = false;
   }
 

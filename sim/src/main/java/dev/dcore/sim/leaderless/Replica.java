@@ -97,15 +97,20 @@ final class Replica {
           List<Long> values = Data.values(object, entry);
           mirror.put(key, values);
           heard.computeIfAbsent(key, _ -> new LinkedHashSet<>()).addAll(values);
-          listener.read(key).returned(values);
+          read(listener, key).returned(values);
         };
     send(new Questions.Subscribe(object, onChange), _ -> {});
+  }
+
+  /// Begins a read in the session, or in none if the key has no session guarantees.
+  Session.Read<Long> read(Session<Row, Long> session, Row key) {
+    return (key.equals(Data.QUOTA) ? history.session(name(), List.of()) : session).read(key);
   }
 
   /// Reads all entries, in both sessions. The answer never comes if the replica stops or refuses.
   void scan(Consumer<Map<Row, List<Long>>> answer) {
     Map<Row, List<Session.Read<Long>>> reads = new LinkedHashMap<>();
-    heard.keySet().forEach(key -> reads.put(key, List.of(client.read(key), listener.read(key))));
+    heard.keySet().forEach(key -> reads.put(key, List.of(read(client, key), read(listener, key))));
     scan(
         0,
         new byte[0],
@@ -164,6 +169,15 @@ final class Replica {
   boolean hasHeard(Row row, long value) {
     Set<Long> values = heard.get(row);
     return values != null && values.contains(value);
+  }
+
+  /// Returns the values that the listener has seen disappear in this run of the process.
+  List<Long> gone(Row row) {
+    List<Long> now = mirror.get(row);
+    Set<Long> all = heard.get(row);
+    return now == null || all == null
+        ? List.of()
+        : all.stream().filter(value -> !now.contains(value)).toList();
   }
 
   private <T> @Nullable T askNow(Question<Answer<T>> question) {

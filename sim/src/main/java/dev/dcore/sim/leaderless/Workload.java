@@ -100,6 +100,15 @@ final class Workload {
     return key;
   }
 
+  /// Makes a local write over an old value that the random calls have left behind, if there is one.
+  void overwriteOldKey(Replica replica) {
+    IntStream.range(HOT_KEYS, HOT_KEYS + calls / CALLS_PER_KEY)
+        .mapToObj(i -> new Row(Data.MAP, "k" + i))
+        .filter(key -> !replica.mirror().getOrDefault(key, List.of()).isEmpty())
+        .findFirst()
+        .ifPresent(key -> put(replica, List.of(key), 0, Consistency.ONE, () -> {}));
+  }
+
   void throughMajority(Replica replica, Row key, boolean deletes) {
     if (deletes) {
       delete(replica, List.of(key), Consistency.MAJORITY, () -> {});
@@ -127,8 +136,11 @@ final class Workload {
     Row key = new Row(Data.MAP, "k" + lastKey);
     if (draw.chance(0.3)) {
       read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
-    } else if (draw.chance(0.25) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
+    } else if (draw.chance(0.3) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
       add(replica, counter, level);
+      if (counter.equals(Data.QUOTA.object()) && draw.chance(0.3)) {
+        deleteCounter(fleet.all().get(draw.below(fleet.founders())), level());
+      }
     } else if (draw.chance(deleteShare)) {
       delete(replica, List.of(key), level, () -> followUp(key, level));
     } else if (draw.chance(0.1)) {
@@ -159,8 +171,8 @@ final class Workload {
   }
 
   private void read(Replica replica, Row key, Consistency level) {
-    Session.Read<Long> own = session(replica, level).read(key);
-    Session.Read<Long> afterAll = promises.writeAll().read(key);
+    Session.Read<Long> own = replica.read(session(replica, level), key);
+    Session.Read<Long> afterAll = replica.read(promises.writeAll(), key);
     replica.ask(
         new Questions.Read(key.object(), key.bytes(), level, TIMEOUT_NANOS),
         (Entry entry) -> {
@@ -217,8 +229,29 @@ final class Workload {
     int addition = additions.merge(counter, 1, Integer::sum) - 1;
     Update<Long> update = session(replica, level).add(new Row(counter, ""), (long) addition);
     fleet.discards.onWriting(replica, new Row(counter, ""), addition);
+    if (counter.equals(Data.QUOTA.object())) {
+      fleet.resets.onAdding(replica, addition);
+    }
     Change change = new Change.Add(Data.amount(addition));
     update(replica, counter, List.of(change), List.of(update), level, () -> {});
+  }
+
+  /// The deletion races with the addition that has just begun.
+  private void deleteCounter(Replica replica, Consistency level) {
+    Row key = Data.QUOTA;
+    List<Update<Long>> deletion = List.of(promises.anyone().delete(key));
+    List<Change> changes = List.of(new Change.Delete(key.bytes()));
+    Found found =
+        finding(
+            replica,
+            List.of(key),
+            () -> update(replica, key.object(), changes, deletion, level, () -> {}));
+    if (found.exact) {
+      // The first update is what the deletion must remove, and this one is what it may remove.
+      var _ = deletion.getFirst().replaces(List.of());
+      promises.anyone().delete(key).replaces(found.values.getFirst()).indeterminate();
+    }
+    fleet.resets.onDeleting(replica, found.values.getFirst(), deletion.getFirst());
   }
 
   /// Records the write of the next value.
@@ -228,10 +261,21 @@ final class Workload {
     return update;
   }
 
-  /// Makes a call, which replaces at least what a local read finds just before. If the replica has
-  /// nothing unsaved and applies the call at once, it replaces exactly that.
   private void narrowing(
       Replica replica, List<Row> keys, List<Update<Long>> updates, Runnable call) {
+    Found found = finding(replica, keys, call);
+    for (int i = 0; i < keys.size(); i++) {
+      List<Long> values = found.values.get(i);
+      var _ =
+          found.exact ? updates.get(i).replaces(values) : updates.get(i).replacesAtLeast(values);
+    }
+  }
+
+  private record Found(List<List<Long>> values, boolean exact) {}
+
+  /// Makes a call, which replaces at least what a local read finds just before. If the replica has
+  /// nothing unsaved and applies the call at once, it replaces exactly that.
+  private static Found finding(Replica replica, List<Row> keys, Runnable call) {
     Status before = replica.isSaved() ? replica.status() : null;
     List<List<Long>> found = keys.stream().map(replica::peek).toList();
     call.run();
@@ -240,10 +284,7 @@ final class Workload {
         before != null
             && after != null
             && after.counts().updates() == before.counts().updates() + keys.size();
-    for (int i = 0; i < keys.size(); i++) {
-      Update<Long> update = updates.get(i);
-      var _ = exact ? update.replaces(found.get(i)) : update.replacesAtLeast(found.get(i));
-    }
+    return new Found(found, exact);
   }
 
   private void readAndReplace(Replica replica, Row key) {
@@ -271,7 +312,9 @@ final class Workload {
       updates.forEach(Update::rejected);
       return;
     }
-    var outcome = promises.begin(replica, level.required(fleet.config.replicasMin()), updates);
+    int copiesMin = level.required(fleet.config.replicasMin());
+    var outcome =
+        promises.begin(replica, copiesMin, level.required(fleet.members().size()), updates);
     replica.process.ask(
         new Questions.Update(object, changes, level, TIMEOUT_NANOS),
         answer -> {

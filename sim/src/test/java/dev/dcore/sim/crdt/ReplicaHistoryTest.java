@@ -52,6 +52,24 @@ class ReplicaHistoryTest {
   }
 
   @Test
+  void aDiscardExplainsTheLossOfItsValue() {
+    ann.add(KEY, 1).acknowledged();
+    bob.add(KEY, 2).acknowledged();
+    Update<Integer> _ = bob.discard(KEY, 2);
+    settle(1);
+    assertFound();
+  }
+
+  @Test
+  void aDiscardedWriteMustNotTakeTheEarlierValueWithIt() {
+    ann.write(KEY, 1).acknowledged();
+    bob.write(KEY, 2).acknowledged();
+    Update<Integer> _ = bob.discard(KEY, 2);
+    settle();
+    assertFound(LOST_UPDATE);
+  }
+
+  @Test
   void anEarlierDeletionDoesNotExplainALoss() {
     bob.delete(KEY).acknowledged();
     ann.write(KEY, 1).acknowledged();

@@ -1,0 +1,115 @@
+package dev.dcore.sim.leaderless;
+
+import dev.dcore.kernel.leaderless.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The members that can miss a retirement of their writers. The page of guarantees names them:
+///
+/// - a forgotten member, until it has enrolled again;
+/// - a member that runs on an old copy of a directory, until the replicas agree;
+/// - a member whose enrolment only a lost disk or an exposed member held, until the replicas agree.
+final class Exposure {
+  /// @param mark see [Promises#mark]
+  private record Enrolment(Replica by, Replica member, int mark) {}
+
+  private final Consumer<Replica> onExposed;
+  private final Set<Replica> forgotten = new LinkedHashSet<>();
+  private final Set<Replica> behind = new LinkedHashSet<>();
+  private final Set<Replica> ever = new LinkedHashSet<>();
+
+  /// The forgotten members that know it, and those that a replica has enrolled since.
+  private final Set<Replica> warned = new LinkedHashSet<>();
+
+  private final Set<Replica> enrolledAgain = new LinkedHashSet<>();
+
+  private final List<Enrolment> enrolments = new ArrayList<>();
+
+  /// The enrolments below this index have reached all members.
+  private int spread;
+
+  Exposure(Consumer<Replica> onExposed) {
+    this.onExposed = onExposed;
+  }
+
+  boolean isExposed(Replica member) {
+    return forgotten.contains(member) || behind.contains(member);
+  }
+
+  boolean wasEverExposed(Replica member) {
+    return ever.contains(member);
+  }
+
+  boolean isWarned(Replica member) {
+    return warned.contains(member);
+  }
+
+  void onForgotten(Replica member) {
+    enrolledAgain.remove(member);
+    expose(forgotten, member);
+  }
+
+  void onWarned(Replica member) {
+    if (isExposed(member)) {
+      warned.add(member);
+    }
+  }
+
+  void onEnrolled(Replica by, Replica member, int mark) {
+    if (by != member) {
+      enrolments.add(new Enrolment(by, member, mark));
+      enrolledAgain.add(member);
+      if (isExposed(by)) {
+        expose(behind, member);
+      }
+    }
+  }
+
+  /// The member runs on a directory from the time of the mark, which lacks later enrolments.
+  void onRestored(Replica member, int mark) {
+    expose(behind, member);
+    enrolments.stream()
+        .filter(each -> each.by == member && each.mark >= mark)
+        .forEach(each -> expose(behind, each.member));
+  }
+
+  /// The roster may lose the enrolments that only this replica holds.
+  void onLost(Replica replica) {
+    enrolments.stream()
+        .skip(spread)
+        .filter(each -> each.by == replica)
+        .forEach(each -> expose(behind, each.member));
+  }
+
+  /// Ends the exposure of the forgotten members that have received their new enrolment.
+  void look() {
+    for (Replica member : List.copyOf(forgotten)) {
+      if (enrolledAgain.contains(member) && warned.contains(member) && member.isSaved()) {
+        Status status = member.status();
+        if (status != null && Fleet.roster(status).contains(member.name())) {
+          forgotten.remove(member);
+          warned.remove(member);
+        }
+      }
+    }
+  }
+
+  /// All members have the same data, and a roster that lists them all.
+  void onAgreed(List<Replica> members) {
+    members.forEach(forgotten::remove);
+    members.forEach(behind::remove);
+    members.forEach(warned::remove);
+    spread = enrolments.size();
+  }
+
+  private void expose(Set<Replica> cause, Replica member) {
+    ever.add(member);
+    if (cause.add(member)) {
+      onExposed.accept(member);
+      onLost(member);
+    }
+  }
+}
