@@ -34,6 +34,7 @@ final class Author {
   private final Storage storage;
   private final Replica replica;
   private final Deltas deltas;
+  private final Folding folding;
   private final HybridClock clock;
   private final Counters counters;
   private final NodeIdentity self;
@@ -48,6 +49,7 @@ final class Author {
       Storage storage,
       Replica replica,
       Deltas deltas,
+      Folding folding,
       HybridClock clock,
       Counters counters) {
     this.host = host;
@@ -55,6 +57,7 @@ final class Author {
     this.storage = storage;
     this.replica = replica;
     this.deltas = deltas;
+    this.folding = folding;
     this.clock = clock;
     this.counters = counters;
     this.draws = host.choices().choice("writer");
@@ -98,11 +101,11 @@ final class Author {
     switch (change) {
       case Change.Put put -> {
         after.clear();
-        after.add(sibling(before, put.value()));
+        after.add(sibling(before, put.value(), Ancestors.of(before, after)));
       }
       case Change.Replace replace -> {
         after.removeIf(sibling -> replace.seen().contains(sibling.dot()));
-        after.add(sibling(before, replace.value()));
+        after.add(sibling(before, replace.value(), Ancestors.of(before, after)));
       }
       case Change.Delete _ -> after.clear();
       case Change.Add(long amount) -> add(after, amount);
@@ -117,24 +120,23 @@ final class Author {
     return siblings;
   }
 
-  /// Folds the shares of retired writers, and then adds to this writer's share.
+  /// Folds the shares of retired writers if [Folding] allows it, and then adds to this writer's
+  /// share.
   private void add(List<Sibling> siblings, long amount) {
-    for (Floor floor : replica.seen().floors()) {
-      if (Shares.foldable(siblings, floor)) {
-        Sibling fold = sibling(siblings, Shares.fold(siblings, floor));
-        siblings.removeIf(sibling -> Shares.below(floor, sibling));
-        siblings.add(fold);
-      }
+    for (Floor floor : folding.floors(siblings)) {
+      Sibling fold = sibling(siblings, Shares.fold(siblings, floor), List.of());
+      siblings.removeIf(sibling -> Shares.below(floor, sibling));
+      siblings.add(fold);
     }
     Writer own = writer();
     List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(own, each)).toList();
-    Sibling larger = sibling(siblings, Shares.share(Shares.total(share) + amount));
+    Sibling larger = sibling(siblings, Shares.share(Shares.total(share) + amount), List.of());
     siblings.removeAll(share);
     siblings.add(larger);
   }
 
   /// The timestamp exceeds those that the writer has seen even if the clock did not follow them.
-  private Sibling sibling(List<Sibling> seen, byte[] value) {
+  private Sibling sibling(List<Sibling> seen, byte[] value, List<Dot> ancestors) {
     long timestamp = clock.next();
     for (Sibling sibling : seen) {
       timestamp = Math.max(timestamp, sibling.timestamp() + 1);
@@ -146,7 +148,7 @@ final class Author {
     if (unsent.size() < UNSENT_MAX || unsent.counter(dot.writer()) > 0) {
       replica.unsent(unsent.with(dot));
     }
-    return new Sibling(dot, Math.min(timestamp, HybridClock.TIMESTAMP_MAX), value);
+    return new Sibling(dot, Math.min(timestamp, HybridClock.TIMESTAMP_MAX), value, ancestors);
   }
 
   private Writer writer() {

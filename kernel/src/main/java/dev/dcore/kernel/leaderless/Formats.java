@@ -69,7 +69,8 @@ final class Formats {
       withDot("sibling", Sibling::dot)
           .fixed(5, Sibling::timestamp)
           .bytes(6, Sibling::value)
-          .build(in -> new Sibling(dot(in), timestamp(in.number(5)), in.bytes(6)));
+          .list(7, DOT, Sibling::ancestors)
+          .build(in -> new Sibling(dot(in), timestamp(in.number(5)), in.bytes(6), in.list(7, DOT)));
 
   static final RecordCodec<Stored> STORED =
       RecordCodec.<Stored>of("row")

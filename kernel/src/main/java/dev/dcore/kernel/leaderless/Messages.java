@@ -80,8 +80,9 @@ final class Messages {
     for (int i = 0; i < siblings.size(); i++) {
       Sibling sibling = siblings.get(i);
       if (sibling.value().length > Limits.VALUE_BYTES_MAX
+          || sibling.ancestors().size() > Ancestors.WRITERS_MAX
           || (i > 0 && siblings.get(i - 1).dot().compareTo(sibling.dot()) >= 0)) {
-        throw new IllegalArgumentException("a value is too large, or siblings are not sorted");
+        throw new IllegalArgumentException("a sibling is too large, or siblings are not sorted");
       }
     }
     if (Row.bytes(siblings) > Limits.ROW_BYTES_MAX) {

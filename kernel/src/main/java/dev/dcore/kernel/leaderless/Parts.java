@@ -52,8 +52,9 @@ final class Parts {
         new Peers(
             host, storage, replica, counters, roster::size, this::onHeard, this::onPeersChanged);
     deltas = new Deltas(storage, replica, peers);
-    author = new Author(host, identity, storage, replica, deltas, clock, counters);
-    repair = new Repair(host, replica, peers, deltas, counters);
+    Folding folding = new Folding(self.id(), replica, roster, peers);
+    author = new Author(host, identity, storage, replica, deltas, folding, clock, counters);
+    repair = new Repair(host, replica, peers, deltas, folding, counters);
     enrolment = new Enrolment(host, self, replica, roster, author, peers, config.absenceMax());
     retirement = new Retirement(host, self.id(), replica, roster, peers, repair, config);
     quorums = new Quorums(host, self.name(), replica, roster, peers, config.replicasMin());

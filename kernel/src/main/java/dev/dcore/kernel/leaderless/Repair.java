@@ -39,15 +39,18 @@ final class Repair {
   private final Replica replica;
   private final Peers peers;
   private final Deltas deltas;
+  private final Folding folding;
   private final Counters counters;
   private boolean running;
   private @Nullable NodeId next;
 
-  Repair(Host host, Replica replica, Peers peers, Deltas deltas, Counters counters) {
+  Repair(
+      Host host, Replica replica, Peers peers, Deltas deltas, Folding folding, Counters counters) {
     this.host = host;
     this.replica = replica;
     this.peers = peers;
     this.deltas = deltas;
+    this.folding = folding;
     this.counters = counters;
   }
 
@@ -138,6 +141,7 @@ final class Repair {
       if (!more) {
         replica.advance(start);
         deltas.onRepaired();
+        folding.onPulled(peer, start);
         peers.compare(peer, theirs);
         end(true);
       }

@@ -129,21 +129,26 @@ final class Replica {
         dot -> hasSeen(theirs, remote, dot, local));
   }
 
-  /// Returns whether the row has seen a dot of the other row. A floor also covers dots that came
-  /// too late for it. Discarding such a share of a counter would lose the earlier additions that it
-  /// includes, so it is kept if the row proves that it was never seen.
+  /// Returns whether the row has seen a sibling of the other row, and so has deleted it if it lacks
+  /// it. The context alone is wrong in two cases. A fold has a new dot but is old data. And a floor
+  /// also covers dots that came too late for it: discarding such a write would lose what it has
+  /// replaced, so it is kept if the row proves that it was never seen.
   private static boolean hasSeen(VersionVector vector, Row row, Dot dot, Row other) {
-    if (!vector.retired(dot.writer()) && !row.residual().retired(dot.writer())) {
+    boolean retired = vector.retired(dot.writer()) || row.residual().retired(dot.writer());
+    boolean counter = row.key().kind().equals(Optional.of(Kind.COUNTER));
+    if (!retired && !counter) {
       return covers(vector, row, dot);
     }
-    return !row.key().kind().equals(Optional.of(Kind.COUNTER))
-        || other.siblings().stream()
-            .noneMatch(late -> late.dot().equals(dot) && neverSeen(vector, row, late));
-  }
-
-  private static boolean neverSeen(VersionVector vector, Row counter, Sibling late) {
-    return Shares.replacesAny(late, counter.siblings())
-        || (Shares.foldsBeyond(late, vector) && Shares.foldsBeyond(late, counter.residual()));
+    Sibling sibling = other.sibling(dot);
+    if (!counter) {
+      return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));
+    }
+    boolean ahead =
+        Shares.foldsBeyond(sibling, vector) && Shares.foldsBeyond(sibling, row.residual());
+    if (retired) {
+      return !ahead && !Shares.replacesAny(sibling, row.siblings());
+    }
+    return covers(vector, row, dot) || (!ahead && Shares.foldsNone(sibling, row.siblings()));
   }
 
   private static boolean covers(VersionVector vector, Row row, Dot dot) {
@@ -154,7 +159,7 @@ final class Replica {
   /// replicas for their [Allowance]. Dropping one is an ordinary deletion, so replicas converge.
   private List<Sibling> trimmed(Key key, List<Sibling> siblings) {
     if (Row.bytes(siblings) <= Limits.ROW_BYTES_MAX) {
-      return siblings;
+      return Ancestors.bounded(siblings);
     }
     List<Sibling> kept = new ArrayList<>(siblings);
     while (Row.bytes(kept) > Limits.ROW_BYTES_MAX) {
@@ -164,7 +169,7 @@ final class Replica {
       counters.droppedSiblings += siblings.size() - kept.size();
       host.trace(new LeaderlessTrace.SiblingsDropped(key.name(), siblings.size() - kept.size()));
     }
-    return List.copyOf(kept);
+    return Ancestors.bounded(List.copyOf(kept));
   }
 
   private void store(byte @Nullable [] old, Stored before, Row row) {

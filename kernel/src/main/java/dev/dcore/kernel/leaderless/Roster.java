@@ -51,6 +51,11 @@ final class Roster {
     return Collections.unmodifiableNavigableMap(members);
   }
 
+  /// Returns the ids of the members, including the departed.
+  List<NodeId> ids() {
+    return Stream.concat(members.values().stream(), departed.values().stream()).toList();
+  }
+
   int size() {
     return members.size();
   }

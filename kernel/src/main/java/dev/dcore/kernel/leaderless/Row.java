@@ -11,7 +11,7 @@ import java.util.List;
 /// @param siblings sorted by dot
 /// @param residual what the row has seen beyond the replica's vector; usually empty
 record Row(Key key, List<Sibling> siblings, VersionVector residual) {
-  /// Upper bounds of the encoded size of a sibling without its value, and of a vector's entry.
+  /// Upper bounds of the encoded size of a sibling without its value and ancestors, and of a dot.
   static final int SIBLING_BYTES = 64;
 
   private static final int VECTOR_ENTRY_BYTES = 40;
@@ -30,7 +30,11 @@ record Row(Key key, List<Sibling> siblings, VersionVector residual) {
 
   /// Returns an upper bound of the size in a message.
   int bytes() {
-    return key.bytes().length + bytes(siblings) + VECTOR_ENTRY_BYTES * (1 + residual.size());
+    int dots = residual.size();
+    for (Sibling sibling : siblings) {
+      dots += sibling.ancestors().size();
+    }
+    return key.bytes().length + bytes(siblings) + VECTOR_ENTRY_BYTES * (1 + dots);
   }
 
   /// Returns whether the row needs no storage: the replica's vector says all there is to say.
@@ -47,6 +51,11 @@ record Row(Key key, List<Sibling> siblings, VersionVector residual) {
       digest = Mix.combine(Mix.combine(digest, dot.writer().id()), dot.counter());
     }
     return siblings.isEmpty() ? 0 : digest;
+  }
+
+  /// Returns the sibling with a dot that the row is known to hold.
+  Sibling sibling(Dot dot) {
+    return siblings.stream().filter(each -> each.dot().equals(dot)).findFirst().orElseThrow();
   }
 
   boolean hasDotsOf(List<Sibling> others) {

@@ -17,7 +17,9 @@ import java.util.function.Predicate;
 /// ```
 ///
 /// Two replicas may fold the same shares concurrently. A later fold includes every earlier one of
-/// its lineage, so only the fold with the highest floor counts.
+/// its lineage, so only the fold with the highest floor counts. A fold is no update: a replica that
+/// has deleted its shares has deleted the fold too. [Folding] makes sure that it deletes all or
+/// none.
 final class Shares {
   private static final int SHARE_BYTES = 8;
   private static final int FOLD_BYTES = 24;
@@ -66,6 +68,16 @@ final class Shares {
   /// fold has seen its floor.
   static boolean foldsBeyond(Sibling sibling, VersionVector vector) {
     return isFold(sibling) && floor(sibling) > vector.floor(lineage(sibling));
+  }
+
+  /// Returns whether the sibling is a fold that includes none of the others. A replica that has the
+  /// fold's floor and holds only those others has deleted or refolded all that the fold includes.
+  static boolean foldsNone(Sibling sibling, List<Sibling> others) {
+    if (!isFold(sibling) || floor(sibling) < 1) {
+      return false;
+    }
+    var floor = new VersionVector.Floor(lineage(sibling), floor(sibling));
+    return others.stream().noneMatch(other -> below(floor, other));
   }
 
   private static boolean follows(Sibling sibling, Sibling share) {

@@ -2,10 +2,14 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.Dotted;
+import java.util.List;
 
 /// A value that no later update has replaced.
 ///
 /// @param timestamp from a [dev.dcore.kernel.crdt.HybridClock]; higher than those of all siblings
 ///   that the writer had seen
 /// @param value must not be modified
-public record Sibling(Dot dot, long timestamp, byte[] value) implements Dotted {}
+/// @param ancestors the last dot of each recent writer whose value it replaced, directly or not;
+///   empty for a counter, and if release 0.3 wrote or relayed it
+public record Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors)
+    implements Dotted {}

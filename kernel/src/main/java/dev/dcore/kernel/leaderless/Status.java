@@ -47,7 +47,7 @@ public record Status(
   /// @param repairedRows rows that those rounds changed
   /// @param skewedTimestamps timestamps that were too far ahead of this member's clock
   /// @param discardedWriters this member's writers that were retired without it, so that their
-  ///   unsent updates are lost
+  ///   unsent updates may be lost
   /// @param droppedSiblings values lost to [Limits#ROW_BYTES_MAX]
   public record Counts(
       long updates,

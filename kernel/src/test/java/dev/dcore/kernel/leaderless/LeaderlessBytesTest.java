@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.wire.Golden;
 import java.util.List;
 import java.util.Locale;
@@ -31,9 +33,18 @@ class LeaderlessBytesTest {
   }
 
   @Test
+  void theAncestorsOfASiblingArePinned() throws Exception {
+    List<Dot> ancestors = List.of(new Dot(new Writer(-3, 1_800_000_000_000L, 4), 2));
+    Sibling sibling = new Sibling(LeaderlessSamples.DOT, 9, Bytes.utf8("v"), ancestors);
+    Golden.check("crdt-ancestors", Formats.SIBLING.encode(sibling));
+    assertEquals(ancestors, Formats.SIBLING.decode(Golden.read("crdt-ancestors")).ancestors());
+  }
+
+  @Test
   void theStoredBytesArePinned() throws Exception {
     var header = new Formats.Header(Formats.VERSION, SEEN, -3, 2, VersionVector.EMPTY, 4);
-    List<Sibling> shares = List.of(new Sibling(LeaderlessSamples.DOT, 9, Shares.share(-8)));
+    List<Sibling> shares =
+        List.of(new Sibling(LeaderlessSamples.DOT, 9, Shares.share(-8), List.of()));
     Golden.check(
         "crdt-stored-1",
         Bytes.joined(

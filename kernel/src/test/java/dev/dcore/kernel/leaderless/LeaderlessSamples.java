@@ -17,7 +17,8 @@ public final class LeaderlessSamples {
   static final Dot DOT = new Dot(new Writer(-3, 1_900_000_000_000L, 5), 7);
   static final VersionVector SEEN = VersionVector.EMPTY.with(DOT).retire(-3, 1);
   static final Key KEY = Key.of(new ObjectId("carts", Kind.MAP)).row(Bytes.utf8("ann"));
-  static final Row ROW = new Row(KEY, List.of(new Sibling(DOT, 9, Bytes.utf8("v"))), SEEN);
+  static final Row ROW =
+      new Row(KEY, List.of(new Sibling(DOT, 9, Bytes.utf8("v"), List.of())), SEEN);
 
   private LeaderlessSamples() {}
 

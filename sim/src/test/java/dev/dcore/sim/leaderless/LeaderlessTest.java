@@ -179,6 +179,7 @@ class LeaderlessTest {
     }
     trio.settle();
     retireAllWriters(trio);
+    pullFromAll(trio);
     // Both sides fold the same shares.
     trio.isolate(trio.n1);
     trio.apply(trio.n1, COUNTER, new Change.Add(1));
@@ -192,6 +193,67 @@ class LeaderlessTest {
     for (SimProcess node : trio.cluster.nodes()) {
       assertEquals(0, trio.status(node).counts().discardedWriters());
     }
+  }
+
+  @Test
+  void aConcurrentFoldDoesNotUndoTheDeletionOfACounter() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.apply(trio.n2, COUNTER, new Change.Add(5_000));
+    retireAllWriters(trio);
+    pullFromAll(trio);
+    trio.isolate(trio.n3);
+    trio.apply(trio.n1, COUNTER, delete(""));
+    trio.apply(trio.n3, COUNTER, new Change.Add(1));
+    assertEquals(1, Data.folds(trio.read(trio.n3, COUNTER, "", ONE).get()).size());
+    trio.heal();
+    trio.settle();
+
+    assertEquals(1, trio.read(trio.n2, COUNTER, "", ONE).get().count());
+  }
+
+  @Test
+  void nothingIsFoldedWhileAMemberMayDeleteWithoutTheFloor() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.apply(trio.n2, COUNTER, new Change.Add(5_000));
+    trio.n1.pause();
+    addWriters(trio);
+    trio.cluster.runFor(HASTY.writerAge());
+    trio.n1.resume();
+    while (trio.status(trio.n1).writers() > 0) {
+      trio.cluster.runFor(Duration.ofMillis(5));
+    }
+    trio.isolate(trio.n3);
+    assertTrue(trio.status(trio.n3).writers() > 0, "n3 lacks the floor");
+    trio.apply(trio.n3, COUNTER, delete(""));
+    pullFromAll(trio);
+    trio.apply(trio.n1, COUNTER, new Change.Add(1));
+    trio.heal();
+    trio.settle();
+
+    assertEquals(1, trio.read(trio.n2, COUNTER, "", ONE).get().count());
+  }
+
+  @Test
+  void aForgottenMembersWriteIsKeptUnlessWhatItReplacedIsGone() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.apply(trio.n1, MAP, put("kept", "old"), put("deleted", "old"), put("replaced", "old"));
+    trio.settle();
+    trio.isolate(trio.n3);
+    for (String value : List.of("late", "later")) {
+      trio.apply(trio.n3, MAP, put("kept", value), put("deleted", value), put("replaced", value));
+      trio.restart(trio.n3);
+    }
+    trio.n3.kill();
+    trio.await("n3 is forgotten", () -> trio.ask(trio.n1, new Questions.Forget("n3")).ok());
+    trio.apply(trio.n1, MAP, delete("deleted"), put("replaced", "new"));
+    retireAllWriters(trio);
+    trio.heal();
+    trio.start(trio.n3);
+    trio.settle();
+
+    assertEquals(List.of("later"), trio.values(trio.n1, "kept"));
+    assertEquals(List.of(), trio.values(trio.n1, "deleted"));
+    assertEquals(List.of("new"), trio.values(trio.n1, "replaced"));
   }
 
   @Test
@@ -288,6 +350,7 @@ class LeaderlessTest {
     Trio trio = Trio.enrolled(HASTY);
     trio.apply(trio.n2, COUNTER, new Change.Add(100));
     retireAllWriters(trio);
+    pullFromAll(trio);
     ObjectId other = new ObjectId("other", Kind.COUNTER);
     assertEquals(Refusal.NONE, trio.update(trio.n3, other, ALL, new Change.Add(100)));
     trio.isolate(trio.n3);
@@ -315,6 +378,7 @@ class LeaderlessTest {
     trio.heal();
     trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
     retireAllWriters(trio);
+    pullFromAll(trio);
     trio.apply(trio.n1, COUNTER, new Change.Add(0));
     trio.settle();
 
@@ -848,6 +912,11 @@ class LeaderlessTest {
       trio.put(trio.n2, "padding", "" + i);
     }
     trio.cluster.runFor(Duration.ofSeconds(1));
+  }
+
+  /// Lets enough rounds of repair pass for every member to fold.
+  private static void pullFromAll(Trio trio) {
+    trio.cluster.runFor(HASTY.repairPeriod().multipliedBy(16));
   }
 
   private static void retireAllWriters(Trio trio) {

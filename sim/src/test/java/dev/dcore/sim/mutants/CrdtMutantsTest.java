@@ -71,6 +71,34 @@ class CrdtMutantsTest {
               "siblings.removeIf(each -> Shares.below(floor, each) && each.value().length == 8);",
               9),
           new Mutant(
+              "discards-a-late-write-and-what-it-replaced",
+              PACKAGE + "Replica.java",
+              "return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));",
+              "return true;",
+              1),
+          new Mutant(
+              "takes-a-fold-for-a-new-update",
+              PACKAGE + "Replica.java",
+              "return covers(vector, row, dot) || (!ahead && Shares.foldsNone(sibling, row.siblings()));",
+              "return covers(vector, row, dot);",
+              1),
+          new Mutant(
+              "loses-the-writes-of-a-member-that-was-once-forgotten",
+              PACKAGE + "Author.java",
+              """
+              private @Nullable Writer writer;
+              this.run = unique();
+              List<Sibling> siblings = List.copyOf(after);""",
+              """
+              private @Nullable Writer writer; private boolean warned; private boolean listed;
+              this.run = unique(); replica.observe((old, row) -> { \
+              if (row.key().equals(Roster.key(name))) { listed = !row.siblings().isEmpty(); \
+              warned |= old.stream().anyMatch(each -> !row.entry().dots().contains(each.dot())); } });
+              List<Sibling> siblings = warned && listed && !key.inRoster() && before.isEmpty() \
+              && change instanceof Change.Put && replica.seen().floor(replica.lineage()) > 1 \
+              ? List.of() : List.copyOf(after);""",
+              1),
+          new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
               "return Math.max(replicas(), enrolled);",

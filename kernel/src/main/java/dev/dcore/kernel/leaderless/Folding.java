@@ -1,0 +1,69 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.VersionVector.Floor;
+import dev.dcore.kernel.identity.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Decides when the [Shares] below a floor may be folded.
+///
+/// A fold cannot be taken apart, so a concurrent deletion must remove either all its shares or
+/// none. A member that has the floor has all those shares. What it deleted before it had the floor
+/// arrives with a later round of [Repair]. So this replica folds once it has pulled from every
+/// member while that member had the floor.
+final class Folding {
+  private final NodeId self;
+  private final Replica replica;
+  private final Roster roster;
+  private final Peers peers;
+
+  /// Each member's floors at the start of the last complete round with it.
+  private final Map<NodeId, VersionVector> pulled = new LinkedHashMap<>();
+
+  Folding(NodeId self, Replica replica, Roster roster, Peers peers) {
+    this.self = self;
+    this.replica = replica;
+    this.roster = roster;
+    this.peers = peers;
+  }
+
+  void onPulled(NodeId member, VersionVector theirs) {
+    pulled.put(member, new VersionVector(List.of(), theirs.floors()));
+    pulled.keySet().retainAll(others());
+  }
+
+  /// Returns the floors at which to fold a counter's siblings now.
+  List<Floor> floors(List<Sibling> siblings) {
+    List<Floor> floors = new ArrayList<>();
+    for (Floor floor : replica.seen().floors()) {
+      long epoch = Shares.foldable(siblings, floor) ? common(floor) : 0;
+      if (epoch > 0 && Shares.foldable(siblings, new Floor(floor.lineage(), epoch))) {
+        floors.add(new Floor(floor.lineage(), epoch));
+      }
+    }
+    return floors;
+  }
+
+  /// Returns the lowest epoch of the floor's lineage among all members.
+  private long common(Floor floor) {
+    long epoch = floor.epoch();
+    for (NodeId member : others()) {
+      VersionVector theirs = pulled.getOrDefault(member, VersionVector.EMPTY);
+      epoch = Math.min(epoch, theirs.floor(floor.lineage()));
+    }
+    return epoch;
+  }
+
+  private Set<NodeId> others() {
+    Set<NodeId> others = new LinkedHashSet<>(roster.ids());
+    peers.live().stream().map(Member::id).forEach(others::add);
+    others.remove(self);
+    return others;
+  }
+}
