@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdMessages {
   private static final int TYPE_FIRST = 32;
   private static final int TYPE_LAST = 63;
+  private static final int PROPOSE_CLUSTER_ID = 39;
 
   /// Precedes a [brief][#brief] command or query. No request has this type.
   private static final byte BRIEF = TYPE_LAST;
@@ -133,6 +134,7 @@ public final class EtcdMessages {
           .plain(36, "grant", EtcdRequest.LeaseGrant.class)
           .plain(37, "revoke", EtcdRequest.LeaseRevoke.class)
           .plain(38, "expire", EtcdRequest.LeaseExpire.class)
+          .plain(PROPOSE_CLUSTER_ID, "propose a cluster id", EtcdRequest.ProposeClusterId.class)
           .typed();
 
   public static final MessageTable.Typed<EtcdRequest.Query> QUERIES =
@@ -142,6 +144,7 @@ public final class EtcdMessages {
           .plain(34, "keys of a lease", EtcdRequest.LeaseKeys.class)
           .plain(35, "leases", EtcdRequest.LeaseList.class)
           .plain(36, "supported", EtcdRequest.Supported.class)
+          .plain(37, "get the cluster id", EtcdRequest.GetClusterId.class)
           .typed();
 
   public static final MessageTable.Typed<EtcdRequest.LeaderQuery> LEADER_QUERIES =
@@ -243,6 +246,7 @@ public final class EtcdMessages {
           .plain(39, "keys of a lease", EtcdResponse.LeaseKeys.class, KEY)
           .plain(40, "leases", EtcdResponse.Leases.class, ID)
           .add(41, EtcdResponse.Failed.class, FAILED)
+          .plain(42, "cluster id", EtcdResponse.ClusterId.class)
           .typed();
 
   private EtcdMessages() {}
@@ -261,6 +265,12 @@ public final class EtcdMessages {
   /// @param request a [request][#isRequest]
   public static boolean isBrief(byte[] request) {
     return request[0] == BRIEF;
+  }
+
+  /// @param command a [request][#isRequest]
+  public static boolean proposesClusterId(byte[] command) {
+    int type = isBrief(command) ? 1 : 0;
+    return command.length > type && command[type] == PROPOSE_CLUSTER_ID;
   }
 
   /// Returns a [request][#isRequest] without the mark of [#brief], if it has one.

@@ -191,4 +191,10 @@ public sealed interface EtcdRequest {
 
   /// Asks whether the store allows these commands yet.
   record Supported() implements Query {}
+
+  /// Asks for the store's [EtcdResponse.ClusterId].
+  record GetClusterId() implements Query {}
+
+  /// Gives the store this cluster id, unless it has one.
+  record ProposeClusterId(long id) implements Command {}
 }

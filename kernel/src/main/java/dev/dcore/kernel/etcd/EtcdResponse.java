@@ -67,6 +67,15 @@ public sealed interface EtcdResponse {
     }
   }
 
+  /// @param id 0 if none has been proposed yet, or if it follows from the label
+  /// @param fromLabel whether the store has run with release 0.3, which derives the id from the
+  ///   cluster's label. Such a store keeps that id, because its clients may know it
+  record ClusterId(long revision, long id, boolean fromLabel) implements EtcdResponse {
+    public boolean exists() {
+      return id != 0 || fromLabel;
+    }
+  }
+
   /// The request failed and changed nothing.
   record Failed(long revision, EtcdError error) implements EtcdResponse {}
 }

@@ -30,6 +30,9 @@ final class EtcdCommands {
   /// The version of the key-value store's commands that introduced these.
   static final int VERSION = 4;
 
+  /// The version from which a new store has a cluster id of its own.
+  static final int CLUSTER_ID_VERSION = 5;
+
   /// A response fits in a [ClientMessage], with room for what surrounds its keys.
   static final int RESPONSE_BYTES_MAX = 1_792 << 10;
 
@@ -78,6 +81,11 @@ final class EtcdCommands {
       response = new EtcdResponse.Failed(state.before().position(), e.error());
     }
     return EtcdMessages.RESPONSES.encode(response);
+  }
+
+  /// Returns the version that introduced an encoded command.
+  static int versionOf(byte[] command) {
+    return EtcdMessages.proposesClusterId(command) ? CLUSTER_ID_VERSION : VERSION;
   }
 
   /// Returns the puts and the deletions of single keys that count when the store's capacity is
@@ -155,6 +163,7 @@ final class EtcdCommands {
         EtcdRules.require(lease.granted() == granted, EtcdError.LEASE_NOT_FOUND);
         yield end(lease);
       }
+      case EtcdRequest.ProposeClusterId(long id) -> adopt(id);
     };
   }
 
@@ -233,6 +242,15 @@ final class EtcdCommands {
     Entry _ = state.overwrite(KvState.COMPACTED, Bytes.ofLong(revision));
     state.forget(Math.max(0, revision - 1));
     return new EtcdResponse.Done(state.position());
+  }
+
+  private EtcdResponse adopt(long clusterId) {
+    EtcdResponse.ClusterId known = EtcdQueries.clusterId(state.before(), reads.revision());
+    if (known.exists()) {
+      return known;
+    }
+    Entry _ = state.overwrite(KvState.CLUSTER_ID, Bytes.ofLong(clusterId));
+    return new EtcdResponse.ClusterId(known.revision(), clusterId, false);
   }
 
   // ---------------------------------------------------------------------------------------- leases

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdMessages;
@@ -64,10 +65,17 @@ public final class EtcdQueries {
           EtcdRules.require(state.storeVersion() >= EtcdCommands.VERSION, EtcdError.NOT_UPGRADED);
           yield new EtcdResponse.Done(revision);
         }
+        case EtcdRequest.GetClusterId _ -> clusterId(state, revision);
       };
     } catch (EtcdFailed e) {
       return new EtcdResponse.Failed(revision, e.error());
     }
+  }
+
+  static EtcdResponse.ClusterId clusterId(StateHistory state, long revision) {
+    byte[] id = state.get(KvState.CLUSTER_ID);
+    return new EtcdResponse.ClusterId(
+        revision, id == null ? 0 : Bytes.getLong(id, 0), state.hasLabelId());
   }
 
   private static EtcdResponse.Txn decide(Txn txn, EtcdReads reads, long revision)

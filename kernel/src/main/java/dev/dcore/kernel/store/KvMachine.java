@@ -259,7 +259,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 4;
+    return 5;
   }
 
   /// Does not require [KvAddition]: without it, counters fall back to compare-and-set.
@@ -271,7 +271,7 @@ public final class KvMachine implements StateMachine {
   @Override
   public int versionOf(byte[] command) {
     if (EtcdMessages.isRequest(command)) {
-      return EtcdCommands.VERSION;
+      return EtcdCommands.versionOf(command);
     }
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;
   }
@@ -348,7 +348,10 @@ public final class KvMachine implements StateMachine {
           full(EtcdCommands.growing(txn.success(), state), state, most)
               .or(full(EtcdCommands.growing(txn.failure(), state), state, most));
       case EtcdRequest.LeaseGrant _ -> full(StoreLimits.KEY_OVERHEAD_BYTES, state, most);
-      case EtcdRequest.DeleteRange _, EtcdRequest.Compact _, EtcdRequest.LeaseRevoke _ ->
+      case EtcdRequest.DeleteRange _,
+          EtcdRequest.Compact _,
+          EtcdRequest.LeaseRevoke _,
+          EtcdRequest.ProposeClusterId _ ->
           Refusal.NONE;
       case EtcdRequest.LeaseExpire _ -> LEADER_EXPIRES;
     };

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// e lease:8               as l, for a lease of etcd's API
 /// b lease:8 key           as a, for such a lease
 /// c                       revision:8 of the last compaction through etcd's API
+/// i                       id:8 of the cluster in etcd's API
 /// ```
 final class KvState {
   static final byte DATA = 'd';
   static final byte[] COMPACTED = {'c'};
+  static final byte[] CLUSTER_ID = {'i'};
 
   /// Bytes at the start of a key's record that say which lease it has.
   static final int LEASE_BYTES = 1 + Long.BYTES;

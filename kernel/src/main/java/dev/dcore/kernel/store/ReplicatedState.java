@@ -59,6 +59,7 @@ public final class ReplicatedState {
   private static final String VERSION = "version";
   private static final String ERA = "era";
   private static final String ERA_TIME = "era-time";
+  private static final String LABEL_ID = "label-id";
 
   private final StateStore store;
   private final StateMachine machine;
@@ -247,6 +248,12 @@ public final class ReplicatedState {
   static int version(StateView state) {
     byte[] allowed = system(state, VERSION);
     return allowed == null ? 1 : ByteBuffer.wrap(allowed).getInt();
+  }
+
+  /// Returns whether the store is or ever was at the version of release 0.3, whose members derive
+  /// etcd's cluster id from the label. A store that starts with a later release skips that version.
+  static boolean hasLabelId(StateView state) {
+    return version(state) == EtcdCommands.VERSION || system(state, LABEL_ID) != null;
   }
 
   static long era(StateView state) {
@@ -467,9 +474,14 @@ public final class ReplicatedState {
     if (!strange.isEmpty()) {
       throw new UnknownCommand(strange);
     }
+    List<Change> changes = new ArrayList<>();
+    if (hasKeyValues() && version == EtcdCommands.VERSION && allowed > version) {
+      changes.add(new Change.Overwrite(systemKey(LABEL_ID), new byte[0]));
+    }
     version = Math.max(version, allowed);
     byte[] record = ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
-    write(position, now, 0, List.of(new Change.Overwrite(systemKey(VERSION), record)));
+    changes.add(new Change.Overwrite(systemKey(VERSION), record));
+    write(position, now, 0, changes);
     return new Applied.Ticked(position);
   }
 

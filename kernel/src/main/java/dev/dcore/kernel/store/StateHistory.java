@@ -66,6 +66,11 @@ public final class StateHistory implements StateReader {
     return ReplicatedState.version(view);
   }
 
+  /// As [ReplicatedState#hasLabelId].
+  boolean hasLabelId() {
+    return ReplicatedState.hasLabelId(view);
+  }
+
   /// Whether none of the voters lacks one of [StateMachine#features].
   boolean allHave(String feature) {
     return all.lacking(List.of(feature)).isEmpty();

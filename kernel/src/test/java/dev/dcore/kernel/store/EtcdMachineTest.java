@@ -485,6 +485,19 @@ class EtcdMachineTest {
     assertInstanceOf(EtcdResponse.Done.class, replica.read(new EtcdRequest.Supported()));
   }
 
+  @Test
+  void aClusterIdWaitsForItsVersionAndTheFirstOneStays() throws Exception {
+    EtcdReplica earlier = new EtcdReplica(StoreLimits.DEFAULT, EtcdCommands.VERSION);
+    EtcdReplica fresh = new EtcdReplica(StoreLimits.DEFAULT, EtcdCommands.CLUSTER_ID_VERSION);
+
+    fresh.write(new EtcdRequest.ProposeClusterId(7));
+
+    assertEquals(
+        7, ((EtcdResponse.ClusterId) fresh.write(new EtcdRequest.ProposeClusterId(8))).id());
+    assertEquals(
+        ErrorCode.UNSUPPORTED, earlier.refusal(new EtcdRequest.ProposeClusterId(7)).code());
+  }
+
   private long put(String pair) throws Exception {
     String[] parts = pair.split("=", 2);
     return replica.write(Put.of(utf8(parts[0]), utf8(parts[1]), 0)).revision();

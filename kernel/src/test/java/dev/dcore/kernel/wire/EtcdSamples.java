@@ -50,6 +50,7 @@ public final class EtcdSamples {
     all.put("grant", new EtcdRequest.LeaseGrant(-9, 60));
     all.put("revoke", new EtcdRequest.LeaseRevoke(-9));
     all.put("expire", new EtcdRequest.LeaseExpire(-9, 5));
+    all.put("cluster-id", new EtcdRequest.ProposeClusterId(9));
     return all;
   }
 
@@ -60,6 +61,7 @@ public final class EtcdSamples {
     all.put("lease-keys", new EtcdRequest.LeaseKeys(-9));
     all.put("leases", new EtcdRequest.LeaseList());
     all.put("supported", new EtcdRequest.Supported());
+    all.put("cluster-id", new EtcdRequest.GetClusterId());
     return all;
   }
 
@@ -86,6 +88,7 @@ public final class EtcdSamples {
     all.put("time-to-live", new EtcdResponse.TimeToLive(7, -9, -1, 60, List.of(utf8("k"))));
     all.put("lease-keys", new EtcdResponse.LeaseKeys(7, List.of(utf8("k"))));
     all.put("leases", new EtcdResponse.Leases(7, List.of(-9L, 1L)));
+    all.put("cluster-id", new EtcdResponse.ClusterId(7, 9, true));
     all.put("failed", new EtcdResponse.Failed(7, EtcdError.REFUSED));
     return all;
   }

@@ -46,8 +46,8 @@ final class EtcdCalls {
   /// The heap for each read that may have the loop's largest response, which is copied twice.
   private static final long HEAP_BYTES_PER_TURN = 32 << 20;
 
-  /// The ids of leases start here, above those that people and the state machine choose.
-  private static final long LEASE_ID_MIN = 1L << 62;
+  /// Random ids start here, above those that people and the state machine choose for leases.
+  private static final long RANDOM_ID_MIN = 1L << 62;
 
   private final Replica replica;
   private final Turns reads;
@@ -59,6 +59,9 @@ final class EtcdCalls {
   private volatile boolean supported;
 
   private volatile boolean closed;
+
+  /// Known before [#supported] is set. It never changes afterwards.
+  private volatile EtcdResponse.ClusterId clusterId = new EtcdResponse.ClusterId(0, 0, false);
 
   /// The latest check of [#supported], which concurrent calls share. Guarded by this.
   private @Nullable CompletableFuture<?> probing;
@@ -75,6 +78,10 @@ final class EtcdCalls {
 
   long revision() {
     return revision.get();
+  }
+
+  EtcdResponse.ClusterId clusterId() {
+    return clusterId;
   }
 
   void close() {
@@ -116,11 +123,13 @@ final class EtcdCalls {
   ///
   /// @param id 0 to choose one
   CompletableFuture<EtcdResponse.Lease> grant(long id, long ttlSeconds) {
-    long granted =
-        id != 0
-            ? id
-            : replica.context().scheduler().random().nextLong(LEASE_ID_MIN, Long.MAX_VALUE);
-    return write(new EtcdRequest.LeaseGrant(granted, ttlSeconds), EtcdResponse.Lease.class);
+    return write(
+        new EtcdRequest.LeaseGrant(id == 0 ? randomId() : id, ttlSeconds),
+        EtcdResponse.Lease.class);
+  }
+
+  private long randomId() {
+    return replica.context().scheduler().random().nextLong(RANDOM_ID_MIN, Long.MAX_VALUE);
   }
 
   <T extends EtcdResponse> CompletableFuture<T> write(EtcdRequest.Command command, Class<T> type) {
@@ -280,7 +289,8 @@ final class EtcdCalls {
   void prepare() {
     if (!supported && !closed && !replica.context().isStopped()) {
       var _ =
-          probe(0)
+          readClusterId()
+              .thenCompose(_ -> probe(0))
               .exceptionally(
                   _ -> {
                     replica.context().scheduler().after(PROBE_PAUSE).execute(this::prepare);
@@ -289,13 +299,40 @@ final class EtcdCalls {
     }
   }
 
-  /// Completes if this node's replica answers a query, however far behind it is.
-  CompletableFuture<?> live() {
-    return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.LOCAL);
+  /// Asks this node's replica, however far behind it is, and returns whether it has the id.
+  CompletableFuture<Boolean> readClusterId() {
+    return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.GetClusterId()), ReadLevel.LOCAL)
+        .thenApply(this::onClusterId);
+  }
+
+  /// Every member that finds none proposes one, and the first in the log wins.
+  private CompletableFuture<Boolean> agreeOnClusterId() {
+    return readClusterId()
+        .thenCompose(
+            exists -> {
+              if (exists) {
+                return CompletableFuture.completedFuture(true);
+              }
+              EtcdRequest.Command proposal = new EtcdRequest.ProposeClusterId(randomId());
+              return submit(EtcdMessages.COMMANDS.encode(proposal)).thenApply(this::onClusterId);
+            });
+  }
+
+  private boolean onClusterId(EtcdResponse response) {
+    if (response instanceof EtcdResponse.ClusterId found && found.exists()) {
+      clusterId = found;
+      return true;
+    }
+    return false;
   }
 
   private CompletableFuture<Boolean> probe(int left) {
     return ask(EtcdMessages.QUERIES.encode(new EtcdRequest.Supported()), ReadLevel.FOLLOWER)
+        .thenCompose(
+            response ->
+                response instanceof EtcdResponse.Done
+                    ? agreeOnClusterId()
+                    : CompletableFuture.completedFuture(false))
         .exceptionallyCompose(
             failure ->
                 // The call that waits for this was not sent, so it must not look timed out.
@@ -303,8 +340,8 @@ final class EtcdCalls {
                     ? failed(EtcdError.NO_LEADER)
                     : CompletableFuture.failedFuture(failure))
         .thenCompose(
-            response -> {
-              if (response instanceof EtcdResponse.Done) {
+            ready -> {
+              if (ready) {
                 supported = true;
                 return CompletableFuture.completedFuture(true);
               }

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
@@ -57,7 +58,7 @@ public final class EtcdMembers {
   public record Alarms(long revision, boolean noSpace) {}
 
   private final Replica replica;
-  private final long clusterId;
+  private final long labelId;
   private final NodeId self;
   private volatile long term;
   private volatile boolean hasLeader = true;
@@ -66,7 +67,7 @@ public final class EtcdMembers {
   EtcdMembers(Replica replica, String label) {
     this.replica = replica;
     UUID digest = UUID.nameUUIDFromBytes(Bytes.utf8(label));
-    this.clusterId = number(digest.getMostSignificantBits());
+    this.labelId = number(digest.getMostSignificantBits());
     this.self = replica.context().members().getFirst().id();
   }
 
@@ -139,8 +140,9 @@ public final class EtcdMembers {
     return usage.heldBytes() > usage.heldBytesMax() - EtcdRules.REQUEST_BYTES_MAX;
   }
 
-  EtcdService.Header header(long revision) {
-    return new EtcdService.Header(clusterId, id(self), revision, term);
+  EtcdService.Header header(long revision, EtcdResponse.ClusterId cluster) {
+    return new EtcdService.Header(
+        cluster.fromLabel() ? labelId : cluster.id(), id(self), revision, term);
   }
 
   boolean hasLeader() {

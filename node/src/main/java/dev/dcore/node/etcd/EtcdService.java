@@ -29,6 +29,8 @@ public final class EtcdService implements AutoCloseable {
   private final EtcdElections elections;
 
   /// The header of a response.
+  ///
+  /// @param clusterId 0 while this node does not know it yet
   public record Header(long clusterId, long memberId, long revision, long raftTerm) {}
 
   private EtcdService(StoreFeature store, String label) {
@@ -154,7 +156,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// Returns the header of a response at this revision.
   public Header header(long revision) {
-    return members.header(revision);
+    return members.header(revision, calls.clusterId());
   }
 
   /// Returns whether this node knew a leader a moment ago.
@@ -176,7 +178,7 @@ public final class EtcdService implements AutoCloseable {
 
   /// Completes if this node's replica answers. It needs no leader, even after a restart.
   public CompletableFuture<?> live() {
-    return calls.live();
+    return calls.readClusterId();
   }
 
   StoreFeature store() {

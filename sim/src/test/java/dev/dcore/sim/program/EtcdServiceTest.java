@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,7 +78,7 @@ class EtcdServiceTest {
 
   @Test
   void aMemberThatNoClientHasCalledServesSerializableReadsWithoutAMajority() throws Exception {
-    LocalCluster cluster = withLastNode(new EarlierRelease());
+    LocalCluster cluster = withLastNode(new EarlierRelease(2));
     EtcdService spare = Handles.make().etcd(cluster.node(2));
     Thread.sleep(Duration.ofSeconds(3)); // Its first checks find the store not upgraded.
     cluster.kill(3);
@@ -337,8 +338,50 @@ class EtcdServiceTest {
   }
 
   @Test
+  void storesWithOneLabelHaveTheirOwnClusterIdsWhichSurviveARestart() throws Exception {
+    TreeSet<Long> ids = new TreeSet<>();
+    for (int store = 1; store <= 2; store++) {
+      // The simulator seeds a process by its name.
+      String name = "store" + store + "-";
+      AtomicInteger started = new AtomicInteger();
+      try (LocalCluster cluster =
+          LocalCluster.start(3, node -> node.name(name + started.getAndIncrement() % 3))) {
+        ids.addAll(clusterIds(cluster.nodes()));
+        List.of(1, 2, 3).forEach(cluster::kill);
+        ids.addAll(clusterIds(List.of(cluster.restart(1), cluster.restart(2))));
+      }
+      assertEquals(store, ids.size(), ids.toString());
+    }
+    assertTrue(ids.first() > 0);
+  }
+
+  @Test
+  void anUpgradedStoreKeepsTheClusterIdThatItsClientsKnow() throws Exception {
+    LocalCluster cluster = withLastNode(new EarlierRelease(4));
+    byte[] label = utf8(cluster.node(1).cluster().label());
+    long known = UUID.nameUUIDFromBytes(label).getMostSignificantBits() & Long.MAX_VALUE;
+    assertEquals(List.of(known), clusterIds(List.of(cluster.node(1))));
+
+    cluster.kill(3);
+    cluster.restart(3);
+    cluster.awaitHealthy();
+    Thread.sleep(Duration.ofSeconds(3)); // The leader allows the new version.
+
+    assertEquals(List.of(known, known, known), clusterIds(cluster.nodes()));
+  }
+
+  /// Starts all services before it calls one, so that their proposals compete.
+  private static List<Long> clusterIds(List<Node> nodes) throws Exception {
+    List<Long> ids = new ArrayList<>();
+    for (EtcdService each : nodes.stream().map(Handles.make()::etcd).toList()) {
+      ids.add(each.header(each.range(Range.of(KEY)).get().revision()).clusterId());
+    }
+    return ids;
+  }
+
+  @Test
   void callsAreRefusedUntilTheLastReplicaIsUpgraded() throws Exception {
-    LocalCluster cluster = withLastNode(new EarlierRelease());
+    LocalCluster cluster = withLastNode(new EarlierRelease(2));
     EtcdService etcd = Handles.make().etcd(cluster.node(2));
     assertFails(EtcdError.NOT_UPGRADED, etcd.put(Put.of(KEY, NUL, 0)));
     assertFails(EtcdError.NOT_UPGRADED, etcd.range(Range.of(KEY)));
@@ -420,9 +463,14 @@ class EtcdServiceTest {
     }
   }
 
-  /// The store as release 0.2 announces it.
+  /// The store as an earlier release announces it: 0.2 with version 2, and 0.3 with version 4.
   private static final class EarlierRelease implements StateMachine {
     private final StateMachine store = store(StoreLimits.DEFAULT);
+    private final int version;
+
+    EarlierRelease(int version) {
+      this.version = version;
+    }
 
     @Override
     public String name() {
@@ -431,7 +479,7 @@ class EtcdServiceTest {
 
     @Override
     public int version() {
-      return 2;
+      return version;
     }
 
     @Override
