@@ -13,6 +13,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.transport.NetworkTap;
@@ -28,8 +29,8 @@ import java.util.stream.Stream;
 /// life is in no earlier term, and each life begins with the term and the vote that others know of.
 /// What it told of its log goes to the [QuorumChecker].
 ///
-/// A node that has lost its ballot may repeat a vote: that no term has two leaders is left to the
-/// [RaftChecker] then.
+/// A node loses its ballot only when its files are damaged. It may then repeat a vote: that no term
+/// has two leaders is left to the [RaftChecker] then.
 final class PromiseChecker implements NetworkTap, Observer {
 
   /// Messages that others rely on.
@@ -60,9 +61,19 @@ final class PromiseChecker implements NetworkTap, Observer {
   /// Votes of which the ballot was lost.
   private final Set<Vote> forgotten = new LinkedHashSet<>();
 
+  /// The nodes whose files were damaged since they last started with a ballot.
+  private final Set<String> damaged = new LinkedHashSet<>();
+
   PromiseChecker(QuorumChecker quorums, Consumer<String> violate) {
     this.quorums = quorums;
     this.violate = violate;
+  }
+
+  @Override
+  public void struck(Fault fault) {
+    if (fault.kind().equals(TailNemesis.KIND)) {
+      damaged.add(fault.victim());
+    }
   }
 
   @Override
@@ -83,12 +94,16 @@ final class PromiseChecker implements NetworkTap, Observer {
   /// another node asks for a vote.
   private void onStarted(SimProcess process, Ballot ballot) {
     if (ballot.lost()) {
+      if (!damaged.contains(process.name())) {
+        violate.accept(process.name() + " has lost its ballot, and its files were not damaged");
+      }
       told.remove(process.index());
       votes.keySet().stream()
           .filter(vote -> vote.node() == process.index())
           .forEach(forgotten::add);
       return;
     }
+    damaged.remove(process.name());
     Told last = told.getOrDefault(process.index(), new Told(0, 0, 0));
     long term = Math.max(last.before(), last.term());
     Vote vote = new Vote(process.index(), ballot.term());

@@ -8,6 +8,7 @@ import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
@@ -47,6 +48,9 @@ final class QuorumChecker implements Observer {
     private long truncatedFrom;
 
     private long takenBackTerm;
+
+    /// Whether its files were damaged since it last started.
+    private boolean damaged;
 
     /// Whether it knows that its log may lack something: it votes only for candidates that have
     /// that.
@@ -139,6 +143,15 @@ final class QuorumChecker implements Observer {
   }
 
   @Override
+  public void struck(Fault fault) {
+    for (SimProcess process : simulation.processes()) {
+      if (fault.kind().equals(TailNemesis.KIND) && fault.victim().equals(process.name())) {
+        replica(process.index()).damaged = true;
+      }
+    }
+  }
+
+  @Override
   public void stopped(SimProcess process) {
     tellLost(replica(process.index()));
   }
@@ -174,7 +187,11 @@ final class QuorumChecker implements Observer {
           KeptLog.End earlier = replica.lostEnd;
           replica.lostEnd = earlier == null || before.reaches(earlier) ? before : earlier;
           replica.lost = process.name() + " has acknowledged entry " + lost + ", and lost it";
+          if (!replica.damaged) {
+            tellLost(replica);
+          }
         }
+        replica.damaged = false;
       }
       case RaftTrace.RoleChanged changed -> replica.term = changed.term();
       case RaftTrace.Appended(Entry entry) -> onAppended(process, replica, entry);

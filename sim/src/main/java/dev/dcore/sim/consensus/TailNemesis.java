@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// left elect another. At once the new leader loses its power, and the other its power and its
 /// ballot, so that one of those that were cut off could be elected in the same term.
 final class TailNemesis implements Observer {
+  /// Of the [Fault] that damages a voter's files.
+  static final String KIND = "lost data";
+
   private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long SOON_NANOS = Duration.ofMillis(300).toNanos();
   private static final long BACK_MIN_NANOS = Duration.ofMillis(1_500).toNanos();
@@ -244,7 +247,7 @@ final class TailNemesis implements Observer {
     witness.losePower();
     if (vote ? forgetVote(witness.disk()) : forget(witness.disk())) {
       String words = witness + " loses " + (vote ? "its vote" : "a part of its log");
-      simulation.observer().struck(new Fault(witness.name(), "lost data", words, 0));
+      simulation.observer().struck(new Fault(witness.name(), KIND, words, 0));
       victim = witness;
       victimCut = false;
       victimOpen = false;
