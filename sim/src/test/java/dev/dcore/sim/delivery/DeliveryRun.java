@@ -112,7 +112,7 @@ public final class DeliveryRun implements LongFunction<List<String>> {
     List<String> violations = new ArrayList<>();
     SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Ledger::new);
     Map<String, List<String>> sent = new LinkedHashMap<>();
-    Map<String, List<String>> unknown = new LinkedHashMap<>();
+    List<String> unknown = new ArrayList<>();
     for (int i = 0; i < 90; i++) {
       if (i % 15 == 7) {
         cluster.runWithFaults(Duration.ofSeconds(3));
@@ -131,10 +131,10 @@ public final class DeliveryRun implements LongFunction<List<String>> {
       List<Item> items = bodies.stream().map(each -> new Item(0, "order", bytes(each))).toList();
       Optional<Courier.Sent> answer =
           cluster.ask(from, new Courier.Send(CHANNEL, to, soon ? SOON_NANOS : HOUR, () -> items));
-      boolean known = answer.isPresent() && answer.get().refusal().isEmpty();
-      (known ? sent : unknown)
-          .computeIfAbsent(from.name() + to, _ -> new ArrayList<>())
-          .addAll(bodies);
+      sent.computeIfAbsent(from.name() + to, _ -> new ArrayList<>()).addAll(bodies);
+      if (answer.isEmpty() || !answer.get().refusal().isEmpty()) {
+        unknown.addAll(bodies);
+      }
     }
     // A disk that has failed is read again by the next process.
     for (SimProcess each : cluster.nodes()) {
@@ -151,12 +151,14 @@ public final class DeliveryRun implements LongFunction<List<String>> {
             cluster.ask(to, new Courier.Read(CHANNEL, range, Integer.MAX_VALUE)).orElseThrow();
         String route = from.name() + to.name();
         List<String> handled = texts(written.stream().map(Entry::value));
-        handled.removeAll(unknown.getOrDefault(route, List.of()));
         List<String> givenUp =
             texts(dead.stream().filter(each -> each.to().equals(to.name())).map(DeadLetter::body));
-        givenUp.removeAll(unknown.getOrDefault(route, List.of()));
-        List<String> expected = sent.getOrDefault(route, List.of());
         List<String> all = Stream.concat(handled.stream(), givenUp.stream()).sorted().toList();
+        // A message whose send was not acknowledged may be missing, but not repeated or overtaken.
+        List<String> expected =
+            sent.getOrDefault(route, List.of()).stream()
+                .filter(body -> !unknown.contains(body) || all.contains(body))
+                .toList();
         if (!all.equals(expected.stream().sorted().toList())
             || !inOrder(handled).equals(inOrder(expected))) {
           violations.add("of " + expected + " there is " + handled + " and given up " + givenUp);
