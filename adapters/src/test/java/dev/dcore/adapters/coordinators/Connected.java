@@ -1,6 +1,9 @@
 package dev.dcore.adapters.coordinators;
 
+import dev.dcore.kernel.store.KvAnswer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /// A test with two connections to one store. They share a prefix that no other test has.
 interface Connected {
@@ -11,4 +14,19 @@ interface Connected {
   Connection store();
 
   Connection other();
+
+  /// Whether the store is etcd or ZooKeeper. Our own stores have every feature of the contract.
+  default boolean isExternal() {
+    return false;
+  }
+
+  /// Checks the answer to a request for a feature that an external store may lack.
+  default void answeredUnlessExternal(
+      CompletableFuture<KvAnswer> request, ThrowingConsumer<KvAnswer> check) throws Throwable {
+    if (isExternal()) {
+      Connection.answeredOrRefused(request, check);
+    } else {
+      check.accept(Connection.await(request));
+    }
+  }
 }

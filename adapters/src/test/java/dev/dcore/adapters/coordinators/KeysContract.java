@@ -298,7 +298,7 @@ interface KeysContract extends Connected {
     long revision = store().put("a", "1").revision();
     store().put("a", "2");
 
-    answeredOrRefused(
+    answeredUnlessExternal(
         store().store().ask(new KvQuery.Get(store().key("a"), revision), ReadLevel.LINEARIZABLE),
         answer -> {
           assertEquals("1", text(Connection.found(answer).items().getFirst().value()));
@@ -325,7 +325,7 @@ interface KeysContract extends Connected {
     long old = store().put("a", "1").revision();
     long latest = store().put("a", "2").revision();
 
-    answeredOrRefused(
+    answeredUnlessExternal(
         store().store().execute(new KvMutation.Compact(latest)),
         compacted -> {
           assertInstanceOf(KvAnswer.Compacted.class, compacted);

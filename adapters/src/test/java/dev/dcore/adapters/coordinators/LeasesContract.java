@@ -1,6 +1,5 @@
 package dev.dcore.adapters.coordinators;
 
-import static dev.dcore.adapters.coordinators.Connection.answeredOrRefused;
 import static dev.dcore.adapters.coordinators.Connection.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -170,7 +169,7 @@ interface LeasesContract extends Connected {
     long number = System.nanoTime();
     KvMutation grant = new KvMutation.GrantLease(number, LONG_LEASE.toNanos());
 
-    answeredOrRefused(
+    answeredUnlessExternal(
         store().store().execute(grant),
         answer -> {
           assertEquals(number, assertInstanceOf(Granted.class, answer).lease());
@@ -184,7 +183,7 @@ interface LeasesContract extends Connected {
     Granted granted = store().grant(LONG_LEASE);
     store().put("a", "1", granted.lease());
 
-    answeredOrRefused(
+    answeredUnlessExternal(
         store().store().ask(new KvQuery.Leases(granted.lease() - 1, 1), ReadLevel.LINEARIZABLE),
         answer -> {
           Lease lease = assertInstanceOf(KvAnswer.Leases.class, answer).leases().getFirst();

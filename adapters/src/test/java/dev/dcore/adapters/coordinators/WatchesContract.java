@@ -153,6 +153,7 @@ interface WatchesContract extends Connected {
   }
 
   private boolean hearsAll() {
-    return store().store().guarantees().watches() == Guarantees.Watches.EVERY_CHANGE;
+    return !isExternal()
+        || store().store().guarantees().watches() == Guarantees.Watches.EVERY_CHANGE;
   }
 }

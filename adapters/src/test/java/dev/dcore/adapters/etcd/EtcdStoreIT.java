@@ -57,6 +57,11 @@ class EtcdStoreIT extends LinearizableStoreContract implements RegistryContract 
   }
 
   @Override
+  public boolean isExternal() {
+    return true;
+  }
+
+  @Override
   protected KvStore open() throws Exception {
     return server.connect("contract");
   }

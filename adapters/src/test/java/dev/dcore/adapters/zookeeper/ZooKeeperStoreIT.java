@@ -29,6 +29,11 @@ class ZooKeeperStoreIT extends LinearizableStoreContract implements RegistryCont
   }
 
   @Override
+  public boolean isExternal() {
+    return true;
+  }
+
+  @Override
   protected KvStore open() throws Exception {
     return servers.connect("contract");
   }
