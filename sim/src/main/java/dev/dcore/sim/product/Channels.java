@@ -16,14 +16,34 @@ import java.util.TreeSet;
 
 /// Each node sends to the others on a reliable channel. Messages are handled in their sender's
 /// order, and what a handler saves takes effect exactly once. A sender never gives a number twice,
-/// and reports no message as handled that was not. Every accepted message arrives in the end,
-/// unless its sender loses its files.
+/// and reports no message as handled that was not. No accepted message is skipped, and each arrives
+/// in the end, unless its sender loses its files before that.
 final class Channels implements Workload {
   private static final String CHANNEL = "letters";
 
   private record Letter(int index) {}
 
-  private record Sent(Write write, String from, String to) {}
+  private static final class Sent {
+    final Write write;
+    final String from;
+    final String to;
+
+    /// The sender's [Course#fileLosses] when it sent this.
+    final int senderLosses;
+
+    /// The receiver's when it last handled this.
+    int receiverLosses;
+
+    long number;
+    boolean reportedHandled;
+
+    Sent(Write write, String from, String to, int senderLosses) {
+      this.write = write;
+      this.from = from;
+      this.to = to;
+      this.senderLosses = senderLosses;
+    }
+  }
 
   private final Course course;
   private final List<Sent> sent = new ArrayList<>();
@@ -52,23 +72,28 @@ final class Channels implements Workload {
     String to = load.oneOf(members).name();
     int index = sent.size();
     Write write = new Write("letter " + index + " from " + load.life + " to " + to);
-    sent.add(new Sent(write, load.life.name, to));
+    Sent letter = new Sent(write, load.life.name, to, course.fileLosses(load.life.name));
+    sent.add(letter);
     long number = write.make(() -> Dcore.await(channel.send(to, new Letter(index))));
+    letter.number = number;
     check(
         numbers.add(members.getFirst().id() + " " + number),
         "%s gets the number %d, which its sender has given before",
         write,
         number);
-    var _ =
-        channel
-            .handled(number)
-            .thenRun(() -> check(write.isSeen(), "%s is reported as handled, and was not", write));
+    var _ = channel.handled(number).thenRun(() -> onHandled(letter));
     return true;
+  }
+
+  private static void onHandled(Sent letter) {
+    check(letter.write.isSeen(), "%s is reported as handled, and was not", letter.write);
+    letter.reportedHandled = true;
   }
 
   private void receive(Load load, Letter letter, Received received)
       throws IOException, InterruptedException {
-    Write write = sent.get(letter.index).write;
+    Sent handled = sent.get(letter.index);
+    Write write = handled.write;
     if (received.failures() == 0 && load.sometimes(0.05)) {
       throw new IOException("the handler fails on purpose");
     }
@@ -79,15 +104,17 @@ final class Channels implements Workload {
     }
     Thread.sleep(load.millis(0, 100));
     write.see();
+    handled.receiverLosses = course.fileLosses(handled.to);
   }
 
-  private static void save(Write write, Letter letter, Received received) {
+  private void save(Write write, Letter letter, Received received) {
     try {
       String key = "letter/" + letter.index;
       check(received.get(key, Long.class) == null, "%s takes effect twice", write);
       String lastKey = "last/" + received.from().id();
       Long last = received.get(lastKey, Long.class);
       check(last == null || last < received.number(), "%s comes after a later one", write);
+      checkPrevious(letter.index, last == null ? 0 : last);
       received.put(key, received.number());
       received.put(lastKey, received.number());
     } catch (IllegalStateException _) {
@@ -95,20 +122,43 @@ final class Channels implements Workload {
     }
   }
 
+  /// The letter before this one between the same nodes has been handled and saved.
+  ///
+  /// @param lastSaved the number of the sender's last letter that the receiver has saved
+  private void checkPrevious(int index, long lastSaved) {
+    Sent letter = sent.get(index);
+    for (Sent earlier : sent.subList(0, index).reversed()) {
+      if (earlier.from.equals(letter.from)
+          && earlier.to.equals(letter.to)
+          && earlier.senderLosses == letter.senderLosses
+          && earlier.write.isAcknowledged()) {
+        check(
+            lastSaved >= earlier.number || hasReceiverLost(earlier),
+            "%s is handled, and %s was skipped",
+            letter.write,
+            earlier.write);
+        return;
+      }
+    }
+  }
+
+  /// Whether the receiver has handled the letter, and then lost what it had saved.
+  private boolean hasReceiverLost(Sent letter) {
+    return letter.write.isSeen() && letter.receiverLosses != course.fileLosses(letter.to);
+  }
+
   @Override
   public String pending(List<Life> lives) throws DcoreException, InterruptedException {
     for (int i = settled; i < sent.size(); i++) {
       Sent each = sent.get(i);
       Life to = lives.stream().filter(life -> life.name.equals(each.to)).findAny().orElse(null);
-      long since = each.write.calledNanos;
+      boolean kept =
+          each.write.isAcknowledged() && each.senderLosses == course.fileLosses(each.from);
       if (to != null
-          && each.write.isAcknowledged()
-          && !course.hasLostFilesSince(each.from, since)) {
-        boolean arrived =
-            course.hasLostFilesSince(each.to, since) ? each.write.isSeen() : isSaved(to, i);
-        if (!arrived) {
-          return each.write + " does not arrive";
-        }
+          && (kept || each.reportedHandled)
+          && !hasReceiverLost(each)
+          && !isSaved(to, i)) {
+        return each.write + " does not arrive";
       }
       settled += i == settled && each.write.isAcknowledged() ? 1 : 0;
     }

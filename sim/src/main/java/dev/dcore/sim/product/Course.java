@@ -21,16 +21,26 @@ final class Course implements Observer {
     LAST_ROUND
   }
 
+  private record Standstill(long beginNanos, long endNanos) {
+    static final Standstill NONE = new Standstill(NEVER, NEVER);
+
+    /// A later life of the node holds nothing that this could have outlasted.
+    boolean heldUp(Life life, long sinceNanos) {
+      return beginNanos >= life.begunNanos && endNanos >= sinceNanos;
+    }
+  }
+
   private final EventQueue time;
   private final double slowShare;
   private final SortedMap<String, Integer> counts = new TreeMap<>();
   private final Map<String, String> failures = new TreeMap<>();
   private Stage stage = Stage.BUSY;
 
-  // When each last ended or will end, by the node's name.
-  private final Map<String, Long> paused = new TreeMap<>();
-  private final Map<String, Long> suspended = new TreeMap<>();
-  private final Map<String, Long> filesLost = new TreeMap<>();
+  // The latest of each, by the node's name.
+  private final Map<String, Standstill> paused = new TreeMap<>();
+  private final Map<String, Standstill> suspended = new TreeMap<>();
+
+  private final Map<String, Integer> fileLosses = new TreeMap<>();
 
   private long disturbedUntilNanos = NEVER;
   private long backupNanos = Long.MAX_VALUE;
@@ -90,17 +100,17 @@ final class Course implements Observer {
   public void struck(Fault fault) {
     long end = time.nowNanos() + fault.nanos();
     switch (fault.kind()) {
-      case Operator.KIND -> {
-        return;
+      case Operator.KIND, "duplication", "reordering", "slow network", "clock drift" -> {
+        return; // None of these costs a node its session.
       }
-      case "pause" -> paused.merge(fault.victim(), end, Math::max);
-      case "suspend" -> suspended.merge(fault.victim(), end, Math::max);
+      case "pause" -> paused.put(fault.victim(), new Standstill(time.nowNanos(), end));
+      case "suspend" -> suspended.put(fault.victim(), new Standstill(time.nowNanos(), end));
       default -> {}
     }
     disturbedUntilNanos = Math.max(disturbedUntilNanos, end);
   }
 
-  /// Something other than an orderly change happens now.
+  /// Something happens now that can cost a node its session.
   void disturb() {
     disturbedUntilNanos = Math.max(disturbedUntilNanos, time.nowNanos());
   }
@@ -110,27 +120,28 @@ final class Course implements Observer {
   }
 
   /// Whether the process stood still while its clock went on.
-  boolean wasPausedSince(String node, long nanos) {
-    return paused.getOrDefault(node, NEVER) >= nanos;
+  boolean wasPausedSince(Life life, long nanos) {
+    return paused.getOrDefault(life.name, Standstill.NONE).heldUp(life, nanos);
   }
 
   /// Whether the process stood still together with its clock.
-  boolean wasSuspendedSince(String node, long nanos) {
-    return suspended.getOrDefault(node, NEVER) >= nanos;
+  boolean wasSuspendedSince(Life life, long nanos) {
+    return suspended.getOrDefault(life.name, Standstill.NONE).heldUp(life, nanos);
   }
 
   /// The node has lost the files of its reliable channels.
   void loseFiles(String node) {
-    filesLost.put(node, time.nowNanos());
+    fileLosses.merge(node, 1, Integer::sum);
   }
 
-  boolean hasLostFilesSince(String node, long nanos) {
-    return filesLost.getOrDefault(node, NEVER) >= nanos;
+  /// How often the node has lost those files so far.
+  int fileLosses(String node) {
+    return fileLosses.getOrDefault(node, 0);
   }
 
   // -------------------------------------------------------------------------------------- restores
 
-  /// The backup begins from which all restores of this run are made.
+  /// An attempt begins to write the backup from which all restores of this run are made.
   void beginBackup() {
     backupNanos = time.nowNanos();
   }

@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The watch streams of [EtcdClients]. A stream creates and cancels watches, asks for progress, and
 /// sometimes stops reading. Many watches resume where a watch on another node had got to. Each
@@ -154,6 +156,9 @@ final class EtcdWatchers {
     /// The watches that were canceled as compacted, until the claim is tested.
     private final Deque<EtcdWatch> compacted = new ArrayDeque<>();
 
+    /// The ids of the watches that the client has asked to cancel.
+    private final Set<Long> canceled = new TreeSet<>();
+
     boolean ready = true;
     boolean failed;
 
@@ -166,7 +171,7 @@ final class EtcdWatchers {
       switch (request) {
         case Create create -> creates.add(Map.entry(create, etcd.revision()));
         case WatchRequest.Progress _ -> progress.add(etcd.revision());
-        case WatchRequest.Cancel _ -> {}
+        case WatchRequest.Cancel(long id) -> canceled.add(id);
       }
       var _ = stream.request(request);
     }
@@ -214,6 +219,8 @@ final class EtcdWatchers {
       watch.on(response);
       if (response.compactRevision() != 0) {
         compacted.add(watch);
+      } else if (response.canceled()) {
+        check(canceled.contains(response.watchId()), "%s is canceled unasked", watch);
       }
       for (WatchEvent event : response.events()) {
         String key = EtcdHistory.text(event.kv().key());

@@ -3,6 +3,7 @@ package dev.dcore.sim.product;
 import static dev.dcore.sim.product.Workload.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.Configuration;
@@ -63,6 +64,9 @@ final class Limits implements Workload {
     Write first = numbered.computeIfAbsent(number, _ -> write);
     check(first == write, "%s and %s both have the number %d", first, write, number);
     numberOfValue.put(value, number);
+    // Only a node without a session is not asked.
+    long since = write.calledNanos - LinearizableStore.LEASE.toNanos();
+    check(value > 0 || course.isDisturbedSince(since), "%s passes its own validator", write);
     int used = setting.get();
     boolean older = used == 0 || numberOfValue.getOrDefault(used, number) < number;
     check(!older || value < 0 || era != course.era(), "after %s it still uses %d", write, used);

@@ -1,6 +1,8 @@
 package dev.dcore.sim.product;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.Node;
@@ -98,11 +100,22 @@ final class Load {
       boolean done = round.run();
       course.count(what, done ? 1 : 0);
       return done;
-    } catch (DcoreException | IllegalStateException e) {
-      course.failed(life, what, e); // The second is the failure of a node that stops.
+    } catch (DcoreException | RuntimeException e) {
+      checkFailure(what, e);
+      course.failed(life, what, e);
       return false;
-    } catch (RuntimeException e) {
-      throw new AssertionError(life + " tries to " + what + ", and gets " + e, e);
+    }
+  }
+
+  /// A call fails with an error code, or with an `IllegalStateException` when its node stops.
+  ///
+  /// @param what as for [#repeat]
+  void checkFailure(String what, Exception failure) {
+    boolean stops = node().phase() == Phase.LEAVING || node().phase() == Phase.DOWN;
+    boolean closed =
+        failure instanceof IllegalStateException && !(failure instanceof Invariant.Violation);
+    if (!(failure instanceof DcoreException) && !(stops && closed)) {
+      throw new AssertionError(life + " tries to " + what + ", and gets " + failure, failure);
     }
   }
 }

@@ -180,7 +180,6 @@ final class Operator {
     Path file = backup;
     if (file == null) {
       tell(first, "writes a backup");
-      course.beginBackup();
       file = Patience.retry("there is no backup", () -> backUp(first));
       backup = file;
     }
@@ -209,6 +208,7 @@ final class Operator {
   private Path backUp(String name) throws DcoreException, IOException, InterruptedException {
     Path file = fleet.file("store.dcb");
     Group group = node(name).group().orElseThrow();
+    course.beginBackup();
     // As `dcore backup` does, so that the replica has caught up.
     var _ = Dcore.await(group.keyValues().get(new byte[1], ReadLevel.FOLLOWER));
     try (OutputStream out = Files.newOutputStream(file)) {

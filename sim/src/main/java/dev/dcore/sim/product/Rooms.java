@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Resources that remember their visits, while they are moved. Each has one owner at a time, with
 /// rising tokens. A request is handled at most once, never when it fails for certain, and never
 /// beside `stop`. After an orderly move or close, the next owner knows every acknowledged visit.
+/// After any fault but a restore, it knows those that the last owner got from the store.
 final class Rooms implements Workload {
   private static final String TYPE = "room";
   private static final List<String> NAMES = List.of("red", "blue");
@@ -42,14 +43,35 @@ final class Rooms implements Workload {
     /// The visits that the room remembers.
     final BitSet state;
 
-    /// When it handled each of its own visits, by their indexes.
-    final Map<Integer, Long> handled = new TreeMap<>();
+    final long token;
+    final int era;
+
+    /// The visits that this owner has handled itself.
+    final BitSet handled = new BitSet();
+
+    /// The visits that the store certainly has.
+    BitSet stored = new BitSet();
+
+    /// When the owner last knew that it held the room.
+    long heldNanos = Simulated.nanos();
 
     int requests;
 
-    Tenure(Turns.Turn turn, BitSet state) {
+    Tenure(Turns.Turn turn, BitSet state, long token, int era) {
       this.turn = turn;
       this.state = state;
+      this.token = token;
+      this.era = era;
+    }
+
+    int[] lacks(BitSet visits) {
+      return visits.stream().filter(index -> !state.get(index)).toArray();
+    }
+
+    boolean holds(OwnedResource room) {
+      boolean held = room.held();
+      heldNanos = held ? Simulated.nanos() : heldNanos;
+      return held;
     }
   }
 
@@ -125,28 +147,39 @@ final class Rooms implements Workload {
           owners.computeIfAbsent(
               room.name(),
               name -> new Turns(course, name, Turns.Guard.ASKS, LinearizableStore.LEASE));
-      Tenure tenure =
-          new Tenure(turns.begin(load.life, room.fencingToken()), BitSet.valueOf(state));
+      long token = room.fencingToken();
+      Turns.Turn turn = turns.beginOrResume(load.life, token);
+      Tenure tenure = new Tenure(turn, BitSet.valueOf(state), token, course.era());
       tenures.put(room.name(), tenure);
       if (room.held()) {
-        tenure.turn.step();
-        succeed(latest.put(room.name(), tenure), tenure);
+        turn.step();
+        Tenure before = latest.put(room.name(), tenure);
+        if (before != null) {
+          checkHandOver(before, tenure);
+          if (before.era == tenure.era && !turns.isExcused(load.life)) {
+            checkStored(before, tenure);
+          }
+        }
       }
     }
 
-    private void succeed(@Nullable Tenure before, Tenure next) {
-      if (before == null) {
+    private void checkHandOver(Tenure before, Tenure next) {
+      // A fault can cost a node its session until a lease later.
+      if (course.isDisturbedSince(before.heldNanos - LinearizableStore.LEASE.toNanos())) {
         return;
       }
-      before.handled.forEach(
-          (index, nanos) -> {
-            // A fault can cost a node its session until a lease later.
-            long since = nanos - LinearizableStore.LEASE.toNanos();
-            if (!next.state.get(index) && !course.isDisturbedSince(since)) {
-              forgotten.put(index, next.turn);
-              checkRemembered(index);
-            }
-          });
+      for (int index : next.lacks(before.handled)) {
+        forgotten.put(index, next.turn);
+        checkRemembered(index);
+      }
+    }
+
+    private void checkStored(Tenure before, Tenure next) {
+      for (int index : next.lacks(before.stored)) {
+        check(false, "%s starts without %s, which was stored", next.turn, visits.get(index));
+      }
+      // An owner that resumes has kept its state in memory.
+      next.stored = next.token == before.token ? before.stored : (BitSet) next.state.clone();
     }
 
     @Override
@@ -163,9 +196,9 @@ final class Rooms implements Workload {
       tenure.requests++;
       try {
         Duration time = load.dawdles() ? load.millis(2_000, 9_000) : load.millis(0, 100);
-        tenure.turn.work(time, room::held);
+        tenure.turn.work(time, () -> tenure.holds(room));
         tenure.state.set(index);
-        tenure.handled.put(index, Simulated.nanos());
+        tenure.handled.set(index);
       } finally {
         tenure.requests--;
       }
@@ -188,7 +221,7 @@ final class Rooms implements Workload {
           load.life,
           room.name());
       byte[] state = tenure.state.toByteArray();
-      tenure.turn.work(load.sometimes(0.3) ? SLOW_STOP : Duration.ZERO, room::held);
+      tenure.turn.work(load.sometimes(0.3) ? SLOW_STOP : Duration.ZERO, () -> tenure.holds(room));
       return state;
     }
   }

@@ -103,6 +103,8 @@ final class Services implements Workload {
     if (listed.healthy()) {
       return healthy ? "" : "healthy";
     }
-    return healthy && stays ? "not healthy: " + listed.health().detail() : "";
+    // A node checks an instance only once its registration is acknowledged.
+    boolean checked = stays && entry.registration.isAcknowledged();
+    return healthy && checked ? "not healthy: " + listed.health().detail() : "";
   }
 }

@@ -47,7 +47,7 @@ final class Singleton implements Workload {
   public ApplicationRun start(Load load) {
     ApplicationContext context = load.context;
     check(!working.contains(load.life.number), "%s starts a run beside the last", load.life);
-    Turns.Turn turn = runs.begin(load.life, context.fencingToken());
+    Turns.Turn turn = runs.beginOrResume(load.life, context.fencingToken());
     if (context.held() && !runs.isExcused(load.life)) {
       checkState(load.life, context.state());
     }
@@ -91,8 +91,10 @@ final class Singleton implements Workload {
               });
       savedNanos = Simulated.nanos();
       course.count("save an application's state", 1);
-    } catch (DcoreException | IllegalStateException _) {
-      // The store does not answer, or this run is over.
+    } catch (DcoreException | IllegalStateException e) {
+      if (load.context.held()) {
+        load.checkFailure("save its state", e);
+      }
     }
   }
 

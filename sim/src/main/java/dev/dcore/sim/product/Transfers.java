@@ -45,8 +45,8 @@ final class Transfers implements Workload {
           while (true) {
             try (Watch<KeyChange> watch = load.node().keyValues().watch(PREFIX)) {
               follow(load.life, watch);
-            } catch (DcoreException | IllegalStateException _) {
-              // The store has no leader, or the node stops.
+            } catch (DcoreException | IllegalStateException e) {
+              load.checkFailure("watch keys", e);
             }
             Thread.sleep(Duration.ofSeconds(1));
           }
@@ -104,6 +104,10 @@ final class Transfers implements Workload {
         case null -> {}
         case KeyChange.Snapshot(SortedMap<String, String> keys) -> {
           checkWhole("the snapshot of " + life, keys);
+          check(
+              number(keys, COUNT) >= number(view, COUNT),
+              "the watcher of %s gets a snapshot that is older than what it has seen",
+              life);
           view.clear();
           view.putAll(keys);
         }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Turns {
   private static final Duration STEP = Duration.ofMillis(250);
 
+  /// After a pause, the node's clock says at once that a lease is over, so the interrupt is prompt.
+  private static final Duration WAKING = Duration.ofSeconds(1);
+
   /// How a holder learns that its turn is over, from which follows when it may learn it too late.
   enum Guard {
     /// It asks `held()` before each step. That is wrong only after its clock stood still, or after
@@ -28,11 +31,13 @@ final class Turns {
     private final Life holder;
     private final long rank;
     private final boolean fenced;
+    private final boolean resumes;
 
-    private Turn(Life holder, long rank, boolean fenced) {
+    private Turn(Life holder, long rank, boolean fenced, boolean resumes) {
       this.holder = holder;
       this.rank = rank;
       this.fenced = fenced;
+      this.resumes = resumes;
     }
 
     /// Does what only the holder may do.
@@ -43,7 +48,8 @@ final class Turns {
         // Without a token, only the order of arrival says which turn is the later one.
         latest = fenced || !excused ? this : other;
       } else if (rank == other.rank) {
-        check(holder == other.holder, "%s and %s have the same token for %s", this, other, what);
+        boolean same = other == this || (resumes && holder == other.holder);
+        check(same, "%s and %s have the same token for %s", this, other, what);
       } else {
         check(excused, "%s acts as the holder of %s after %s has", this, what, other);
       }
@@ -82,19 +88,25 @@ final class Turns {
   }
 
   Turn begin(Life holder, long fencingToken) {
-    return new Turn(holder, fencingToken, true);
+    return new Turn(holder, fencingToken, true, false);
+  }
+
+  /// As [#begin], for a holder that may have had the last turn too, and then keeps its token.
+  Turn beginOrResume(Life holder, long fencingToken) {
+    return new Turn(holder, fencingToken, true, true);
   }
 
   /// Of something without fencing tokens.
   Turn begin(Life holder) {
-    return new Turn(holder, ++begun, false);
+    return new Turn(holder, ++begun, false, false);
   }
 
   /// Whether this node may believe that it is the holder when it is not.
   boolean isExcused(Life holder) {
-    long since = Simulated.nanos() - lease.toNanos();
-    return course.wasSuspendedSince(holder.name, since)
-        || (guard != Guard.ASKS && course.wasPausedSince(holder.name, since))
+    long now = Simulated.nanos();
+    long since = now - lease.toNanos();
+    return course.wasSuspendedSince(holder, since)
+        || (guard != Guard.ASKS && course.wasPausedSince(holder, now - WAKING.toNanos()))
         || (guard != Guard.AWAITED && course.wasOvertakenSince(holder, since));
   }
 }

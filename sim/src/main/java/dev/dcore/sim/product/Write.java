@@ -16,8 +16,8 @@ final class Write {
   final long calledNanos = Simulated.nanos();
   private final String words;
   private long answeredNanos = Long.MAX_VALUE;
+  private long seenNanos = Long.MAX_VALUE;
   private String refusal = "";
-  private boolean seen;
 
   /// @param words such as `job 7 of n1`
   Write(String words) {
@@ -40,16 +40,17 @@ final class Write {
 
   /// Its effect shows.
   void see() {
-    seen = true;
+    seenNanos = Math.min(seenNanos, Simulated.nanos());
     checkRefusal();
   }
 
   private void checkRefusal() {
-    check(!seen || refusal.isEmpty(), "%s took effect, though it failed with %s", words, refusal);
+    check(
+        !isSeen() || refusal.isEmpty(), "%s took effect, though it failed with %s", words, refusal);
   }
 
   boolean isSeen() {
-    return seen;
+    return seenNanos != Long.MAX_VALUE;
   }
 
   boolean isRefused() {
@@ -60,9 +61,11 @@ final class Write {
     return answeredNanos != Long.MAX_VALUE;
   }
 
-  /// Whether the store must have it: it was acknowledged, and no restore can have taken it back.
+  /// Whether the store must have it: it was acknowledged or its effect has shown, and no restore
+  /// can have taken it back.
   boolean isDurable(Course course) {
-    return isAcknowledged() && !course.mayBeUndone(calledNanos, answeredNanos);
+    return (isAcknowledged() || isSeen())
+        && !course.mayBeUndone(calledNanos, Math.min(answeredNanos, seenNanos));
   }
 
   @Override

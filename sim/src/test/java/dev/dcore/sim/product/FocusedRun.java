@@ -5,8 +5,8 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.List;
 import java.util.function.Function;
 
-/// The scenario `cluster` with one feature, which is also used by its calls for single steps, and
-/// without an operator.
+/// The scenario `cluster` with few features and without an operator. Queues and topics are also
+/// used by their calls for single steps.
 public final class FocusedRun {
   private FocusedRun() {}
 
@@ -22,6 +22,10 @@ public final class FocusedRun {
           Topics topics = new Topics(course);
           return List.of(topics, new PulledTopic(course, topics));
         });
+  }
+
+  public static ScenarioResult ofResourcesAndChannels(long seed, RunChoices log) {
+    return run(seed, log, course -> List.of(new Rooms(course), new Channels(course)));
   }
 
   private static ScenarioResult run(

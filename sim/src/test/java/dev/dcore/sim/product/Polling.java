@@ -14,8 +14,8 @@ interface Polling {
           while (true) {
             try {
               consumer.poll();
-            } catch (DcoreException | IllegalStateException _) {
-              // A fault, or the node stops.
+            } catch (DcoreException | IllegalStateException e) {
+              load.checkFailure("poll", e);
             }
             Thread.sleep(load.millis(50, 400));
           }

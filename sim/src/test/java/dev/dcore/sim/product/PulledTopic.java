@@ -62,7 +62,7 @@ final class PulledTopic implements Workload {
         last = message.number();
       }
       readers
-          .begin(load.life, reader)
+          .beginOrResume(load.life, reader)
           .work(load.millis(0, 600), () -> Simulated.nanos() < sureUntil);
       if (load.sometimes(0.15)) {
         reader = 0; // It dies.

@@ -1,0 +1,91 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.FocusedRun;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/// Bugs that lose data and resemble a loss that the guarantees allow. A checker whose excuse is
+/// wider than the guarantees misses them.
+@Tag("slow")
+@Tag("soak")
+class ExcuseMutantsTest {
+  private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
+
+  static final List<Mutant> OF_REPLICAS =
+      List.of(
+          new Mutant(
+              "reports-damage-to-an-intact-log",
+              KERNEL + "replica/GroupReplica.java",
+              "start(nowNanos, found.boundary(), found.entries());",
+              "if (begun.index() > 0) { cut = true; install(begun); }"
+                  + " else { start(nowNanos, found.boundary(), found.entries()); }",
+              2),
+          new Mutant(
+              "reports-an-intact-ballot-as-lost",
+              KERNEL + "replica/GroupReplica.java",
+              "} else if (kept == null && hadBallot(entries)) {",
+              "} else if (hadBallot(entries)) {",
+              1));
+
+  static final List<Mutant> OF_NODES =
+      List.of(
+          new Mutant(
+              "starts-a-resource-without-its-stored-state-after-a-crash",
+              "node/src/main/java/dev/dcore/node/resources/ResourceRuns.java",
+              "KvItem saved = comes ? brought(name, kept) : saved(name);",
+              "KvItem saved = comes ? brought(name, kept) : null;",
+              4),
+          new Mutant(
+              "skips-a-reliable-message-that-was-in-flight",
+              KERNEL + "delivery/Outbox.java",
+              "long handled = receipt.handled();",
+              "long handled = Math.max(receipt.handled(), route.sent);",
+              1));
+
+  /// One run of resources and reliable channels, for [Zoo] to load anew.
+  public static final class NodesRun extends ScenarioRun {
+    public NodesRun() {
+      super(true);
+    }
+
+    @Override
+    ScenarioResult run(long seed, RunChoices log) {
+      return FocusedRun.ofResourcesAndChannels(seed, log);
+    }
+  }
+
+  /// Its short form is [#allHaveTheirLinesInTheCode].
+  @ParameterizedTest
+  @FieldSource("OF_REPLICAS")
+  @Tag("soak-only")
+  void isFoundInReplicas(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, ConsensusRun.Plain.class));
+  }
+
+  /// Its short form is [#allHaveTheirLinesInTheCode].
+  @ParameterizedTest
+  @FieldSource("OF_NODES")
+  @Tag("soak-only")
+  void isFoundInWholeNodes(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, NodesRun.class));
+  }
+
+  /// Its short forms are `RaftPropertyTest` and `ProductScenarioTest`.
+  @Test
+  @Tag("soak-only")
+  void theirSeedsPassWithoutThem() {
+    Zoo.passes(OF_REPLICAS, ConsensusRun.Plain.class);
+    Zoo.passes(OF_NODES, NodesRun.class);
+  }
+
+  @Test
+  void allHaveTheirLinesInTheCode() {
+    OF_REPLICAS.forEach(MutantCompiler::mutatedSource);
+    OF_NODES.forEach(MutantCompiler::mutatedSource);
+  }
+}
