@@ -261,6 +261,7 @@ public final class UpCommand extends AskingCommand {
     ClusterFile whole = withCoordinator(cluster, dataDirectory);
     ClusterFile started = new ClusterStart(whole, dataDirectory, gate).start(plan.missing());
     NewVoters.settle(started, plan, dataDirectory);
+    DroppedAgents.forget(started, plan.dropped(), dataDirectory);
     double seconds = (System.nanoTime() - beganNanos) / NANOS_PER_SECOND;
     System.err.println(
         String.format(
