@@ -11,6 +11,9 @@ final class Counters {
   long discardedWriters;
   long droppedSiblings;
 
+  /// The value of [#updates] when another member last had the same digest.
+  long updatesShared;
+
   /// Dots that the version vector has come to cover.
   long dotsSeen;
 

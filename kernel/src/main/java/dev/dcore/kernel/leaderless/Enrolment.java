@@ -1,7 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.crdt.Dot;
@@ -18,10 +17,10 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// How members enter and leave the [Roster].
 ///
@@ -45,6 +44,10 @@ final class Enrolment {
   /// are forgotten. They add at most 4 kB to a message.
   private static final int SURPLUS_MAX = 128;
 
+  /// Tombstones that are kept although this node's membership no longer lists their members, since
+  /// that of another node may.
+  private static final int TOMBSTONES_MAX = 128;
+
   /// A member that has forgotten itself and is still running after this time enrols again. It would
   /// otherwise write outside the roster, and hold up [Retirement].
   private static final long RESIGNATION_NANOS = Duration.ofMinutes(1).toNanos();
@@ -55,12 +58,10 @@ final class Enrolment {
   private final Roster roster;
   private final Author author;
   private final Peers peers;
-  private final long absenceNanosMax;
+  private final Fence fence;
+  private final long absenceMillisMax;
   private final Timers<Boolean> patience;
   private final List<Runnable> waiting = new ArrayList<>();
-
-  /// When this node saw members leave in order.
-  private final Map<String, Long> leftAtNanos = new LinkedHashMap<>();
 
   private boolean asking;
   private int misses;
@@ -74,6 +75,7 @@ final class Enrolment {
       Roster roster,
       Author author,
       Peers peers,
+      Fence fence,
       Duration absenceMax) {
     this.host = host;
     this.self = self;
@@ -81,7 +83,8 @@ final class Enrolment {
     this.roster = roster;
     this.author = author;
     this.peers = peers;
-    this.absenceNanosMax = absenceMax.toNanos();
+    this.fence = fence;
+    this.absenceMillisMax = absenceMax.toMillis();
     this.patience = host.timers(_ -> found());
     replica.observe(this::onChanged);
   }
@@ -106,8 +109,21 @@ final class Enrolment {
     return replica.lineage() != 0 && replica.seen().floor(replica.lineage()) > 0;
   }
 
+  /// A member that is away enrols when [CatchUp] says so.
   private boolean wanted() {
-    return !resigned && !(established() && roster.has(self.name(), self.id()));
+    return !resigned && !fence.isAway() && !(established() && roster.has(self.name(), self.id()));
+  }
+
+  /// Enrols this member now if it can write, and otherwise asks another member to.
+  void enrolSelf() {
+    if (resigned) {
+      return;
+    }
+    if (established() && author.refusal().isEmpty()) {
+      enrol(self.name(), self.id());
+    } else {
+      peers.random().ifPresent(this::ask);
+    }
   }
 
   void onHeard(NodeId from, VersionVector theirs) {
@@ -196,7 +212,7 @@ final class Enrolment {
   }
 
   Welcome onEnrol(NodeId from, Enrol request) {
-    if (!established() || resigned || !author.refusal().isEmpty()) {
+    if (!established() || resigned || fence.isAway() || !author.refusal().isEmpty()) {
       return new Welcome(0, List.of());
     }
     enrol(self.name(), self.id());
@@ -208,7 +224,7 @@ final class Enrolment {
   /// A data directory that starts under another name replaces its former self.
   private void enrol(String name, NodeId id) {
     if (!roster.has(name, id)) {
-      roster.namesOf(id).forEach(this::remove);
+      roster.namesOf(id).stream().filter(other -> !other.equals(name)).forEach(this::remove);
       Key key = Roster.key(name);
       var _ = author.apply(key, new Change.Put(key.userKey(), Roster.value(id)));
       host.trace(new LeaderlessTrace.ReplicaEnrolled(name));
@@ -226,31 +242,80 @@ final class Enrolment {
       String why = name + " is still running and would enrol again; stop it first";
       return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, why));
     }
-    boolean listed = id != null || roster.departed().contains(name);
+    boolean listed =
+        id != null || roster.departed().contains(name) || deadUnenrolled().containsKey(name);
     if (listed) {
       remove(name);
+      if (isKnown(name)) {
+        whenWritable(() -> bury(name));
+      }
     }
     return Answer.of(listed);
   }
 
-  private void depart(String name) {
-    NodeId id = roster.members().get(name);
-    if (id == null || id.equals(self.id()) || peers.isLive(id) || replica.lineage() == 0) {
-      return;
-    }
-    if (author.refusal().isEmpty()) {
-      Key key = Roster.key(name);
-      var _ = author.apply(key, new Change.Put(key.userKey(), Roster.departure(id)));
-      host.trace(new LeaderlessTrace.ReplicaDeparted(name));
-    } else {
-      remove(name);
+  /// Keeps quorums from counting a forgotten member as one that has yet to enrol.
+  private void bury(String name) {
+    Key key = Roster.key(name);
+    if (author.refusal().isEmpty() && replica.get(key).siblings().isEmpty()) {
+      var _ = author.apply(key, new Change.Put(key.userKey(), Roster.tombstone()));
     }
   }
 
+  private boolean isKnown(String name) {
+    return host.members().stream()
+        .anyMatch(member -> member.name().equals(name) && member.state() != MemberState.LEFT);
+  }
+
+  /// Returns the members that died, or were cut off, before they could enrol.
+  Map<String, NodeId> deadUnenrolled() {
+    Map<String, NodeId> dead = new TreeMap<>();
+    for (Member member : peers.known()) {
+      String name = member.name();
+      if (member.state() == MemberState.DEAD
+          && !roster.members().containsKey(name)
+          && !roster.departed().contains(name)
+          && !roster.forgotten().contains(name)) {
+        dead.put(name, member.id());
+      }
+    }
+    return dead;
+  }
+
+  /// Returns false if this member has forgotten itself, or cannot write.
+  boolean mayDepart() {
+    return !resigned
+        && author.refusal().isEmpty()
+        && (replica.lineage() != 0 || misses < MISSES_MAX);
+  }
+
+  boolean hasDeparted() {
+    return fence.isAway() && !roster.has(self.name(), self.id());
+  }
+
+  /// Records the end of this member's [HandOver]. A member without a lineage asks for one instead,
+  /// since another member may have enrolled it already.
+  ///
+  /// @return whether it was recorded
+  boolean depart() {
+    if (replica.lineage() == 0) {
+      enrolSelf();
+      return false;
+    }
+    fence.away(true);
+    Key key = Roster.key(self.name());
+    var _ = author.apply(key, new Change.Put(key.userKey(), Roster.departure(self.id())));
+    host.trace(new LeaderlessTrace.ReplicaDeparted(self.name()));
+    return true;
+  }
+
   private void remove(String name) {
+    erase(name);
+    host.trace(new LeaderlessTrace.ReplicaForgotten(name));
+  }
+
+  private void erase(String name) {
     Key key = Roster.key(name);
     var _ = author.apply(key, new Change.Delete(key.userKey()));
-    host.trace(new LeaderlessTrace.ReplicaForgotten(name));
   }
 
   /// Enrolling never replaces a valid entry, so one that vanishes without a departure was removed.
@@ -259,8 +324,9 @@ final class Enrolment {
       byte[] departure = Roster.departure(self.id());
       boolean departed =
           row.siblings().stream().anyMatch(now -> Arrays.equals(now.value(), departure));
+      boolean enrolled = roster.members().containsKey(self.name());
       if ((!departed && vanished(Roster.value(self.id()), before, row))
-          || (row.siblings().isEmpty() && vanished(departure, before, row))) {
+          || (!departed && !enrolled && vanished(departure, before, row))) {
         host.trace(new LeaderlessTrace.ForgottenWhileAway());
       }
     }
@@ -270,22 +336,6 @@ final class Enrolment {
     List<Dot> kept = row.entry().dots();
     return before.stream()
         .anyMatch(old -> Arrays.equals(old.value(), value) && !kept.contains(old.dot()));
-  }
-
-  /// A restart also begins with a leave, so only a long absence counts as leaving for good.
-  void onMember(MemberEvent event) {
-    Member member = event.member();
-    if (member.state().participates()) {
-      leftAtNanos.remove(member.name());
-    } else {
-      noteIfLeft(member);
-    }
-  }
-
-  void noteIfLeft(Member member) {
-    if (member.state() == MemberState.LEFT && roster.has(member.name(), member.id())) {
-      leftAtNanos.putIfAbsent(member.name(), host.nowNanos());
-    }
   }
 
   void onPeersChanged() {
@@ -302,14 +352,13 @@ final class Enrolment {
     } else if (wanted()) {
       peers.random().ifPresent(this::ask);
     }
-    for (String name : List.copyOf(leftAtNanos.keySet())) {
-      if (host.nowNanos() - leftAtNanos.getOrDefault(name, 0L) >= absenceNanosMax) {
-        leftAtNanos.remove(name);
-        depart(name);
-      }
-    }
     if (roster.departed().size() + replica.seen().dots().size() - roster.size() > SURPLUS_MAX) {
-      List.copyOf(roster.departed()).forEach(this::remove);
+      List<String> overdue = new ArrayList<>(roster.departed());
+      overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
+      overdue.forEach(this::remove);
+    }
+    if (roster.forgotten().size() > TOMBSTONES_MAX) {
+      roster.forgotten().stream().filter(name -> !isKnown(name)).toList().forEach(this::erase);
     }
   }
 }

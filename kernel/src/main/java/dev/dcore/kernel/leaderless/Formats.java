@@ -16,6 +16,7 @@ import java.util.function.Function;
 ///
 /// ```text
 ///   key               value
+///   'a'               1                 present while this member is away; see Fence
 ///   'h'               Header
 ///   'c' | id (8)      VersionVector     a residual context, which many rows may share
 ///   'r' | …           Stored            a row; see Key
@@ -26,6 +27,7 @@ import java.util.function.Function;
 final class Formats {
   static final int VERSION = 1;
 
+  static final Key AWAY_KEY = new Key(new byte[] {'a'});
   static final Key HEADER_KEY = new Key(new byte[] {'h'});
   static final byte RESIDUAL = 'c';
 

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Read [Replica] and [Row] first, then [Deltas] and [Repair]: those four are a complete eventually
 /// consistent store. [Quorums] adds consistency levels, and [Retirement] bounds the metadata.
-/// [Parts] connects them.
+/// [HandOver] and [CatchUp] keep quorums overlapping while members stop and return. [Parts]
+/// connects them.
 ///
 /// This class is the life cycle. The service is dormant, with no file, timer or message, until the
 /// first update or quorum read on any member.
@@ -82,6 +83,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.ListObjects.class, this::onList);
     host.answer(Questions.Size.class, this::onSize);
     host.answer(Questions.Forget.class, this::onForget);
+    host.answer(Questions.HandOver.class, this::onHandOver);
     host.answer(Questions.AskStatus.class, this::onStatus);
     host.answer(
         Questions.Unsubscribe.class,
@@ -118,7 +120,7 @@ public final class Leaderless implements Service {
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
-            call -> parts().operations.update(update, call));
+            call -> parts().update(update, call));
   }
 
   private void onRead(Questions.Read read, Consumer<Answer<Entry>> answer) {
@@ -163,6 +165,19 @@ public final class Leaderless implements Service {
               Answer<Boolean> forgotten = parts().enrolment.forget(forget.member());
               storage.whenSaved(() -> call.accept(forgotten));
             });
+  }
+
+  /// The limit on pending calls does not apply to it.
+  private void onHandOver(Questions.HandOver asked, Consumer<Answer<Boolean>> answer) {
+    switch (state) {
+      case DORMANT -> answer.accept(Answer.of(true));
+      case STOPPED -> answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
+      case LOADING, RUNNING -> {
+        Call<Boolean> call = new Call<>(answer, ErrorCode.UNAVAILABLE);
+        calls.add(call);
+        whenRunning(() -> parts().handOver(asked, call));
+      }
+    }
   }
 
   /// Does not wait for the disk, since an operator asks most when that is stalled.

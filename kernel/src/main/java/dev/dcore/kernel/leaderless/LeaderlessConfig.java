@@ -10,7 +10,8 @@ import java.time.Duration;
 /// @param repairPeriod the time between two rounds of anti-entropy
 /// @param skewMax how far ahead another member's timestamps may be for this clock to follow them
 /// @param writerAge only writers older than this, by every member's wall clock, are retired
-/// @param absenceMax quorums stop counting a member that left in order after this time
+/// @param absenceMax a member that has departed keeps its part of each row, and is not forgotten,
+///   for at least this time by the wall clock
 public record LeaderlessConfig(
     int replicasMin,
     long bytesMax,

@@ -10,8 +10,14 @@ public sealed interface LeaderlessTrace extends TraceRecord {
   /// vector.
   record LineageFounded() implements LeaderlessTrace, Notable {}
 
-  /// Quorums no longer count a member that left in order long ago.
+  /// The member has handed its data over to a majority, and quorums no longer count it.
   record ReplicaDeparted(String member) implements LeaderlessTrace, Notable {}
+
+  /// This member had departed, and takes part in quorums again.
+  record ReplicaCaughtUp() implements LeaderlessTrace, Notable {}
+
+  /// No other member has confirmed this member's last updates. They remain on its disk.
+  record StoppedWithUnsentUpdates() implements LeaderlessTrace, Warning {}
 
   record ReplicaForgotten(String member) implements LeaderlessTrace, Notable {}
 

@@ -32,13 +32,24 @@ sealed interface Message {
 
   /// Asks the receiver to merge some rows and to return others; answered by [Rows].
   record Exchange(List<Row> rows, List<Key> wanted) implements Message {
+    /// Belongs to no quorum. The reply shows the receiver's vector and release.
+    static final Exchange GREETING = new Exchange(List.of(), List.of());
+
     public Exchange {
       require(wanted.size() <= ITEMS_MAX, "too many keys");
     }
   }
 
   /// @param rows the first of the wanted rows, as many as fit
-  record Rows(List<Row> rows) implements Message {}
+  /// @param counted in the reply to an [Exchange], see [Quorums#countedFor]
+  record Rows(List<Row> rows, List<Counted> counted) implements Message {
+    /// Release 0.3 names nobody, and knows no message after [Surveyed].
+    boolean isOfOldRelease() {
+      return counted.isEmpty();
+    }
+  }
+
+  record Counted(String name) {}
 
   /// Asks how the receiver differs in some ranges; answered by [Differences].
   record Compare(List<Probe> probes) implements Message {
@@ -75,6 +86,27 @@ sealed interface Message {
 
   /// @param run differs after every restart
   record Surveyed(long wallMillis, long run) implements Message {}
+
+  /// Asks the receiver to merge some rows, and for the rows whose residuals the sender's vector
+  /// does not cover; answered by [Copied].
+  ///
+  /// @param after the last key of the previous page, or empty
+  record Copy(List<Row> rows, byte[] after) implements Message {}
+
+  /// @param away see [Fence#isAway]
+  record Copied(List<Row> rows, boolean more, boolean away) implements Message {
+    public Copied {
+      require(!more || !rows.isEmpty(), "only the last page may be empty");
+    }
+  }
+
+  /// Asks for one [Transfer] from the sender for each attempt; answered at once by [TookOver].
+  record TakeOver(long attempt) implements Message {}
+
+  /// @param copied whether the transfer is complete
+  /// @param accepted whether the receiver also counts toward the majority of the [HandOver]
+  /// @param counted see [Quorums#countedFor]
+  record TookOver(boolean copied, boolean accepted, List<Counted> counted) implements Message {}
 
   private static void require(boolean holds, String otherwise) {
     if (!holds) {

@@ -58,6 +58,10 @@ final class Messages {
           .plain(7, "Welcome", Message.Welcome.class, ROW)
           .plain(8, "Survey", Message.Survey.class)
           .plain(9, "Surveyed", Message.Surveyed.class)
+          .plain(10, "Copy", Message.Copy.class, ROW)
+          .plain(11, "Copied", Message.Copied.class, ROW)
+          .plain(12, "TakeOver", Message.TakeOver.class)
+          .plain(13, "TookOver", Message.TookOver.class)
           .build();
 
   static final RecordCodec<Envelope> ENVELOPE =

@@ -134,7 +134,7 @@ record Operations(
           ErrorCode.STORE_FULL,
           "replicated data has reached its limit of " + bytesMax + " bytes; delete some of it");
     }
-    int sharing = update.object().kind().keepsAllValues() ? quorums.replicas() : 1;
+    int sharing = update.object().kind().keepsAllValues() ? quorums.writers() : 1;
     Allowance allowance = new Allowance(replica, author, sharing);
     Refusal refusal = author.refusal().or(overflow(changes, keys));
     for (int i = 0; i < changes.size() && refusal.isEmpty(); i++) {
@@ -158,7 +158,7 @@ record Operations(
     return Refusal.NONE;
   }
 
-  private long deadline(long timeoutNanos) {
+  long deadline(long timeoutNanos) {
     return host.nowNanos() + Math.clamp(timeoutNanos, 0, TIMEOUT_NANOS_MAX);
   }
 

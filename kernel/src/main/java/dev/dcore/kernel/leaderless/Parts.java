@@ -5,16 +5,20 @@ import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.leaderless.DigestTree.Range;
 import dev.dcore.kernel.leaderless.Message.Envelope;
+import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The parts of the protocol on one member, and which event goes to which.
@@ -26,6 +30,7 @@ final class Parts {
   private final Host host;
   private final Member self;
   private final Storage storage;
+  private final int replicasMin;
   private final Counters counters = new Counters();
   private final UpdateOrder order = new UpdateOrder();
   final Replica replica;
@@ -38,12 +43,17 @@ final class Parts {
   final Enrolment enrolment;
   private final Retirement retirement;
   private final Quorums quorums;
+  private final Fence fence;
+  private final Transfer transfer;
+  private final HandOver handOver;
+  private final CatchUp catchUp;
   final Operations operations;
 
   Parts(Host host, NodeIdentity identity, LeaderlessConfig config, Storage storage) {
     HybridClock clock = new HybridClock(host::wallMillis, config.skewMax());
     this.host = host;
     this.storage = storage;
+    this.replicasMin = config.replicasMin();
     self = Objects.requireNonNull(host.member(identity.id()));
     replica = new Replica(host, storage, clock, counters);
     catalog = new Catalog(storage, replica);
@@ -55,9 +65,26 @@ final class Parts {
     Folding folding = new Folding(self.id(), replica, roster, peers);
     author = new Author(host, identity, storage, replica, deltas, folding, clock, counters);
     repair = new Repair(host, replica, peers, deltas, folding, counters);
-    enrolment = new Enrolment(host, self, replica, roster, author, peers, config.absenceMax());
+    fence = new Fence(self, storage, roster);
+    enrolment =
+        new Enrolment(host, self, replica, roster, author, peers, fence, config.absenceMax());
     retirement = new Retirement(host, self.id(), replica, roster, peers, repair, config);
-    quorums = new Quorums(host, self.name(), replica, roster, peers, config.replicasMin());
+    quorums = new Quorums(host, self, replica, roster, peers, fence, enrolment, config);
+    transfer = new Transfer(replica, peers, repair, fence);
+    handOver =
+        new HandOver(
+            host, self.name(), roster, transfer, enrolment, quorums, counters, author.run());
+    catchUp =
+        new CatchUp(
+            host,
+            self,
+            roster,
+            transfer,
+            enrolment,
+            quorums,
+            handOver,
+            counters,
+            config.replicasMin());
     operations =
         new Operations(
             host,
@@ -74,7 +101,8 @@ final class Parts {
 
   void onLoaded() {
     catalog.onLoaded();
-    host.members().forEach(enrolment::noteIfLeft);
+    fence.onLoaded();
+    catchUp.poll();
     if (replica.seen().size() > 0) {
       repair.onPeriod();
     }
@@ -84,11 +112,25 @@ final class Parts {
     repair.onPeriod();
     enrolment.onPeriod();
     retirement.onPeriod();
+    catchUp.poll();
+  }
+
+  void update(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
+    if (handOver.hasBegun()) {
+      String why = self.name() + " is stopping; nothing was written";
+      answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, why)));
+    } else {
+      operations.update(update, answer);
+    }
+  }
+
+  void handOver(Questions.HandOver asked, Consumer<Answer<Boolean>> answer) {
+    long deadlineNanos = operations.deadline(asked.timeoutNanos());
+    handOver.begin(deadlineNanos, order, delivered -> answer.accept(Answer.of(delivered)));
   }
 
   void onMember(MemberEvent event) {
     peers.onMember(event);
-    enrolment.onMember(event);
     onPeersChanged();
     boolean appeared =
         switch (event.kind()) {
@@ -104,6 +146,7 @@ final class Parts {
   private void onPeersChanged() {
     enrolment.onPeersChanged();
     quorums.onPeersChanged();
+    handOver.onPeersChanged();
   }
 
   private void onHeard(NodeId from, Envelope envelope) {
@@ -123,6 +166,10 @@ final class Parts {
       if (copying && envelope.message() instanceof Message.Compare) {
         // Nearly every row would differ, and the asking replica would gain none.
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it has no complete copy yet"));
+      } else if (fence.isUp()
+          && envelope.message() instanceof Message.Exchange exchange
+          && !exchange.equals(Message.Exchange.GREETING)) {
+        answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it takes no part in quorums"));
       } else {
         peers.reply(serve(from, theirs, envelope.message()), answer);
       }
@@ -139,7 +186,7 @@ final class Parts {
           repair.soon(from);
         }
         peers.compare(from, theirs);
-        yield new Message.Rows(List.of());
+        yield new Message.Rows(List.of(), List.of());
       }
       case Message.Exchange exchange -> quorums.onExchange(theirs, exchange);
       case Message.Compare compare -> repair.onCompare(from, compare);
@@ -148,21 +195,28 @@ final class Parts {
         storage.touch();
         yield new Message.Surveyed(host.wallMillis(), author.run());
       }
-      case Message.Rows _, Message.Differences _, Message.Welcome _, Message.Surveyed _ ->
+      case Message.Copy copy -> transfer.onCopy(theirs, copy);
+      case Message.TakeOver takeOver -> handOver.onTakeOver(from, theirs, takeOver);
+      case Message.Rows _,
+          Message.Differences _,
+          Message.Welcome _,
+          Message.Surveyed _,
+          Message.Copied _,
+          Message.TookOver _ ->
           throw new MalformedFrame("a reply came as a request");
     };
   }
 
   Status status() {
     List<Status.Peer> members = new ArrayList<>();
-    roster
-        .members()
-        .forEach(
-            (name, id) ->
-                members.add(
-                    id.equals(self.id())
-                        ? new Status.Peer(name, true, 0, 0, 0)
-                        : peers.status(name, id)));
+    Map<String, NodeId> listed = new TreeMap<>(roster.members());
+    listed.putAll(enrolment.deadUnenrolled());
+    listed.forEach(
+        (name, id) ->
+            members.add(
+                id.equals(self.id())
+                    ? new Status.Peer(name, true, 0, 0, 0)
+                    : peers.status(name, id)));
     return new Status(
         true,
         catalog.objects(),
@@ -174,6 +228,7 @@ final class Parts {
         replica.seen().floors().size(),
         replica.residuals().rows(),
         quorums.replicas(),
+        replicasMin,
         members,
         counters.snapshot());
   }

@@ -3,6 +3,7 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -102,14 +103,26 @@ final class Peers {
     return live;
   }
 
+  /// Returns the other members that have not left, except those known not to be replicas.
+  List<Member> known() {
+    return host.members().stream()
+        .skip(1)
+        .filter(member -> member.state() != MemberState.LEFT && !isStranger(member))
+        .toList();
+  }
+
   boolean isLive(NodeId id) {
     Member member = host.member(id);
     return member != null && isLive(member);
   }
 
   private boolean isLive(Member member) {
+    return member.state().participates() && !isStranger(member);
+  }
+
+  private boolean isStranger(Member member) {
     Peer peer = peers.get(member.id());
-    return member.state().participates() && (peer == null || !peer.stranger);
+    return peer != null && peer.stranger;
   }
 
   Optional<NodeId> random() {

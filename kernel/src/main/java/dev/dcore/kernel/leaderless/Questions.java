@@ -98,6 +98,11 @@ public final class Questions {
   /// running member can be forgotten only by itself, just before it leaves.
   public record Forget(String member) implements Question<Answer<Boolean>> {}
 
+  /// Prepares the node's stop: delivers this replica's data, and ends its part in quorums if a
+  /// majority has taken it. Later updates are refused. Answers false if some updates may have
+  /// reached no other member.
+  public record HandOver(long timeoutNanos) implements Question<Answer<Boolean>> {}
+
   /// Opens no file if the replica is unused.
   public record AskStatus() implements Question<Answer<Status>> {}
 }

@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Message.Counted;
 import dev.dcore.kernel.leaderless.Message.Exchange;
 import dev.dcore.kernel.leaderless.Message.Rows;
 import dev.dcore.kernel.service.Host;
@@ -12,6 +13,7 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,9 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// *fetch* the rows from a quorum and merge them, then *spread* the rows to a quorum. A write
 /// changes the rows in between. A read skips the second phase if the quorum already agrees.
 ///
+/// A phase needs its share of every member that this replica or any that answers counts at any time
+/// during the phase. It never counts fewer, since an answer that is older than a [HandOver] may
+/// lack what was handed over. If fewer would do now, the phase starts again.
+///
 /// Each member has one [Exchange] in flight, which carries the keys of all operations that wait.
 final class Quorums {
-  /// The pause before a failed exchange is sent again. Merging twice is harmless.
+  /// The pause before a failed exchange, or an outdated phase, is repeated. Merging twice is
+  /// harmless.
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   /// One key of one operation, waiting for one member.
@@ -37,45 +44,110 @@ final class Quorums {
   private record Copy(VersionVector seen, Row row) {}
 
   private final Host host;
-  private final String self;
+  private final Member self;
   private final Replica replica;
   private final Roster roster;
   private final Peers peers;
-  private final int replicasMin;
+  private final Fence fence;
+  private final Enrolment enrolment;
+  private final LeaderlessConfig config;
   private final Timers<Phase> deadlines;
+  private final Timers<Phase> restarts;
   private final Timers<Link> retries;
   private final Set<Phase> phases = new LinkedHashSet<>();
   private final Map<NodeId, Link> links = new LinkedHashMap<>();
 
   private @Nullable List<Member> countedLive;
   private long countedChanges;
-  private int counted;
+  private Set<String> counted = new LinkedHashSet<>();
 
-  Quorums(Host host, String self, Replica replica, Roster roster, Peers peers, int replicasMin) {
+  Quorums(
+      Host host,
+      Member self,
+      Replica replica,
+      Roster roster,
+      Peers peers,
+      Fence fence,
+      Enrolment enrolment,
+      LeaderlessConfig config) {
     this.host = host;
     this.self = self;
     this.replica = replica;
     this.roster = roster;
     this.peers = peers;
-    this.replicasMin = replicasMin;
+    this.fence = fence;
+    this.enrolment = enrolment;
+    this.config = config;
     this.deadlines = host.timers(Phase::fail);
+    this.restarts = host.timers(Phase::restart);
     this.retries = host.timers(Link::resume);
+    roster.observe(this::onRosterChanged);
   }
 
-  /// Returns the number of replicas that quorums count: the roster, and the running members that
-  /// are about to enrol. A member that stops or is cut off still counts.
-  @SuppressWarnings("ReferenceEquality") // Peers replaces the list whenever it changes.
-  int replicas() {
+  // ------------------------------------------------------------------------------------- counting
+
+  /// Returns the members that quorums count, running or not: the roster, and the known members that
+  /// have yet to enrol. The set is replaced and never modified.
+  @SuppressWarnings("ReferenceEquality") // Peers replaces the list whenever a member changes.
+  Set<String> counted() {
     if (countedLive != peers.live() || countedChanges != roster.changes()) {
       countedLive = peers.live();
       countedChanges = roster.changes();
-      Set<String> names = new LinkedHashSet<>(roster.members().keySet());
-      names.add(self);
-      countedLive.forEach(member -> names.add(member.name()));
-      counted = Math.max(replicasMin, names.size());
+      counted = new LinkedHashSet<>(roster.members().keySet());
+      counted.addAll(enrolment.deadUnenrolled().keySet());
+      countedLive.forEach(this::countUnlessDeparted);
+      countUnlessDeparted(self);
     }
     return counted;
   }
+
+  private void countUnlessDeparted(Member member) {
+    if (!roster.hasDeparted(member.name(), member.id())) {
+      counted.add(member.name());
+    }
+  }
+
+  /// Returns whom a replica with this vector must count if it counts this one's answer: this
+  /// member, its roster, and the members whose departure would be news to that replica.
+  List<Counted> countedFor(VersionVector theirs) {
+    Set<String> names = new LinkedHashSet<>(roster.members().keySet());
+    names.add(self.name());
+    names.addAll(roster.departedBeyond(theirs));
+    return names.stream().map(Counted::new).toList();
+  }
+
+  /// Returns whether quorums count all of these members, leaving aside this one.
+  boolean countsAll(List<Counted> members) {
+    return members.stream()
+        .map(Counted::name)
+        .allMatch(name -> name.equals(self.name()) || counted().contains(name));
+  }
+
+  int replicas() {
+    return Math.max(config.replicasMin(), counted().size());
+  }
+
+  /// Returns the size of a majority once this member has departed.
+  int majorityOfOthers() {
+    return Consistency.MAJORITY.required(Math.max(config.replicasMin(), others()));
+  }
+
+  boolean knowsOthers() {
+    return others() > 0 || !roster.departed().isEmpty();
+  }
+
+  private int others() {
+    return counted().size() - (counted().contains(self.name()) ? 1 : 0);
+  }
+
+  /// Returns the number of members that share the room in a row. One that has departed recently may
+  /// be restarting, and can write before it has caught up.
+  int writers() {
+    long sinceMillis = host.wallMillis() - config.absenceMax().toMillis();
+    return Math.max(replicas(), 1 + others() + roster.departedAfter(sinceMillis).size());
+  }
+
+  // --------------------------------------------------------------------------------------- phases
 
   /// Merges the rows of a quorum into this replica.
   ///
@@ -96,10 +168,26 @@ final class Quorums {
     }
   }
 
-  /// Fewer members may count now.
+  /// Other members may count now, and one that has appeared can answer the phases that wait.
   void onPeersChanged() {
     links.values().removeIf(link -> !peers.isLive(link.member));
     List.copyOf(phases).forEach(Phase::check);
+    if (!phases.isEmpty()) {
+      for (Member member : peers.live()) {
+        if (!links.containsKey(member.id())) {
+          List.copyOf(phases).forEach(phase -> phase.ask(member));
+        }
+      }
+    }
+  }
+
+  /// A member whose departure changes has returned in between, and may have been in a quorum. This
+  /// runs in the middle of a merge, so it completes no phase.
+  private void onRosterChanged(String name) {
+    for (Phase phase : phases) {
+      phase.count(List.of(name));
+      phase.restartIfOutdated();
+    }
   }
 
   Rows onExchange(VersionVector theirs, Exchange request) throws MalformedFrame {
@@ -110,7 +198,7 @@ final class Quorums {
       rows.add(replica.get(request.wanted().get(i)));
       bytes += rows.getLast().bytes();
     }
-    return new Rows(rows);
+    return new Rows(rows, countedFor(theirs));
   }
 
   /// One phase of one operation. It asks all running members and waits for the fastest.
@@ -125,8 +213,13 @@ final class Quorums {
     /// The names of the other members that have answered, with their copy of the last key.
     private final Map<String, @Nullable Copy> answered = new LinkedHashMap<>();
 
-    /// The largest roster among them, which matters while this replica's own is incomplete.
+    /// The largest roster among them. Members of release 0.3 report only its size.
     private int enrolled;
+
+    /// Shared with other phases, so it is replaced and never modified.
+    private Set<String> names = counted();
+
+    private boolean outdated;
 
     private Phase(
         List<Key> keys,
@@ -167,6 +260,7 @@ final class Quorums {
     private Phase second(Runnable done, Consumer<String> notDone) {
       Phase second = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), notDone);
       second.enrolled = enrolled;
+      second.names = names;
       return second;
     }
 
@@ -175,11 +269,13 @@ final class Quorums {
       check();
       if (waiting()) {
         deadlines.set(this, Math.max(0, deadlineNanos - host.nowNanos()));
-        for (Member member : peers.live()) {
-          if (!answered.containsKey(member.name())) {
-            links.computeIfAbsent(member.id(), _ -> new Link(member)).add(this);
-          }
-        }
+        peers.live().forEach(this::ask);
+      }
+    }
+
+    private void ask(Member member) {
+      if (!answered.containsKey(member.name())) {
+        links.computeIfAbsent(member.id(), _ -> new Link(member)).add(this);
       }
     }
 
@@ -187,16 +283,30 @@ final class Quorums {
       return phases.contains(this);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only spares the comparison in the usual case.
+    private void count(Collection<String> more) {
+      if (more != names && !names.containsAll(more)) {
+        names = new LinkedHashSet<>(names);
+        names.addAll(more);
+      }
+    }
+
     private int configured() {
-      return Math.max(replicas(), enrolled);
+      return Math.max(config.replicasMin(), Math.max(names.size(), enrolled));
+    }
+
+    private int votes() {
+      return answered.size() + (fence.isUp() ? 0 : 1);
     }
 
     private int required() {
       return level.required(configured());
     }
 
-    private void onAnswered(Link link, @Nullable Copy copy) {
+    private void onAnswered(Link link, @Nullable Copy copy, List<String> theirs) {
       if (waiting()) {
+        count(theirs);
+        count(List.of(link.name));
         answered.put(link.name, copy);
         enrolled = Math.max(enrolled, peers.enrolledAt(link.member));
         check();
@@ -204,21 +314,53 @@ final class Quorums {
     }
 
     private void check() {
-      if (1 + answered.size() >= required() && phases.remove(this)) {
-        deadlines.cancel(this);
+      count(counted());
+      if (votes() < required()) {
+        restartIfOutdated();
+      } else if (end()) {
         then.accept(this);
       }
     }
 
-    private void fail() {
-      if (phases.remove(this)) {
-        failed.accept(shortage(1 + answered.size(), "answered in time"));
+    private void restartIfOutdated() {
+      if (!outdated && waiting() && votes() >= level.required(replicas())) {
+        outdated = true;
+        restarts.set(this, RETRY_NANOS);
       }
     }
 
+    private void restart() {
+      if (end()) {
+        new Phase(keys, level, deadlineNanos, spreads, then, failed).begin();
+      }
+    }
+
+    private void fail() {
+      if (end()) {
+        failed.accept(shortage(votes(), "answered in time"));
+      }
+    }
+
+    private boolean end() {
+      deadlines.cancel(this);
+      if (outdated) {
+        restarts.cancel(this);
+      }
+      return phases.remove(this);
+    }
+
     private String shortage(int found, String how) {
-      return "consistency %s needs %s of %s replicas, but only %s %s"
-          .formatted(level, required(), configured(), found, how);
+      return "consistency %s needs %s of %s replicas, but only %s %s%s"
+          .formatted(level, required(), configured(), found, how, hint());
+    }
+
+    private String hint() {
+      if (fence.isUp()) {
+        return " (this member is stopping, or has yet to catch up with a majority)";
+      }
+      return 1 + peers.live().size() < counted().size()
+          ? " (`dcore crdt forget` stops counting a member that is gone for good)"
+          : "";
     }
   }
 
@@ -271,13 +413,14 @@ final class Quorums {
             member,
             new Exchange(rows, wanted),
             Rows.class,
-            (theirs, reply) -> onRows(items, wanted, theirs, reply.rows()),
+            (theirs, reply) -> onRows(items, wanted, theirs, reply),
             () -> onFailed(items));
       }
     }
 
-    private void onRows(List<Item> items, List<Key> wanted, VersionVector theirs, List<Row> rows)
+    private void onRows(List<Item> items, List<Key> wanted, VersionVector theirs, Rows reply)
         throws MalformedFrame {
+      List<Row> rows = reply.rows();
       List<Key> returned = rows.stream().map(Row::key).toList();
       if (returned.size() > wanted.size()
           || returned.isEmpty() != wanted.isEmpty()
@@ -286,6 +429,7 @@ final class Quorums {
       }
       var _ = replica.merge(theirs, rows, true);
       List<Item> unanswered = new ArrayList<>();
+      List<String> names = reply.counted().stream().map(Counted::name).toList();
       int fetched = 0;
       for (Item item : items) {
         if (!item.phase().spreads && fetched == rows.size()) {
@@ -293,7 +437,7 @@ final class Quorums {
         } else {
           Copy copy = item.phase().spreads ? null : new Copy(theirs, rows.get(fetched++));
           if (item.last()) {
-            item.phase().onAnswered(this, copy);
+            item.phase().onAnswered(this, copy, names);
           }
         }
       }

@@ -228,6 +228,7 @@ final class Repair {
                 : new Difference(compared, children(probe.range()), List.of()));
       } else if (probe.range().equals(Range.ALL)) {
         peers.agreed(from);
+        counters.updatesShared = counters.updates;
       }
       compared++;
     }

@@ -2,11 +2,13 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.crdt.VersionVector;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// The causal contexts of rows that are ahead of the replica's version vector.
@@ -17,7 +19,7 @@ final class Residuals {
   private static final class Residual {
     final long id;
     final VersionVector context;
-    int rows;
+    final Set<Key> rows = new LinkedHashSet<>();
     boolean deleted;
 
     /// Rows without siblings. They stand in for tombstones until the vector covers the deletion.
@@ -73,7 +75,7 @@ final class Residuals {
   void attach(long id, Key row, boolean empty) {
     Residual residual = id == 0 ? null : byId.get(id);
     if (residual != null) {
-      residual.rows++;
+      residual.rows.add(row);
       if (empty) {
         residual.emptyRows.add(row);
       }
@@ -84,7 +86,8 @@ final class Residuals {
     Residual residual = id == 0 ? null : byId.get(id);
     if (residual != null) {
       residual.emptyRows.remove(row);
-      if (--residual.rows == 0) {
+      residual.rows.remove(row);
+      if (residual.rows.isEmpty()) {
         delete(residual);
       }
     }
@@ -115,8 +118,18 @@ final class Residuals {
     return byId.values().stream().map(residual -> residual.context).toList();
   }
 
+  /// Returns the keys above `after`, in order, of the rows whose residual the vector lacks.
+  List<Key> rowsAheadOf(VersionVector vector, byte[] after) {
+    return byId.values().stream()
+        .filter(residual -> !vector.covers(residual.context))
+        .flatMap(residual -> residual.rows.stream())
+        .filter(key -> Arrays.compareUnsigned(key.bytes(), after) > 0)
+        .sorted((a, b) -> Arrays.compareUnsigned(a.bytes(), b.bytes()))
+        .toList();
+  }
+
   long rows() {
-    return byId.values().stream().mapToLong(residual -> residual.rows).sum();
+    return byId.values().stream().mapToLong(residual -> residual.rows.size()).sum();
   }
 
   private void delete(Residual residual) {

@@ -1,16 +1,21 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.crdt.HybridClock;
+import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +23,31 @@ import org.jspecify.annotations.Nullable;
 /// itself a replicated map, from a member's name to its id, so a member whose disk was emptied
 /// replaces its former self.
 ///
-/// A member that left in order long ago has *departed*, which one more byte after its id says.
-/// Quorums do not count it, but [Retirement] waits for it, since it may be writing while cut off.
+/// ```text
+///   id (16)         enrolled
+///   id (16) | 0     departed after its HandOver
+///   nothing         forgotten, although the membership may still list it as dead
+/// ```
+///
+/// Quorums do not count a departed member, but [Retirement] waits for it, since it may be writing
+/// while cut off. Release 0.3 ignores the third form, which it reads as no entry.
 final class Roster {
   private static final int ID_BYTES = 16;
 
   private final TreeMap<String, NodeId> members = new TreeMap<>();
   private final TreeMap<String, NodeId> departed = new TreeMap<>();
+  private final TreeMap<String, Sibling> departures = new TreeMap<>();
+  private final Set<String> forgotten = new TreeSet<>();
+  private final List<Consumer<String>> observers = new ArrayList<>();
   private long changes;
 
   Roster(Replica replica) {
     replica.observe((_, row) -> onChanged(row));
+  }
+
+  /// @param observer receives the name whenever an entry changes
+  void observe(Consumer<String> observer) {
+    observers.add(observer);
   }
 
   static Key key(String name) {
@@ -41,6 +60,35 @@ final class Roster {
 
   static byte[] departure(NodeId id) {
     return Arrays.copyOf(value(id), ID_BYTES + 1);
+  }
+
+  static byte[] tombstone() {
+    return new byte[0];
+  }
+
+  Set<String> forgotten() {
+    return Collections.unmodifiableSet(forgotten);
+  }
+
+  boolean hasDeparted(String name, NodeId id) {
+    return id.equals(departed.get(name));
+  }
+
+  /// Returns the members whose departure is later than this time of the wall clock.
+  List<String> departedAfter(long wallMillis) {
+    return departed(departure -> HybridClock.millis(departure.timestamp()) > wallMillis);
+  }
+
+  /// Returns the members whose departure the vector does not cover.
+  List<String> departedBeyond(VersionVector vector) {
+    return departed(departure -> !vector.covers(departure.dot()));
+  }
+
+  private List<String> departed(Predicate<Sibling> wanted) {
+    return departures.entrySet().stream()
+        .filter(each -> wanted.test(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   Set<String> departed() {
@@ -71,7 +119,7 @@ final class Roster {
         .toList();
   }
 
-  /// Returns a number that grows whenever the members change.
+  /// Returns a number that grows whenever an entry changes.
   long changes() {
     return changes;
   }
@@ -81,22 +129,33 @@ final class Roster {
       return;
     }
     String name = new String(row.key().userKey(), StandardCharsets.UTF_8);
-    // An enrolment wins over a concurrent departure.
-    NodeId enrolled = latest(row, ID_BYTES);
-    update(members, name, enrolled);
-    update(departed, name, enrolled == null ? latest(row, ID_BYTES + 1) : null);
+    members.remove(name);
+    departed.remove(name);
+    departures.remove(name);
+    forgotten.remove(name);
+    // An enrolment wins over a concurrent departure, and both win over a tombstone.
+    Sibling enrolment = latest(row, ID_BYTES);
+    Sibling departure = latest(row, ID_BYTES + 1);
+    if (enrolment != null) {
+      members.put(name, id(enrolment));
+    } else if (departure != null) {
+      departed.put(name, id(departure));
+      departures.put(name, departure);
+    } else if (!row.siblings().isEmpty()) {
+      forgotten.add(name);
+    }
+    changes++;
+    observers.forEach(observer -> observer.accept(name));
   }
 
-  private void update(Map<String, NodeId> ids, String name, @Nullable NodeId id) {
-    changes += Objects.equals(id, id == null ? ids.remove(name) : ids.put(name, id)) ? 0 : 1;
-  }
-
-  private static @Nullable NodeId latest(Row row, int bytes) {
+  private static @Nullable Sibling latest(Row row, int bytes) {
     return row.siblings().stream()
         .filter(sibling -> sibling.value().length == bytes)
         .max(Entry.BY_TIME)
-        .map(Sibling::value)
-        .map(value -> new NodeId(Bytes.getLong(value, 0), Bytes.getLong(value, Long.BYTES)))
         .orElse(null);
+  }
+
+  private static NodeId id(Sibling entry) {
+    return new NodeId(Bytes.getLong(entry.value(), 0), Bytes.getLong(entry.value(), Long.BYTES));
   }
 }

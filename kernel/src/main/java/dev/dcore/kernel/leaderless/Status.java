@@ -13,7 +13,8 @@ import java.util.List;
 /// @param lineages the floors of the version vector
 /// @param residualRows rows that are ahead of the version vector; 0 soon after updates stop
 /// @param replicas the number that quorums count
-/// @param roster the enrolled members, including this one, sorted by name
+/// @param replicasMin see [LeaderlessConfig#replicasMin]
+/// @param roster the enrolled members, and those that died before they could enrol, sorted by name
 public record Status(
     boolean active,
     long objects,
@@ -25,11 +26,12 @@ public record Status(
     int lineages,
     long residualRows,
     int replicas,
+    int replicasMin,
     List<Peer> roster,
     Counts counts) {
   static Status dormant(int replicas) {
     Counts none = new Counters().snapshot();
-    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, List.of(), none);
+    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, List.of(), none);
   }
 
   /// How far a member differs from this replica, as of its last message.

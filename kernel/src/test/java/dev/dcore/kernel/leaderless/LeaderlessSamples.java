@@ -38,7 +38,7 @@ public final class LeaderlessSamples {
     return List.of(
         new Message.Delta(List.of(ROW), VersionVector.EMPTY.with(DOT), 6),
         new Message.Exchange(List.of(Row.absent(KEY)), List.of(KEY)),
-        new Message.Rows(List.of(ROW)),
+        new Message.Rows(List.of(ROW), List.of()),
         new Message.Compare(
             List.of(new Message.Probe(Range.ALL.child(10), new Summary(ROW.digest(), 1)))),
         new Message.Differences(
@@ -49,6 +49,10 @@ public final class LeaderlessSamples {
         new Message.Enrol("n1"),
         new Message.Welcome(-3, List.of(Row.absent(Roster.key("n1")))),
         new Message.Survey(),
-        new Message.Surveyed(1_900_000_000_000L, 13));
+        new Message.Surveyed(1_900_000_000_000L, 13),
+        new Message.Copy(List.of(Row.absent(Roster.key("n1"))), KEY.bytes()),
+        new Message.Copied(List.of(Row.absent(KEY)), true, true),
+        new Message.TakeOver(13),
+        new Message.TookOver(true, true, List.of(new Message.Counted("n1"))));
   }
 }

@@ -11,11 +11,16 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Handles;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.messaging.Payloads;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A node's replica of the replicated data types.
 public final class CrdtFeature implements Feature, Served {
   /// The store may take two fifths of the heap, and waiting messages an eighth.
   private static final int HEAP_PART = 4;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CrdtFeature.class);
 
   private final String name;
   private final LocalCrdts replica;
@@ -50,6 +55,17 @@ public final class CrdtFeature implements Feature, Served {
   @Override
   public void serve(Server server) {
     new CrdtRoutes(name, replica, session).serve(server);
+  }
+
+  @Override
+  public void handOver() {
+    try {
+      boolean _ = replica.handOver().get();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | IllegalStateException e) {
+      LOG.debug("the replica has stopped before it could hand its data over", e);
+    }
   }
 
   @Override

@@ -114,6 +114,11 @@ final class LocalCrdts implements CrdtPort {
     return watch;
   }
 
+  /// Answers once the replica has handed its data over, or has given up and logged that.
+  CompletableFuture<Boolean> handOver() {
+    return ask(new Questions.HandOver(context.orderlyStop().nanosLeft()), delivered -> delivered);
+  }
+
   void closeWatches() {
     List.copyOf(watches).forEach(ItemWatch::close);
   }

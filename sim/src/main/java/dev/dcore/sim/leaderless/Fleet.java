@@ -16,8 +16,10 @@ import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// The machines of a run and their history. It follows their traces, and restarts a node that stops
@@ -41,6 +43,10 @@ final class Fleet implements Observer {
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Integer> happened = new LinkedHashMap<>();
   private final List<Replica> lineageFounders = new ArrayList<>();
+
+  /// Members whose next enrolment is a return from a hand-over.
+  private final Set<String> departed = new LinkedHashSet<>();
+
   private boolean founderLost;
   private boolean grown;
   private int anomalies;
@@ -58,7 +64,12 @@ final class Fleet implements Observer {
       replica.member = all.size() < founders;
       all.add(replica);
     }
-    List.of("writers_retired", "replica_forgotten", "updates_discarded")
+    List.of(
+            "writers_retired",
+            "replica_forgotten",
+            "updates_discarded",
+            "replica_departed",
+            "replica_caught_up")
         .forEach(event -> happened.put(event, 0));
   }
 
@@ -134,6 +145,7 @@ final class Fleet implements Observer {
   void onDiskLost(Replica replica, int mark) {
     founderLost |= lineageFounders.contains(replica);
     exposure.onLost(replica);
+    departed.remove(replica.name());
     discards.onDiskLost(replica);
     resets.onDiskLost(replica);
     promises.onDataLost(replica, mark);
@@ -186,12 +198,22 @@ final class Fleet implements Observer {
       case LeaderlessTrace.LineageFounded _ -> lineageFounders.add(replica);
       case LeaderlessTrace.ReplicaEnrolled(String member) -> {
         exposure.onEnrolled(replica, named(member), promises.mark());
-        onRosterChanged();
+        if (!departed.contains(member)) {
+          onRosterChanged();
+        }
       }
-      case LeaderlessTrace.ReplicaDeparted _ -> onRosterChanged();
+      case LeaderlessTrace.ReplicaDeparted(String member) -> {
+        count("replica_departed");
+        departed.add(member);
+        if (!rosterIsFixed()) {
+          promises.endWriteAllSession();
+        }
+      }
+      case LeaderlessTrace.ReplicaCaughtUp _ -> count("replica_caught_up");
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
         exposure.onForgotten(named(member));
+        departed.remove(member);
         onRosterChanged();
       }
       case LeaderlessTrace.WritersRetired _ -> {
@@ -219,7 +241,7 @@ final class Fleet implements Observer {
       }
       case LeaderlessTrace.SiblingsDropped _, LeaderlessTrace.ReplicaMessageDropped _ ->
           violate(replica.name() + " reports " + TraceText.of(trace));
-      case LeaderlessTrace.ReplicaRepaired _ -> {}
+      case LeaderlessTrace.ReplicaRepaired _, LeaderlessTrace.StoppedWithUnsentUpdates _ -> {}
     }
   }
 

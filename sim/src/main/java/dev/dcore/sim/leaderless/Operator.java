@@ -3,6 +3,7 @@ package dev.dcore.sim.leaderless;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
@@ -58,6 +59,8 @@ final class Operator {
   private static final long SLOT_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long QUICK_NANOS = Duration.ofMillis(300).toNanos();
 
+  private static final long HAND_OVER_NANOS = Duration.ofSeconds(2).toNanos();
+
   /// Enough for a delta or a quorum on a calm network.
   private static final long SHIFT_NANOS = Duration.ofMillis(25).toNanos();
 
@@ -98,6 +101,14 @@ final class Operator {
     for (long at = beginNanos; at < endNanos && !actions.isEmpty(); at += SLOT_NANOS) {
       Choices choices = simulation.choices("operator").of("action-" + slot++);
       simulation.queue().at(at, () -> act(choices));
+    }
+    // Departures change the size of a majority only if quorums expect few members.
+    double share = fleet.config.replicasMin() == 1 ? 0.8 : 0.3;
+    if (simulation.choices("operator").choice("stops-members").chance(share)) {
+      for (long at = beginNanos; at + HAND_OVER_NANOS < endNanos; at += SLOT_NANOS) {
+        Choices choices = simulation.choices("operator").of("stops-" + (at / SLOT_NANOS));
+        simulation.queue().at(at, () -> stopSome(choices.choice("how")));
+      }
     }
   }
 
@@ -149,6 +160,44 @@ final class Operator {
     }
   }
 
+  /// Members stop in order and return. Often one that stays has just missed a majority's write, and
+  /// those that return find it first.
+  private void stopSome(Choice how) {
+    if (!how.chance(0.5)) {
+      return;
+    }
+    List<Replica> members = fleet.members();
+    int first = how.below(members.size());
+    Replica stale = members.get(first);
+    Replica writer = members.get((first + 1) % members.size());
+    if (how.chance(0.5)) {
+      cutOff(how.between(SHIFT_NANOS, HAND_OVER_NANOS), stale);
+    }
+    Row key = workload.writeNewKey(writer, Consistency.MAJORITY);
+    for (int i = how.below(members.size() - 1); i >= 0; i--) {
+      Replica victim = members.get((first + 1 + i) % members.size());
+      long awayNanos = how.between(QUICK_NANOS, HAND_OVER_NANOS);
+      after(how.between(SHIFT_NANOS, QUICK_NANOS), () -> stopInOrder(victim, awayNanos));
+    }
+    for (Replica reader : members) {
+      after(how.between(0, HAND_OVER_NANOS), () -> workload.throughMajority(reader, key, false));
+    }
+  }
+
+  private void stopInOrder(Replica victim, long awayNanos) {
+    SimProcess process = victim.process;
+    Runnable stop =
+        () -> {
+          if (process.phase() == Phase.UP && !process.paused()) {
+            process.leave(awayNanos);
+          } else {
+            process.kill();
+          }
+          after(SLOT_NANOS + awayNanos, () -> fleet.start(victim));
+        };
+    victim.ask(new Questions.HandOver(HAND_OVER_NANOS), _ -> victim.after(0, stop));
+  }
+
   private void jump(Replica victim, Choice how) {
     long most = JUMPS.get(how.below(JUMPS.size())).toMillis();
     long millis = how.between(1, most);
@@ -167,7 +216,7 @@ final class Operator {
     Replica third = members.get((members.indexOf(bridge) + 1) % members.size());
     boolean deletes = how.chance(0.5);
     cutOff(SHIFT_NANOS, writer, bridge);
-    Row key = workload.writeNewKey(writer);
+    Row key = workload.writeNewKey(writer, Consistency.ONE);
     after(
         SHIFT_NANOS,
         () -> {

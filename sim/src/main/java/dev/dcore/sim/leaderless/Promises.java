@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 /// - An update that `n` replicas acknowledged must survive until `n` replicas, including the one
 ///   that made it, have lost their data.
 /// - Overlapping quorums share a session, which ends when a replica loses its data or the roster
-///   changes. The next one begins when all members have the same roster.
+///   changes. The next one begins when all members have the same roster. The session of majorities
+///   lasts through hand-overs and returns.
 final class Promises {
   private static final class Promise {
     final Replica origin;
@@ -49,6 +50,7 @@ final class Promises {
   private final List<Promise> binding = new ArrayList<>();
   private Session<Row, Long> majorities;
   private Session<Row, Long> writeAll;
+  private boolean majoritiesOverlap;
   private boolean quorumsOverlap;
   private int answers;
   private int acknowledged;
@@ -92,7 +94,7 @@ final class Promises {
         promise.acknowledged = answers;
         binding.add(promise);
         acknowledged += updates.size();
-        acknowledgedInQuorum += promise.copies > 1 && quorumsOverlap ? updates.size() : 0;
+        acknowledgedInQuorum += promise.copies > 1 && majoritiesOverlap ? updates.size() : 0;
       } else if (answer.ok() || answer.refusal().code() == ErrorCode.INDETERMINATE) {
         updates.forEach(Update::indeterminate);
       } else {
@@ -133,14 +135,23 @@ final class Promises {
 
   void endQuorumSessions() {
     majorities.end();
+    majoritiesOverlap = false;
+    endWriteAllSession();
+  }
+
+  /// A write to all replicas leaves out a member that has departed.
+  void endWriteAllSession() {
     writeAll.end();
     open.forEach(promise -> promise.copies = promise.copiesMin);
     quorumsOverlap = false;
   }
 
   void beginQuorumSessions() {
-    if (!quorumsOverlap) {
+    if (!majoritiesOverlap) {
       majorities = history.session("a majority");
+      majoritiesOverlap = true;
+    }
+    if (!quorumsOverlap) {
       writeAll = history.session("a writer to all", List.of(READ_YOUR_WRITES, MONOTONIC_WRITES));
       quorumsOverlap = true;
     }

@@ -93,10 +93,10 @@ final class Workload {
     onAcknowledged = action;
   }
 
-  /// Makes a local write to a key that the random calls do not use.
-  Row writeNewKey(Replica replica) {
+  /// Makes a write to a key that the random calls do not use.
+  Row writeNewKey(Replica replica, Consistency level) {
     Row key = new Row(Data.MAP, "new" + written);
-    put(replica, List.of(key), 0, Consistency.ONE, () -> {});
+    put(replica, List.of(key), 0, level, () -> {});
     return key;
   }
 

@@ -461,16 +461,6 @@ class LeaderlessTest {
   }
 
   @Test
-  void aMemberThatLeftCountsUntilItHasBeenAbsentForLong() {
-    Trio trio = Trio.enrolled(HASTY);
-    trio.n3.leave(Duration.ofHours(1).toNanos());
-    trio.cluster.runFor(Duration.ofSeconds(50));
-    assertEquals(3, trio.status(trio.n1).replicas());
-    trio.cluster.runFor(Duration.ofSeconds(20));
-    assertEquals(2, trio.status(trio.n1).replicas());
-  }
-
-  @Test
   void aMemberWithAnEmptiedDiskReplacesItself() {
     Trio trio = Trio.enrolled(HASTY);
     trio.n3.kill();
@@ -690,6 +680,12 @@ class LeaderlessTest {
     Trio trio = new Trio(DEFAULT);
     trio.cluster.nodes().forEach(trio::isolate);
     trio.cluster.runFor(Duration.ofSeconds(60));
+    for (SimProcess node : List.of(trio.n1, trio.n2)) {
+      trio.put(node, "first", "1");
+      for (String other : List.of(node.equals(trio.n1) ? "n2" : "n1", "n3")) {
+        assertTrue(trio.ask(node, new Questions.Forget(other)).get());
+      }
+    }
     assertEquals(22, fill(trio, trio.n1, MAP) + fill(trio, trio.n2, MAP));
     trio.heal();
     trio.settle();
@@ -781,7 +777,7 @@ class LeaderlessTest {
   }
 
   @Test
-  void aMemberThatLeftLongAgoKeepsWhatItWroteWhileCutOff() {
+  void aMemberThatHasDepartedKeepsWhatItWroteWhileCutOff() {
     Trio trio = withN3Departed();
     trio.isolate(trio.n3);
     trio.start(trio.n3);
@@ -804,14 +800,19 @@ class LeaderlessTest {
         IntStream.range(0, 130)
             .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
             .toList());
-    trio.await("writers are retired", () -> trio.status(trio.n1).writers() < 20);
+    trio.cluster.runFor(HASTY.absenceMax().dividedBy(2));
+    assertTrue(trio.status(trio.n1).writers() > 130);
+    trio.restart(trio.n1);
+    trio.restart(trio.n2);
+    trio.cluster.runFor(HASTY.absenceMax().dividedBy(2).plusSeconds(10));
+    assertTrue(trio.status(trio.n1).writers() < 20);
     assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
   }
 
   private static Trio withN3Departed() {
     Trio trio = Trio.enrolled(HASTY);
-    trio.n3.leave(Duration.ofHours(1).toNanos());
-    trio.await("n3 no longer counts", () -> trio.status(trio.n1).replicas() == 2);
+    trio.stop(trio.n3);
+    assertEquals(2, trio.status(trio.n1).replicas());
     return trio;
   }
 

@@ -6,8 +6,11 @@ import static dev.dcore.kernel.crdt.Consistency.ONE;
 import static dev.dcore.sim.leaderless.Trio.MAP;
 import static dev.dcore.sim.leaderless.Trio.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Questions;
 import java.time.Duration;
@@ -44,5 +47,38 @@ class QuorumsTest {
     assertEquals(
         List.of("unrelated", "stuck UNAVAILABLE", "overdue UNAVAILABLE", "same key", "same caller"),
         answers);
+  }
+
+  @Test
+  void aMajorityCountsMembersThatDiedBeforeTheFirstUpdateUntilTheyAreForgotten() {
+    Trio trio = new Trio(DEFAULT);
+    trio.isolate(trio.n1);
+    trio.cluster.runFor(Duration.ofSeconds(60));
+    Refusal refusal = trio.update(trio.n1, MAP, MAJORITY, put("k", "v"));
+    assertTrue(refusal.sentence().contains("needs 2 of 3 replicas"), refusal.sentence());
+    assertTrue(refusal.sentence().contains("dcore crdt forget"), refusal.sentence());
+
+    assertEquals(Refusal.NONE, trio.update(trio.n2, MAP, MAJORITY, put("k", "v")));
+    assertEquals(List.of("n1", "n2", "n3"), Fleet.roster(trio.status(trio.n2)));
+    assertTrue(trio.ask(trio.n2, new Questions.Forget("n1")).get());
+    assertFalse(trio.ask(trio.n2, new Questions.Forget("n1")).get());
+    trio.restart(trio.n3);
+    trio.cluster.runFor(Duration.ofSeconds(5));
+    assertEquals(Refusal.NONE, trio.update(trio.n3, MAP, ALL, put("k", "w")));
+  }
+
+  @Test
+  void aWaitingCallAsksAMemberThatReturns() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n3.kill();
+    trio.cluster.runFor(Duration.ofSeconds(60));
+    trio.n2.kill();
+    List<Boolean> answers = new ArrayList<>();
+    trio.n1.ask(
+        new Questions.Update(MAP, List.of(put("k", "v")), MAJORITY, 5 * Trio.TIMEOUT_NANOS),
+        answer -> answers.add(answer.ok()));
+    trio.start(trio.n3);
+    trio.await("the call ends", () -> !answers.isEmpty());
+    assertEquals(List.of(true), answers);
   }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /// Three simulated members with replicas, for tests that tell one story each.
 final class Trio {
@@ -31,7 +32,7 @@ final class Trio {
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
   static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// Retires writers after 2 seconds, and counts a member that left for a minute.
+  /// Retires writers after 2 seconds, and may forget a member a minute after its departure.
   static final LeaderlessConfig HASTY =
       new LeaderlessConfig(
           1,
@@ -48,8 +49,13 @@ final class Trio {
   final SimProcess n3;
 
   Trio(LeaderlessConfig config) {
+    this(config, 3);
+  }
+
+  /// Has more than three members.
+  Trio(LeaderlessConfig config, int members) {
     this.config = config;
-    cluster = SimulatedCluster.start(1, 3, host -> new Leaderless(host, config));
+    cluster = SimulatedCluster.start(1, members, host -> new Leaderless(host, config));
     n1 = cluster.nodes().get(0);
     n2 = cluster.nodes().get(1);
     n3 = cluster.nodes().get(2);
@@ -57,9 +63,13 @@ final class Trio {
 
   /// Returns members that have all enrolled.
   static Trio enrolled(LeaderlessConfig config) {
-    Trio trio = new Trio(config);
+    return enrolled(config, 3);
+  }
+
+  static Trio enrolled(LeaderlessConfig config, int members) {
+    Trio trio = new Trio(config, members);
     trio.put(trio.n1, "first", "1");
-    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == 3);
+    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == members);
     trio.settle();
     return trio;
   }
@@ -135,6 +145,21 @@ final class Trio {
   void restart(SimProcess node) {
     node.losePower();
     start(node);
+  }
+
+  /// Stops members in order, all at the same time, and returns whether each delivered its updates.
+  List<Boolean> stop(SimProcess... nodes) {
+    List<Boolean> delivered = new ArrayList<>();
+    for (SimProcess node : nodes) {
+      node.ask(
+          new Questions.HandOver(Duration.ofSeconds(15).toNanos()),
+          answer -> {
+            delivered.add(answer.get());
+            cluster.simulation().queue().in(0, () -> node.leave(0));
+          });
+    }
+    await("they stop", () -> Stream.of(nodes).noneMatch(SimProcess::running));
+    return delivered;
   }
 
   void start(SimProcess node) {

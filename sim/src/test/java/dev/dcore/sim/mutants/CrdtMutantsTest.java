@@ -101,7 +101,7 @@ class CrdtMutantsTest {
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
-              "return Math.max(replicas(), enrolled);",
+              "return Math.max(config.replicasMin(), Math.max(names.size(), enrolled));",
               "return 1 + peers.live().size();",
               2),
           new Mutant(

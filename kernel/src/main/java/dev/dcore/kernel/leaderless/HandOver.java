@@ -1,0 +1,272 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Message.Exchange;
+import dev.dcore.kernel.leaderless.Message.Rows;
+import dev.dcore.kernel.leaderless.Message.TakeOver;
+import dev.dcore.kernel.leaderless.Message.TookOver;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The orderly stop of a replica, which delivers its data and ends its part in quorums.
+///
+/// 1. **Fence.** The member stops answering quorums.
+/// 2. **Copy.** It asks all running members for a [Transfer] from it.
+/// 3. **Depart.** Once a majority of the others has accepted, it records that in the [Roster].
+/// 4. It repeats step 2, so that a majority has that record too.
+///
+/// Whatever it has acknowledged is then on a majority of the remaining members. Without such a
+/// majority, or beside a member of release 0.3, it only delivers its data and remains counted.
+///
+/// Members that stop together depart one by one, the last name first. The others accept its data
+/// and then repeat step 2, which passes that data on.
+final class HandOver {
+  private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
+
+  /// Unless updates are unsent, the stop waits no longer than this for members that make no
+  /// progress. They have probably crashed.
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private enum Release {
+    UNKNOWN,
+    OLD,
+    CURRENT
+  }
+
+  /// A member to which this one hands over.
+  private static final class Receiver {
+    Release release = Release.UNKNOWN;
+    boolean busy;
+    boolean delivered;
+  }
+
+  /// A transfer from a member that hands over to this one.
+  private record Intake(long attempt, boolean complete) {}
+
+  private final Host host;
+  private final String self;
+  private final Replica replica;
+  private final Roster roster;
+  private final Peers peers;
+  private final Repair repair;
+  private final Transfer transfer;
+  private final Fence fence;
+  private final Enrolment enrolment;
+  private final Quorums quorums;
+  private final Counters counters;
+  private final Timers<Boolean> polls;
+  private final Map<NodeId, Intake> intakes = new LinkedHashMap<>();
+
+  private final Map<NodeId, Receiver> receivers = new LinkedHashMap<>();
+  private final List<Consumer<Boolean>> waiting = new ArrayList<>();
+  private boolean begun;
+  private long deadlineNanos;
+  private @Nullable Boolean delivered;
+
+  // The current attempt, which any change of the roster ends.
+  private final Set<String> accepted = new LinkedHashSet<>();
+  private long attempt;
+  private long rosterChanges;
+  private long progressNanos;
+  private VersionVector seenAtStart = VersionVector.EMPTY;
+
+  HandOver(
+      Host host,
+      String self,
+      Roster roster,
+      Transfer transfer,
+      Enrolment enrolment,
+      Quorums quorums,
+      Counters counters,
+      long run) {
+    this.host = host;
+    this.self = self;
+    this.replica = transfer.replica();
+    this.roster = roster;
+    this.peers = transfer.peers();
+    this.repair = transfer.repair();
+    this.transfer = transfer;
+    this.fence = transfer.fence();
+    this.enrolment = enrolment;
+    this.quorums = quorums;
+    this.counters = counters;
+    this.attempt = run;
+    this.polls = host.timers(_ -> poll());
+  }
+
+  // -------------------------------------------------------------------------------------- leaving
+
+  boolean hasBegun() {
+    return begun;
+  }
+
+  /// @param order has the updates that must be applied first
+  /// @param done receives false if some updates may have reached no other member
+  void begin(long untilNanos, UpdateOrder order, Consumer<Boolean> done) {
+    if (delivered != null) {
+      done.accept(delivered);
+      return;
+    }
+    waiting.add(done);
+    if (!begun) {
+      begun = true;
+      deadlineNanos = untilNanos;
+      polls.set(true, Math.max(0, untilNanos - host.nowNanos()));
+      order.whenIdle(this::start);
+    }
+  }
+
+  private void start() {
+    if (delivered == null) {
+      fence.handingOver(true);
+      newAttempt();
+      poll();
+    }
+  }
+
+  private void newAttempt() {
+    attempt++;
+    accepted.clear();
+    rosterChanges = roster.changes();
+    progressNanos = host.nowNanos();
+    seenAtStart = replica.seen();
+  }
+
+  private void poll() {
+    if (host.nowNanos() >= deadlineNanos || advance()) {
+      finish();
+      return;
+    }
+    polls.set(true, POLL_NANOS);
+    for (Member member : peers.live()) {
+      if (!receiver(member).busy && !accepted.contains(member.name())) {
+        ask(member, receiver(member));
+      }
+    }
+  }
+
+  /// @return whether there is nothing more to wait for
+  private boolean advance() {
+    if (roster.changes() != rosterChanges) {
+      newAttempt();
+    }
+    List<Receiver> live = peers.live().stream().map(this::receiver).toList();
+    boolean patient = host.nowNanos() - progressNanos < PATIENCE_NANOS;
+    int majority = quorums.majorityOfOthers();
+    boolean mayDepart =
+        live.size() >= majority
+            && enrolment.mayDepart()
+            && live.stream().noneMatch(each -> each.release == Release.OLD);
+    if (mayDepart && accepted.size() >= majority) {
+      if (enrolment.hasDeparted()) {
+        return true;
+      }
+      boolean allKnown = live.stream().noneMatch(each -> each.release == Release.UNKNOWN);
+      if ((allKnown || !patient) && enrolment.depart()) {
+        newAttempt();
+        return false;
+      }
+    }
+    return (!mayDepart && live.stream().allMatch(each -> each.delivered))
+        || (!patient && !hasUnsent());
+  }
+
+  private Receiver receiver(Member member) {
+    return receivers.computeIfAbsent(member.id(), _ -> new Receiver());
+  }
+
+  private void ask(Member member, Receiver receiver) {
+    receiver.busy = true;
+    Runnable failed = () -> receiver.busy = false;
+    if (receiver.release == Release.CURRENT) {
+      long asked = attempt;
+      peers.call(
+          member.id(),
+          new TakeOver(asked),
+          TookOver.class,
+          (_, reply) -> onTookOver(member, asked, reply),
+          failed);
+    } else {
+      peers.call(
+          member.id(),
+          Exchange.GREETING,
+          Rows.class,
+          (theirs, reply) -> onGreeted(receiver, theirs, reply),
+          failed);
+    }
+  }
+
+  /// A member of release 0.3 catches up by its own rounds of repair, as its vector shows.
+  private void onGreeted(Receiver receiver, VersionVector theirs, Rows reply) {
+    receiver.busy = false;
+    receiver.release = reply.isOfOldRelease() ? Release.OLD : Release.CURRENT;
+    receiver.delivered |= reply.isOfOldRelease() && theirs.covers(seenAtStart);
+  }
+
+  private void onTookOver(Member member, long asked, TookOver reply) {
+    receiver(member).busy = false;
+    receiver(member).delivered |= reply.copied();
+    if (!reply.copied()) {
+      progressNanos = host.nowNanos();
+    } else if (!quorums.countsAll(reply.counted())) {
+      repair.soon(member.id());
+    } else if (reply.accepted() && asked == attempt) {
+      accepted.add(member.name());
+    }
+  }
+
+  /// Deletions take no dot, so only equal digests show that another member has them.
+  private boolean hasUnsent() {
+    return (replica.unsent().size() > 0 || counters.updates > counters.updatesShared)
+        && quorums.knowsOthers()
+        && receivers.values().stream().noneMatch(each -> each.delivered);
+  }
+
+  private void finish() {
+    boolean complete = !hasUnsent();
+    delivered = complete;
+    polls.cancel(true);
+    fence.handingOver(false);
+    if (!complete) {
+      host.trace(new LeaderlessTrace.StoppedWithUnsentUpdates());
+    }
+    waiting.forEach(each -> each.accept(complete));
+    waiting.clear();
+  }
+
+  // ------------------------------------------------------------------------------------ receiving
+
+  TookOver onTakeOver(NodeId from, VersionVector theirs, TakeOver request) {
+    Intake intake = intakes.get(from);
+    boolean copied = new Intake(request.attempt(), true).equals(intake);
+    if (intake == null || (intake.complete() && !copied)) {
+      intakes.put(from, new Intake(request.attempt(), false));
+      transfer.copy(
+          from,
+          List.of(),
+          _ -> intakes.put(from, new Intake(request.attempt(), true)),
+          () -> intakes.remove(from));
+    }
+    boolean yields = !fence.isHandingOver() || peers.name(from).compareTo(self) > 0;
+    boolean accepts = copied && yields && !fence.isAway();
+    if (accepts && fence.isHandingOver()) {
+      newAttempt();
+    }
+    return new TookOver(copied, accepts, quorums.countedFor(theirs));
+  }
+
+  void onPeersChanged() {
+    intakes.keySet().removeIf(id -> !peers.isLive(id));
+  }
+}
