@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Checks of `doctor` for the replicated data types: whether the agents hold the same data, and
-/// whether quorums count a member that nobody reaches. Silent in a cluster that has no such data.
+/// Checks of `doctor` for the replicated data types: whether the agents hold the same data, whether
+/// quorums count a member that nobody reaches, and whether `--crdt-replicas` fits the cluster.
+/// Silent in a cluster that has no such data.
 final class CrdtChecks {
   private static final String CHECK = "crdt";
 
@@ -42,7 +43,32 @@ final class CrdtChecks {
               "quorums count %s, which no agent reaches: start it, or run `dcore crdt forget %s` if it is gone for good"
                   .formatted(member, Output.quoted(member))));
     }
+    found.addAll(minimum(replicas));
     return found;
+  }
+
+  /// Programs come and go, so only the agents among the replicas are taken to be permanent.
+  private static List<Finding> minimum(List<ReplicaStatus> replicas) {
+    Set<String> members = new TreeSet<>();
+    replicas.forEach(each -> each.replicas().forEach(one -> members.add(one.member())));
+    replicas.forEach(each -> members.add(each.agent()));
+    for (ReplicaStatus each : replicas) {
+      Integer minimum = each.minimum();
+      if (minimum != null && minimum > members.size()) {
+        return List.of(
+            Finding.note(
+                CHECK,
+                "%s has --crdt-replicas %d, but the cluster has %s, so `all` fails and old writers are not retired: start the others, or restart the agents with a lower number"
+                    .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
+      } else if (minimum != null && minimum < replicas.size()) {
+        return List.of(
+            Finding.note(
+                CHECK,
+                "%s has --crdt-replicas %d, but %d agents hold replicas, so with an emptied or restored directory it can take too few for a majority: restart it with the number of permanent members"
+                    .formatted(each.agent(), minimum, replicas.size())));
+      }
+    }
+    return List.of();
   }
 
   private static Finding agreement(List<ReplicaStatus> replicas) {

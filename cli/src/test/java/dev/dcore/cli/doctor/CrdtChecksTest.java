@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 
 class CrdtChecksTest {
   private static ReplicaStatus replica(String agent, String digest, ReplicaInfo... others) {
-    return new ReplicaStatus(agent, true, 1, 1, 200, digest, 3, List.of(others));
+    return new ReplicaStatus(agent, true, 1, 1, 200, digest, 3, List.of(others), null);
   }
 
   @Test
   void aClusterWithoutSuchDataHasNoFinding() {
-    var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of());
+    var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of(), 3);
     assertEquals(List.of(), CrdtChecks.findings(List.of(unused)));
   }
 
@@ -28,6 +28,18 @@ class CrdtChecksTest {
 
     assertEquals(List.of(Finding.Level.NOTE), found.stream().map(Finding::level).toList());
     assertTrue(found.getFirst().sentence().contains("by up to 7 updates"), found::toString);
+  }
+
+  @Test
+  void aMinimumThatDiffersFromTheClusterIsNoted() {
+    assertTrue(withMinimum(1).getLast().sentence().contains("--crdt-replicas 1, but 2 agents"));
+    assertEquals(1, withMinimum(2).size());
+    assertTrue(withMinimum(3).getLast().sentence().contains("3, but the cluster has 2 replicas"));
+  }
+
+  private static List<Finding> withMinimum(int minimum) {
+    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), minimum);
+    return CrdtChecks.findings(List.of(first, replica("n2", "a")));
   }
 
   @Test

@@ -222,7 +222,8 @@ public final class CrdtApi {
       long bytes,
       @Field("Equal on replicas that hold the same data.") String digest,
       @Field("The number of replicas that quorums count.") int configured,
-      List<ReplicaInfo> replicas) {
+      List<ReplicaInfo> replicas,
+      @Field(value = "The agent's `--crdt-replicas`.", optional = true) @Nullable Integer minimum) {
     static ReplicaStatus of(String agent, Status status) {
       return new ReplicaStatus(
           agent,
@@ -232,7 +233,8 @@ public final class CrdtApi {
           status.bytes(),
           HexFormat.of().toHexDigits(status.digest()),
           status.replicas(),
-          status.roster().stream().map(ReplicaInfo::of).toList());
+          status.roster().stream().map(ReplicaInfo::of).toList(),
+          status.replicasMin());
     }
   }
 
