@@ -65,6 +65,10 @@ public final class Leaderless implements Service {
 
   private long callsBytes;
   private State state = State.DORMANT;
+
+  /// The node is stopping. If the replica woke now, it would enrol and never hand over.
+  private boolean staysDormant;
+
   private String failure = "";
   private @Nullable NodeIdentity self;
   private @Nullable Parts parts;
@@ -170,7 +174,11 @@ public final class Leaderless implements Service {
   /// The limit on pending calls does not apply to it.
   private void onHandOver(Questions.HandOver asked, Consumer<Answer<Boolean>> answer) {
     switch (state) {
-      case DORMANT -> answer.accept(Answer.of(true));
+      case DORMANT -> {
+        staysDormant = true;
+        failure = "the node is stopping";
+        answer.accept(Answer.of(true));
+      }
       case STOPPED -> answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
       case LOADING, RUNNING -> {
         Call<Boolean> call = new Call<>(answer, ErrorCode.UNAVAILABLE);
@@ -212,7 +220,7 @@ public final class Leaderless implements Service {
         answer.accept(Answer.refused(refusal));
       } else if (state == State.DORMANT && ifDormant != null) {
         answer.accept(Answer.of(ifDormant));
-      } else if (state == State.STOPPED) {
+      } else if (state == State.STOPPED || staysDormant) {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
       } else if (calls.size() >= Limits.PENDING_MAX
           || callsBytes + bytes > Limits.PENDING_BYTES_MAX) {
@@ -249,7 +257,7 @@ public final class Leaderless implements Service {
   // ----------------------------------------------------------------------------------- life cycle
 
   private void onRequest(NodeId from, byte[] body, Consumer<Outcome> answer) {
-    if (state == State.STOPPED) {
+    if (state == State.STOPPED || staysDormant) {
       answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, failure));
     } else if (storage.overloaded() || early.size() >= EARLY_MESSAGES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.OVERLOADED, "the replica waits for its disk"));

@@ -53,6 +53,17 @@ class HandOverTest {
   }
 
   @Test
+  void anUnusedReplicaDoesNotEnrolOnceItIsStopping() {
+    Trio trio = new Trio(DEFAULT);
+    assertTrue(trio.ask(trio.n3, new Questions.HandOver(Trio.TIMEOUT_NANOS)).get());
+    trio.put(trio.n1, "k", "v");
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    trio.stop(trio.n3);
+
+    assertEquals(Refusal.NONE, trio.update(trio.n1, MAP, ALL, put("k", "w")));
+  }
+
+  @Test
   void mostMembersCanDepartAtTheSameTime() {
     Trio trio = Trio.enrolled(DEFAULT.withReplicasMin(2), 6);
 

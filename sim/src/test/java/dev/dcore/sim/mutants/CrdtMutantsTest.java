@@ -92,8 +92,9 @@ class CrdtMutantsTest {
               """
               private @Nullable Writer writer; private boolean warned; private boolean listed;
               this.run = unique(); replica.observe((old, row) -> { \
-              if (row.key().equals(Roster.key(name))) { listed = !row.siblings().isEmpty(); \
-              warned |= old.stream().anyMatch(each -> !row.entry().dots().contains(each.dot())); } });
+              if (row.key().equals(Roster.key(name))) { \
+              listed = row.siblings().stream().anyMatch(each -> each.value().length > 0); \
+              warned |= !listed && old.stream().anyMatch(each -> !row.entry().dots().contains(each.dot())); } });
               List<Sibling> siblings = warned && listed && !key.inRoster() && before.isEmpty() \
               && change instanceof Change.Put && replica.seen().floor(replica.lineage()) > 1 \
               ? List.of() : List.copyOf(after);""",
