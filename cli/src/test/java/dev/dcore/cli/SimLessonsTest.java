@@ -8,6 +8,7 @@ import dev.dcore.cli.Dcore.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,16 @@ final class SimLessonsTest {
     assertTrue(sim("lessons", "3", "--hint=2").out().contains("lessons 3 --answer"));
     assertTrue(sim("lessons", "diary", "--answer").out().contains("\n+ "));
     assertEquals(2, sim("lessons", "11").exitCode());
+  }
+
+  @Test
+  @Tag("slow")
+  void aFileThatWasChangedIsNotOverwritten() throws Exception {
+    Path mine = Files.writeString(directory.resolve("Bank.java"), "my work");
+
+    var _ = new Dcore(directory).runProcess("sim", "lessons", "1").succeeded();
+
+    assertEquals("my work", Files.readString(mine));
   }
 
   @Test

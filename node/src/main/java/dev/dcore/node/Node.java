@@ -34,7 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// A cluster member embedded in this program. It implements [Dcore], and adds the operations that
-/// only a member has. Thread-safe. User code never runs on the node's event loop.
+/// only a member has. Thread-safe. Listeners, handlers and the stages of futures never run on the
+/// node's event loop. State machines, protocols and tracers do.
 ///
 /// ```java
 /// try (Node node = Node.builder().name("n1").seeds("127.0.0.1:7102").start()) {

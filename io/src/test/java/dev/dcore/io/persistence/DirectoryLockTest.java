@@ -46,6 +46,13 @@ final class DirectoryLockTest {
   }
 
   @Test
+  void theLockFileOutlivesItsHolder() throws IOException {
+    DirectoryLock.acquire(directory).release();
+
+    assertTrue(Files.exists(directory.resolve("lock")));
+  }
+
+  @Test
   void releasedDirectoryIsFree() throws IOException {
     Path path = directory.resolve("data");
     DirectoryLock.acquire(path).release();

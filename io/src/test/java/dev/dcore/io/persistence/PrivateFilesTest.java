@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.persistence.log.LogConfig;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -55,6 +57,19 @@ final class PrivateFilesTest {
   }
 
   /// Somebody may name a directory that holds other things too.
+  @Test
+  void aReaderOfAReplacedFileSeesTheWholeOldContent(@TempDir Path home) throws IOException {
+    Path file = home.resolve("facts");
+    PrivateFiles.replace(file, "the old content");
+
+    try (InputStream reader = Files.newInputStream(file)) {
+      PrivateFiles.replace(file, "new");
+
+      assertEquals("the old content", new String(reader.readAllBytes(), StandardCharsets.UTF_8));
+    }
+    assertEquals("new", Files.readString(file));
+  }
+
   @Test
   void whatIsNoNodesOwnStaysAsItIs() throws IOException {
     Path shared = open(directory.resolve("shared"), "rwxr-xr-x");

@@ -15,6 +15,8 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
@@ -34,6 +36,20 @@ class RefusalTest {
     assertEquals(new Outcome.Rejected("no such thing"), coded);
     assertEquals(new Outcome.Rejected("no such thing").hashCode(), coded.hashCode());
     assertEquals("Rejected[reason=no such thing]", coded.toString());
+  }
+
+  @Test
+  void theNumbersOfTheCodesArePinned() {
+    String pinned =
+        "INVALID_ARGUMENT UNAUTHENTICATED PERMISSION_DENIED NOT_FOUND CONFLICT FAILED_PRECONDITION"
+            + " COMPACTED LIMIT_EXCEEDED STORE_FULL UNSUPPORTED OVERLOADED UNAVAILABLE TIMEOUT"
+            + " INDETERMINATE";
+
+    assertEquals(
+        pinned,
+        IntStream.rangeClosed(1, 14)
+            .mapToObj(number -> ErrorCode.numbered(number).orElseThrow().name())
+            .collect(Collectors.joining(" ")));
   }
 
   @Test

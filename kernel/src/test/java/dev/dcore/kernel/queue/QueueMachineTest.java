@@ -176,6 +176,20 @@ class QueueMachineTest {
   }
 
   @Test
+  void jobsAreListedInTheOrderOfTheirDelivery() {
+    for (String body : List.of("a", "b", "c")) {
+      long _ = jobs.put(1, body, 5);
+    }
+    var _ = jobs.take(2, 1, 1);
+
+    QueueAnswer.Jobs listed =
+        jobs.ask(new QueueQuestion.Jobs("q", false, NOTHING, 9), QueueAnswer.Jobs.class);
+
+    assertEquals(List.of("b", "c", "a"), texts(listed.jobs()));
+    assertEquals(List.of("b", "c", "a"), texts(jobs.take(9, 9, 1)));
+  }
+
+  @Test
   void pagesHaveEachJobOnceAndQueuesSayHowManyThereAre() {
     for (int i = 0; i < 25; i++) {
       long _ = jobs.put(1, "job " + i, i % 5 == 0 ? 1 : 5);

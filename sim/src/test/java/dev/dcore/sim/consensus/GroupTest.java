@@ -103,6 +103,19 @@ final class GroupTest {
   }
 
   @Test
+  void writesDoNotWaitForLearners() {
+    group.startAll();
+    List<SimProcess> learners = List.of(group.node(4), group.learner(), group.learner());
+    group.runFor(5);
+
+    learners.forEach(SimProcess::kill);
+
+    assertInstanceOf(
+        KvAnswer.Stored.class,
+        group.submit(group.leader(), new KvOp.Put(new byte[1], new byte[1])));
+  }
+
+  @Test
   void minorityDecidesNothing() {
     group.startAll();
     group.runFor(5);

@@ -1,28 +1,39 @@
 package dev.dcore.sim.program;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.FencedResource;
+import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.node.ChangeRefused;
+import dev.dcore.node.Configuration;
 import dev.dcore.node.KeptLease;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Node;
 import dev.dcore.node.Overview;
+import dev.dcore.node.OwnedResource;
+import dev.dcore.node.ResourceHandler;
+import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What depends on the clock in a cluster of three nodes.
+/// What depends on the clock, or on the order of threads, in a local cluster.
 @ExtendWith(InSimulator.class)
 final class LocalClusterTest {
   private static final Duration LEASE_TIME = Duration.ofSeconds(6);
@@ -76,6 +87,88 @@ final class LocalClusterTest {
     }
 
     assertTrue(node.tags().keySet().containsAll(keys), node.tags()::toString);
+  }
+
+  @Test
+  void aSettingsHistoryKeepsTheChangeThatIsInEffect() throws Exception {
+    Configuration configuration = LocalCluster.start(1).node(1).configuration();
+    Setting<Integer> limit =
+        configuration.setting("limit", Integer.class, 0, value -> value < 0 ? "negative" : "");
+    limit.set(7);
+
+    for (int i = 0; i < 25; i++) {
+      assertThrows(ChangeRefused.class, () -> limit.set(-1));
+    }
+
+    assertEquals(
+        List.of("7"),
+        configuration.history("limit").stream()
+            .filter(version -> version.change().refusedBy().isEmpty())
+            .map(version -> new String(version.value(), UTF_8))
+            .toList());
+  }
+
+  @Test
+  void aStopEndsInTimeWhateverItWaitsFor() throws Exception {
+    Duration stopTimeout = Duration.ofSeconds(5);
+    LocalCluster cluster = LocalCluster.start(3, node -> node.stopTimeout(stopTimeout));
+    Node node = cluster.node(1);
+    Semaphore never = new Semaphore(0);
+    CountDownLatch running = new CountDownLatch(2);
+    node.resources()
+        .type(
+            "stuck",
+            new ResourceHandler() {
+              @Override
+              public void start(OwnedResource resource, byte[] state) {
+                running.countDown();
+              }
+
+              @Override
+              public byte[] stop(OwnedResource resource) {
+                never.acquireUninterruptibly();
+                return new byte[0];
+              }
+            });
+    var _ = node.resources().create("stuck", ResourceSpec.of("stuck"));
+    var _ = node.locks().lock("held").acquire(LEASE_TIME);
+    var _ = node.keyValues().lease(LEASE_TIME);
+    var _ = node.queue("jobs", String.class).put("stuck").join();
+    var _ =
+        node.queue("jobs", String.class)
+            .work(
+                (_, _) -> {
+                  running.countDown();
+                  never.acquireUninterruptibly();
+                });
+    running.await();
+    cluster.cutOff(1);
+    long begun = System.nanoTime();
+
+    node.close();
+
+    Duration taken = Duration.ofNanos(System.nanoTime() - begun);
+    never.release(2);
+    assertTrue(taken.compareTo(stopTimeout.multipliedBy(2).plusSeconds(10)) <= 0, taken::toString);
+  }
+
+  @Test
+  void stepsOfAFencedResourceDoNotOverlap() {
+    FencedResource resource = new FencedResource();
+    List<String> steps = new ArrayList<>();
+    FencedResource.Step<Boolean, InterruptedException> slow =
+        () -> {
+          steps.add("begins");
+          Thread.sleep(1_000);
+          return steps.add("ends");
+        };
+
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var _ = threads.submit(() -> resource.run(1, slow));
+      var _ = threads.submit(() -> resource.run(1, slow));
+    }
+
+    assertEquals(List.of("begins", "ends", "begins", "ends"), steps);
   }
 
   @Test

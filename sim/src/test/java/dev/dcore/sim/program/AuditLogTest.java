@@ -1,0 +1,55 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.client.DcoreClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// A busy client cannot push the entries of others out of the audit log.
+@ExtendWith(InSimulator.class)
+final class AuditLogTest {
+  @Test
+  void sixtyInvalidTokensAreLoggedInAMinute() throws Exception {
+    Path home = LocalCluster.start(1, NodeBuilder::admin).node(1).dataDirectory();
+    AdminClient own = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
+    AdminClient stranger = new AdminClient("n1", own.address(), "0123456789abcdef");
+
+    for (int i = 0; i < 70; i++) {
+      assertThrows(AdminClient.Refused.class, () -> stranger.get("/v1/tags"));
+    }
+
+    assertEquals(60, lines(home, "/v1/tags"));
+  }
+
+  @Test
+  void oneWriteOfAConnectionIsLoggedInASecond() throws Exception {
+    Path home = LocalCluster.start(1, NodeBuilder::admin).node(1).dataDirectory();
+    TextKeyValues keys = DcoreClient.connect(home).keyValues();
+    keys.put("k", "first");
+    long before = lines(home, "/v1/calls");
+
+    for (int i = 0; i < 5; i++) {
+      keys.put("k", "v");
+    }
+
+    assertEquals(before + 1, lines(home, "/v1/calls"));
+  }
+
+  /// Lets a second pass, in which the log is written in the background.
+  private static long lines(Path home, String route) throws Exception {
+    Thread.sleep(Duration.ofSeconds(1));
+    return Files.readAllLines(home.resolve("audit.log")).stream()
+        .filter(line -> line.contains(route))
+        .count();
+  }
+}
