@@ -153,7 +153,7 @@ class DocumentationTest {
   }
 
   /// GitHub's rule: lower case, no punctuation, a hyphen for each space, and a number for repeats.
-  private static Set<String> anchors(String text) {
+  static Set<String> anchors(String text) {
     Set<String> anchors = new TreeSet<>();
     for (Matcher heading = HEADING.matcher(prose(text)); heading.find(); ) {
       String words = LINK.matcher(heading.group(1)).replaceAll("$1").toLowerCase(Locale.ROOT);
@@ -187,7 +187,7 @@ class DocumentationTest {
   }
 
   /// All files of the project, what is built and what is hidden left out.
-  private static List<Path> projectFiles(String suffix) {
+  static List<Path> projectFiles(String suffix) {
     List<Path> files = new ArrayList<>();
     SimpleFileVisitor<Path> visitor =
         new SimpleFileVisitor<>() {
