@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -224,6 +225,22 @@ class MonitoringTest {
       assertTrue(System.nanoTime() < until, "no alert");
       Thread.sleep(100);
     }
+  }
+
+  @Test
+  void noLabelHasAClientsText() throws Exception {
+    var _ = get(first, "/metrics"); // Counting begins with the first scrape.
+    var _ = get(first, "/v1/madeup");
+    URI known = URI.create("http://" + first.facts().admin() + "/v1/tags?madeup=1");
+    HttpRequest odd =
+        HttpRequest.newBuilder(known).method("MADEUP", HttpRequest.BodyPublishers.noBody()).build();
+    var _ = CLIENT.send(odd, HttpResponse.BodyHandlers.discarding());
+
+    String metrics = get(first, "/metrics").body();
+
+    assertTrue(metrics.contains("route=\"none\""), metrics);
+    assertEquals(
+        List.of(), metrics.lines().filter(line -> line.matches("(?i).*madeup.*")).toList());
   }
 
   /// `-Ddcore.golden=rewrite` writes it anew.
