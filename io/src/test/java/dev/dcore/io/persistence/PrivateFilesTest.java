@@ -56,7 +56,6 @@ final class PrivateFilesTest {
     assertEquals("rw-------", mode(segment));
   }
 
-  /// Somebody may name a directory that holds other things too.
   @Test
   void aReaderOfAReplacedFileSeesTheWholeOldContent(@TempDir Path home) throws IOException {
     Path file = home.resolve("facts");
@@ -70,6 +69,7 @@ final class PrivateFilesTest {
     assertEquals("new", Files.readString(file));
   }
 
+  /// Somebody may name a directory that holds other things too.
   @Test
   void whatIsNoNodesOwnStaysAsItIs() throws IOException {
     Path shared = open(directory.resolve("shared"), "rwxr-xr-x");

@@ -209,8 +209,6 @@ final class CrdtsTest {
     assertEquals(Map.of("kept", "v"), map.entries());
   }
 
-  /// The earlier writer's share comes back with a concurrent update, and would hide a new share
-  /// that the same writer had begun from 0.
   @Test
   void anUpdateKeepsAValueThatItsFunctionHasNotSeen() throws Exception {
     var _ = start(2);
@@ -241,6 +239,8 @@ final class CrdtsTest {
     assertEquals(ordered, visited);
   }
 
+  /// The earlier writer's share comes back with a concurrent update, and would hide a new share
+  /// that the same writer had begun from 0.
   @Test
   void aWriterIsNotReusedOnAStateThatLacksItsUpdates() throws Exception {
     LocalCluster cluster = start(2);
