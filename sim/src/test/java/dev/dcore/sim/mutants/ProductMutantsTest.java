@@ -84,7 +84,7 @@ class ProductMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handling.interrupt();",
               "",
-              727),
+              811),
           new Mutant(
               "lets-new-writes-overtake-those-at-a-lost-leader",
               KERNEL + "store/Client.java",
@@ -96,13 +96,13 @@ class ProductMutantsTest {
               NODE + "queue/Attempts.java",
               "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
               "open.remove(receipt);",
-              1),
+              811),
           new Mutant(
               "takes-a-refused-renewal-for-a-timeout",
               NODE + "store/RenewedLeases.java",
               "onFailure(Failures.causeOf(e));",
               "",
-              1));
+              19));
 
   static List<Mutant> tried() {
     return Zoo.share(MUTANTS);
