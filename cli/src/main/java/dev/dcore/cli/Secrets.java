@@ -1,6 +1,8 @@
 package dev.dcore.cli;
 
+import dev.dcore.io.identity.Credentials;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +55,8 @@ final class Secrets {
           addFile(each);
         }
       }
-    } else if (Files.exists(file)) {
+    } else if (Files.exists(file)
+        && !file.endsWith(Path.of(Credentials.DIRECTORY, IssuedNames.FILE))) {
       add(TypedText.decode(Files.readAllBytes(file)));
     }
   }

@@ -116,6 +116,18 @@ class CredentialsLifeTest {
     awaitListed("b");
   }
 
+  @Test
+  void aJoinTokenGetsNoCertificateForTheNameOfAClient() throws Exception {
+    run("a", "certs", "client", "b").succeeded();
+    String token = a.security().createToken(SOON);
+
+    NodeFailed refused =
+        assertThrows(
+            NodeFailed.class, () -> start("b", builder -> seeded(builder).joinToken(token)));
+
+    assertTrue(refused.getMessage().contains("the name of a client"), refused.getMessage());
+  }
+
   /// Such an authority renews unattended, names the agent as it likes, and backdates.
   @Test
   void revocationHoldsForCertificatesOfAnotherAuthority() throws Exception {

@@ -11,6 +11,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.agent.Agent;
+import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,6 +43,7 @@ class DumpCommandTest {
     Credentials.makeAuthority(issuer, "dcore");
     Credentials.issue(issuer, new Peer("dcore", "n1", Node.identity(home)), List.of(), own);
     Authority.load(issuer).copyTo(own);
+    new IssuedNames(own).addClient("dcore_members"); // A name is no secret.
     List<String> secrets = new ArrayList<>(List.of(VALUE, "s3cr3t-of-etcd", "dXNlcjpwYXNz"));
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Agent agent = Agent.start(Node.builder().name("n1").expect(1), home, any)) {

@@ -22,7 +22,8 @@ import java.util.List;
 ///
 /// @param authority the directory with the authority's key
 public record IssuedNames(Path authority) {
-  private static final String FILE = "names";
+  public static final String FILE = "names";
+
   private static final String AGENT = "agent ";
   private static final String CLIENT = "client ";
 
