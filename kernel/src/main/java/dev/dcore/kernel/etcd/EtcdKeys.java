@@ -28,6 +28,11 @@ public final class EtcdKeys {
     return new KeyRange(key, Arrays.compareUnsigned(key, rangeEnd) < 0 ? rangeEnd : key);
   }
 
+  /// Returns the prefix of the product's own keys.
+  public static byte[] reservedPrefix() {
+    return RESERVED.from().clone();
+  }
+
   /// Returns whether the key is one of the product's own, which begin with `dcore/`.
   public static boolean isReserved(byte[] key) {
     return RESERVED.contains(key);

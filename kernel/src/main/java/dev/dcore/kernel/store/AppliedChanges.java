@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class AppliedChanges {
   private final Map<Audience, SharedChanges> byAudience = new LinkedHashMap<>();
   private final StateHistory state;
+  private final boolean inHistory;
 
   /// Negative if previous values are not available here.
   private long previousBytesLeft;
@@ -23,7 +24,8 @@ final class AppliedChanges {
   /// @param previousBytesMax the maximum size of all previous values
   AppliedChanges(StateHistory state, long previousBytesMax) {
     this.state = state;
-    this.previousBytesLeft = state.horizon() < state.position() ? previousBytesMax : -1;
+    this.inHistory = state.horizon() < state.position();
+    this.previousBytesLeft = inHistory ? previousBytesMax : -1;
   }
 
   /// @param entry is given to all its audiences before the next entry
@@ -36,7 +38,7 @@ final class AppliedChanges {
     }
     SharedChanges changes =
         byAudience.computeIfAbsent(audience, _ -> new SharedChanges(state.position()));
-    if (!audience.previousValues) {
+    if (!needsPrevious(audience)) {
       changes.add(plain(entry));
     } else if (previousBytesLeft >= 0) {
       changes.add(withPrevious(entry));
@@ -48,7 +50,17 @@ final class AppliedChanges {
     byAudience.forEach(
         (audience, changes) ->
             action.accept(
-                audience, audience.previousValues && previousBytesLeft < 0 ? null : changes));
+                audience, needsPrevious(audience) && previousBytesLeft < 0 ? null : changes));
+  }
+
+  /// Whether a watcher of etcd's API gets these changes now or never, because the history does not
+  /// have them.
+  boolean isOnlyChanceOf(Audience audience) {
+    return !inHistory && audience.kind != Watcher.Kind.NATIVE;
+  }
+
+  private boolean needsPrevious(Audience audience) {
+    return audience.previousValues && !isOnlyChanceOf(audience);
   }
 
   private KvChange plain(Entry entry) {

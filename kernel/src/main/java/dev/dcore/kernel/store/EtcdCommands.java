@@ -78,7 +78,7 @@ final class EtcdCommands {
       response = new EtcdCommands(state, BUDGET.of(bytes)).apply(command);
     } catch (EtcdFailed e) {
       state.discard();
-      response = new EtcdResponse.Failed(state.before().position(), e.error());
+      response = new EtcdResponse.Failed(state.before().lastChange(), e.error());
     }
     return EtcdMessages.RESPONSES.encode(response);
   }
@@ -241,7 +241,7 @@ final class EtcdCommands {
     EtcdRules.require(revision <= state.before().position(), EtcdError.FUTURE_REVISION);
     Entry _ = state.overwrite(KvState.COMPACTED, Bytes.ofLong(revision));
     state.forget(Math.max(0, revision - 1));
-    return new EtcdResponse.Done(state.position());
+    return new EtcdResponse.Done(Math.max(revision, reads.revision()));
   }
 
   private EtcdResponse adopt(long clusterId) {
@@ -267,12 +267,12 @@ final class EtcdCommands {
     long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
     writes.write(
         LeaseKind.ETCD, new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0));
-    return new EtcdResponse.Lease(state.position(), id, seconds);
+    return new EtcdResponse.Lease(reads.revision(), id, seconds);
   }
 
   private EtcdResponse end(Lease lease) {
     var _ = writes.end(LeaseKind.ETCD, lease, Integer.MAX_VALUE);
-    return new EtcdResponse.Done(state.position());
+    return new EtcdResponse.Done(reads.revision());
   }
 
   private Lease lease(long id) throws EtcdFailed {

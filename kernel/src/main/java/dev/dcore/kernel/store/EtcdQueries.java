@@ -45,7 +45,7 @@ public final class EtcdQueries {
   private static EtcdResponse answer(
       EtcdRequest.Query query, StateHistory state, EtcdReads.Budget budget) {
     EtcdReads reads = new EtcdReads(state, null, budget);
-    long revision = state.position();
+    long revision = reads.revision();
     try {
       EtcdRules.check(query);
       return switch (query) {

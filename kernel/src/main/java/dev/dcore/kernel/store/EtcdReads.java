@@ -42,6 +42,8 @@ final class EtcdReads {
   private static final int WHOLE = Integer.MAX_VALUE;
   private static final int HEAD = KvState.LEASE_BYTES;
   private static final byte[] NO_BYTES = {};
+  private static final List<KeyRange> VISIBLE =
+      EtcdKeys.visible(KeyRange.ALL).stream().map(KvState::data).toList();
 
   /// @param keys the keys that a request may visit
   /// @param bytes the keys and values that its response may hold
@@ -72,9 +74,16 @@ final class EtcdReads {
     this.bytesLeft = budget.bytes;
   }
 
-  /// Returns the revision of the state that the request sees now.
+  /// Returns the revision of the state that the request sees now: that of the last change of a key,
+  /// as in etcd. Clients watch from it, and expect the event of that change.
   long revision() {
-    return writer != null && hasWritten(writer) ? writer.position() : base.position();
+    if (writer == null || !hasWritten(writer)) {
+      return base.lastChange();
+    }
+    boolean changed =
+        writer.version() < JournalRetention.SUMMARY_VERSION
+            || VISIBLE.stream().anyMatch(writer::hasWritten);
+    return changed ? writer.position() : base.lastChange();
   }
 
   /// Returns the revision of the last compaction, or -1.
@@ -376,16 +385,19 @@ final class EtcdReads {
     return walk.count;
   }
 
-  private Source at(long revision) throws EtcdFailed {
-    if (revision <= 0) {
+  private Source at(long asked) throws EtcdFailed {
+    if (asked <= 0) {
       return writer == null ? latest(base) : latest(writer);
     }
-    EtcdRules.require(revision <= base.position(), EtcdError.FUTURE_REVISION);
-    if (revision == base.position()) {
+    EtcdRules.require(asked <= base.position(), EtcdError.FUTURE_REVISION);
+    if (asked >= base.lastChange()) {
       return latest(base);
     }
+    // A revision lasts until the next change of a key, so it expires only with that change.
+    long revision = Math.max(asked, base.horizon());
     EtcdRules.require(
-        revision >= base.horizon() && revision >= compacted(base), EtcdError.COMPACTED);
+        asked >= compacted(base) && (asked == revision || base.unchangedUntilHorizon(asked)),
+        EtcdError.COMPACTED);
     return new Source() {
       @Override
       public @Nullable Entry get(byte[] data, int valueBytes) {

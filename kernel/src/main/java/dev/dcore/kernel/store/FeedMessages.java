@@ -22,6 +22,13 @@ public final class FeedMessages {
   public record Adjust(long feed, long serial, List<Join> joins, List<Long> leaves, long awaited)
       implements Request {}
 
+  /// Changes a feed of etcd's API. The revision that it reports and awaits is that of the last
+  /// change of a key. Its watchers pass over expired history in which their keys did not change,
+  /// and get a change without its previous value if that is no longer stored.
+  ///
+  /// @param ignoringPuts the joining watchers whose clients filter out puts
+  public record AdjustEtcd(Adjust adjust, List<Long> ignoringPuts) implements Request {}
+
   /// @param watcher an id that the feed never had
   /// @param notBefore a watch from revision 0 starts after this revision or the replica's,
   ///   whichever is later
@@ -55,6 +62,9 @@ public final class FeedMessages {
   private static final RecordCodec<Join> JOIN =
       RecordCodec.plain("join", Join.class, WatchMessages.WATCH);
 
+  private static final RecordCodec<Adjust> ADJUST =
+      RecordCodec.plain("adjust", Adjust.class, JOIN, ID);
+
   private static final RecordCodec<Receivers> RECEIVERS =
       RecordCodec.<Receivers>of("receivers")
           .list(1, ID, Receivers::watchers)
@@ -64,7 +74,8 @@ public final class FeedMessages {
   public static final MessageTable.Typed<Request> REQUESTS =
       new MessageTable.Builder<Request>()
           .plain(16, "open", Open.class)
-          .add(17, Adjust.class, RecordCodec.plain("adjust", Adjust.class, JOIN, ID))
+          .add(17, Adjust.class, ADJUST)
+          .add(18, AdjustEtcd.class, RecordCodec.plain("adjust etcd", AdjustEtcd.class, ADJUST, ID))
           .typed();
 
   public static final MessageTable.Typed<Notice> NOTICES =

@@ -1,8 +1,10 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.ChangePage;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.Forgotten;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.WatchedRanges.Audience;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,9 +28,14 @@ final class HistoryPages {
   /// Finding the start of a page costs about as much as reading this many changes.
   private static final int PAGE_COST = 4;
 
+  /// The keys and deletions that are examined to pass over expired history: some tens of
+  /// milliseconds. A watcher of a larger range passes only where no key at all has changed.
+  private static final int EXPIRED_KEYS_MAX = 1 << 16;
+
   private final Map<Start, Page> pages = new LinkedHashMap<>();
   private final StateHistory state;
   private int changesLeft;
+  private int examined;
 
   private record Start(Audience audience, long after) {}
 
@@ -57,8 +64,46 @@ final class HistoryPages {
     return pages.get(start);
   }
 
+  /// The page that passes over expired history continues after it, or a moving horizon could
+  /// overtake the watcher again and again.
   private Page read(Audience audience, long after) {
     int changesMax = Math.min(CHANGES_MAX, changesLeft);
+    boolean expired = after < state.horizon() && audience.kind != Watcher.Kind.NATIVE;
+    List<SharedChanges> first = expired ? expiredChanges(audience, after) : null;
+    return first == null
+        ? read(audience, after, changesMax, new ArrayList<>())
+        : read(audience, state.horizon(), changesMax, first);
+  }
+
+  /// Returns all changes up to the horizon, if there are none but those of the first revision.
+  /// Clients often start at a revision that they have seen, and not after it.
+  ///
+  /// @return null if there may be others
+  private @Nullable List<SharedChanges> expiredChanges(Audience audience, long after) {
+    if (state.unchangedUntilHorizon(after)) {
+      return new ArrayList<>();
+    }
+    SharedChanges first = new SharedChanges(after + 1);
+    boolean puts = audience.kind != Watcher.Kind.ETCD_DELETIONS;
+    examined = 0;
+    for (KeyRange part : EtcdKeys.visible(KvState.rangeOfData(audience.range))) {
+      List<Entry> found =
+          state.lastExpiredChanges(KvState.data(part), after + 1, puts, this::mayExamine);
+      if (found == null) {
+        return null;
+      }
+      found.forEach(entry -> first.add(change(entry, null)));
+    }
+    return new ArrayList<>(first.changes.isEmpty() ? List.of() : List.of(first));
+  }
+
+  private boolean mayExamine() {
+    changesLeft--;
+    return ++examined <= EXPIRED_KEYS_MAX;
+  }
+
+  /// @param revisions the page's first changes, to which the others are added
+  private Page read(Audience audience, long after, int changesMax, List<SharedChanges> revisions) {
     ChangePage page;
     try {
       page = state.changesAfter(audience.range, after, changesMax, BYTES_MAX);
@@ -67,7 +112,6 @@ final class HistoryPages {
       return new Page(List.of(), state.position(), true);
     }
     changesLeft -= cost(page, after, changesMax);
-    List<SharedChanges> revisions = new ArrayList<>();
     for (ChangePage.Changed each : page.changes()) {
       if (revisions.isEmpty() || revisions.getLast().revision != each.entry().position()) {
         revisions.add(new SharedChanges(each.entry().position()));

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.JournalRule;
@@ -30,6 +32,13 @@ final class JournalRetention {
   static final byte[] PREFIX = KeySpace.MACHINE.in(new byte[] {KvState.DATA});
 
   static final KeyRange KEYS = KeyRange.ofPrefix(PREFIX);
+
+  /// The version of [KvMachine] from which the journal has a summary, and the revision of etcd's
+  /// API is that of the last change of a key.
+  static final int SUMMARY_VERSION = 5;
+
+  /// The summary serves etcd's API, which does not show the product's keys.
+  static final byte[] HIDDEN = Bytes.joined(PREFIX, EtcdKeys.reservedPrefix());
 
   /// After this time without an entry, the leader does the cleanup that entries would do.
   private static final long IDLE_NANOS = 1_000_000_000L;

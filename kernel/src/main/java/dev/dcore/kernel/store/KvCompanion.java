@@ -97,7 +97,7 @@ final class KvCompanion implements Companion {
     if (EtcdMessages.isRequest(question)) {
       EtcdRequest.LeaderQuery query =
           EtcdMessages.LEADER_QUERIES.decodeOrThrow(question, "a question", UnknownQuery::new);
-      return EtcdMessages.RESPONSES.encode(answer(nowNanos, query, state.position()));
+      return EtcdMessages.RESPONSES.encode(answer(nowNanos, query, state.lastChange()));
     }
     long lease =
         KvMessages.KEEP_ALIVES.decodeOrThrow(question, "a question", UnknownQuery::new).lease();

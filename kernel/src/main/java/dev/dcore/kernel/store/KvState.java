@@ -73,6 +73,12 @@ final class KvState {
     return Bytes.unprefixed(data);
   }
 
+  /// The inverse of [#data(KeyRange)].
+  static KeyRange rangeOfData(KeyRange data) {
+    byte[] to = data.to();
+    return new KeyRange(keyOfData(data.from()), to == null || to[0] != DATA ? null : keyOfData(to));
+  }
+
   static byte[] value(byte[] value, LeaseKind kind, long lease) {
     return lease == 0
         ? Bytes.prefixed((byte) 0, value)

@@ -503,7 +503,8 @@ public final class ReplicatedState {
   private void write(
       long position, long now, long horizon, List<Change> changes, boolean journaled) {
     long kept = Math.max(horizon, retention.horizon(position));
-    if (!journaled) {
+    boolean summarized = hasKeyValues() && version >= JournalRetention.SUMMARY_VERSION;
+    if (!journaled && !summarized) {
       StateStore.Applied _ = store.apply(new StateBatch(position, now, kept, changes));
       return;
     }
@@ -513,8 +514,9 @@ public final class ReplicatedState {
       all = new ArrayList<>(changes);
       all.add(marks);
     }
-    StateStore.Applied _ =
-        store.apply(new StateBatch(position, now, kept, all), journal.rule(position, horizon));
+    StateBatch batch = new StateBatch(position, now, kept, all);
+    byte[] hidden = summarized ? JournalRetention.HIDDEN : new byte[0];
+    StateStore.Applied _ = store.apply(batch, journal.rule(position, horizon), hidden, horizon);
   }
 
   private static byte[] systemKey(String name) {

@@ -199,6 +199,23 @@ public final class StateHistory implements StateReader {
     return new ChangePage(changes, page.through());
   }
 
+  /// Returns the revision of etcd's API: [StateView#lastChange].
+  long lastChange() {
+    return view.lastChange();
+  }
+
+  /// As [StateView#unchangedUntilHorizon].
+  boolean unchangedUntilHorizon(long at) {
+    return view.unchangedUntilHorizon(at);
+  }
+
+  /// As [StateView#lastExpiredChanges].
+  @Nullable List<Entry> lastExpiredChanges(
+      KeyRange range, long at, boolean puts, BooleanSupplier examine) {
+    List<Entry> changes = view.lastExpiredChanges(space.in(range), at, puts, examine);
+    return changes == null ? null : space.out(changes);
+  }
+
   /// @deprecated Use [#changes(KeyRange, long, int, long)], which also bounds the result's size.
   @Deprecated(since = "0.2")
   @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.

@@ -209,6 +209,11 @@ public final class StateWriter implements StateReader {
     return changes;
   }
 
+  /// Returns whether this command has written or deleted a key of the range.
+  boolean hasWritten(KeyRange range) {
+    return !writtenIn(range).isEmpty();
+  }
+
   long horizon() {
     return horizon;
   }

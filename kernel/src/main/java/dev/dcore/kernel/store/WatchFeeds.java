@@ -4,12 +4,15 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.store.FeedMessages.Adjust;
 import dev.dcore.kernel.store.FeedMessages.Join;
 import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.kernel.store.Watcher.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Feeds: watches that carry many watchers of [Watches]. One take serves all watchers of a feed,
 /// and changes that several of them share are encoded once. So the number of requests to the node's
@@ -34,6 +37,9 @@ final class WatchFeeds {
     /// Whether the next take is answered even without changes.
     boolean reports;
 
+    /// Where a feed of etcd's API finds its revision; null for other feeds.
+    @Nullable StateHistory etcd;
+
     Feed(long id) {
       seat = new Watches.Seat(id, new LinkedHashSet<>());
     }
@@ -45,6 +51,10 @@ final class WatchFeeds {
 
   void open(long id) {
     feeds.put(id, new Feed(id));
+  }
+
+  private long revision(Feed feed) {
+    return feed.etcd == null ? watches.revision() : feed.etcd.latest().lastChange();
   }
 
   boolean has(long id) {
@@ -61,12 +71,27 @@ final class WatchFeeds {
   }
 
   /// Does nothing when there is no such feed.
-  void adjust(Adjust adjust, StateHistory state) {
+  void adjust(FeedMessages.AdjustEtcd etcd, StateHistory state) {
+    Feed feed = feeds.get(etcd.adjust().feed());
+    if (feed != null) {
+      feed.etcd = state;
+      Set<Long> ignoringPuts = new LinkedHashSet<>(etcd.ignoringPuts());
+      adjust(
+          etcd.adjust(), id -> ignoringPuts.contains(id) ? Kind.ETCD_DELETIONS : Kind.ETCD, state);
+    }
+  }
+
+  /// Does nothing when there is no such feed.
+  ///
+  /// @param kinds of the watchers that join, by id
+  void adjust(Adjust adjust, LongFunction<Kind> kinds, StateHistory state) {
     Feed feed = feeds.get(adjust.feed());
     if (feed == null) {
       return;
     }
-    adjust.joins().forEach(join -> feed.answers.add(join(feed, join, state)));
+    for (Join join : adjust.joins()) {
+      feed.answers.add(join(feed, join, kinds.apply(join.watcher()), state));
+    }
     for (long id : adjust.leaves()) {
       Watcher gone = feed.watchers.remove(id);
       if (gone != null) {
@@ -75,7 +100,7 @@ final class WatchFeeds {
     }
     feed.serial = adjust.serial();
     feed.awaited = adjust.awaited();
-    if (feed.awaited > watches.revision()) {
+    if (feed.awaited > revision(feed)) {
       awaiting.add(feed);
     } else {
       awaiting.remove(feed);
@@ -83,15 +108,16 @@ final class WatchFeeds {
     report(feed);
   }
 
-  private Notice join(Feed feed, Join join, StateHistory state) {
+  private Notice join(Feed feed, Join join, Kind kind, StateHistory state) {
     long id = join.watcher();
     if (feed.watchers.containsKey(id)) {
       return new FeedMessages.Refused(id, "the feed already has this watcher");
     }
-    long position = Math.max(watches.revision(), join.notBefore());
-    long from = join.watch().from() == 0 ? position + 1 : join.watch().from();
+    long position = Math.max(revision(feed), join.notBefore());
+    long next = Math.max(position, watches.revision()) + 1;
+    long from = join.watch().from() == 0 ? next : join.watch().from();
     Watcher watcher =
-        new Watcher(id, KvState.data(join.watch().range()), from, join.previousValues());
+        new Watcher(id, KvState.data(join.watch().range()), from, join.previousValues(), kind);
     if (!watches.add(watcher, feed.seat, state)) {
       return new FeedMessages.Refused(id, watches.refusal());
     }
@@ -105,7 +131,7 @@ final class WatchFeeds {
       return;
     }
     for (Feed feed : List.copyOf(awaiting)) {
-      if (feed.awaited <= watches.revision()) {
+      if (feed.awaited <= revision(feed)) {
         awaiting.remove(feed);
         report(feed);
       }
@@ -136,7 +162,7 @@ final class WatchFeeds {
       takeChanges(feed, notices);
     }
     List<Long> behind = feed.seat.ready().stream().map(each -> each.id).toList();
-    Notice reached = new FeedMessages.Reached(watches.revision(), feed.serial, behind);
+    Notice reached = new FeedMessages.Reached(revision(feed), feed.serial, behind);
     notices.add(FeedMessages.NOTICES.encode(reached));
     return notices;
   }
@@ -152,7 +178,8 @@ final class WatchFeeds {
       long from = watcher.from();
       Watcher.Taken taken = watches.take(watcher, HistoryPages.CHANGES_MAX, pages);
       if (taken.resync() != 0) {
-        Notice missed = new FeedMessages.Missed(watcher.id, taken.resync(), pages.horizon(from));
+        long horizon = Math.min(pages.horizon(from), revision(feed));
+        Notice missed = new FeedMessages.Missed(watcher.id, taken.resync(), horizon);
         notices.add(FeedMessages.NOTICES.encode(missed));
       }
       if (!taken.revisions().isEmpty()) {

@@ -35,8 +35,13 @@ final class WatchRequests {
   }
 
   boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
-    if (FeedMessages.request(question) instanceof FeedMessages.Adjust adjust) {
-      feeds.adjust(adjust, state);
+    FeedMessages.Request request = FeedMessages.request(question);
+    if (request instanceof FeedMessages.Adjust adjust) {
+      feeds.adjust(adjust, _ -> Watcher.Kind.NATIVE, state);
+      return true;
+    }
+    if (request instanceof FeedMessages.AdjustEtcd etcd) {
+      feeds.adjust(etcd, state);
       return true;
     }
     return false;

@@ -16,7 +16,8 @@ final class WatchedRanges {
   private static final Comparator<Audience> BY_RANGE =
       Comparator.<Audience, byte[]>comparing(each -> each.range.from(), Arrays::compareUnsigned)
           .thenComparing((one, other) -> Arrays.compareUnsigned(one.range.to(), other.range.to()))
-          .thenComparing(each -> each.previousValues);
+          .thenComparing(each -> each.previousValues)
+          .thenComparing(each -> each.kind);
 
   private final TreeMap<Audience, Audience> all = new TreeMap<>(BY_RANGE);
   private final TreeMap<byte[], Set<Audience>> byKey = new TreeMap<>(Arrays::compareUnsigned);
@@ -26,15 +27,17 @@ final class WatchedRanges {
 
   private final Set<Audience> others = new LinkedHashSet<>();
 
-  /// The watchers of one range that agree on previous values. Compared by identity.
+  /// The watchers of one range that agree in their options. Compared by identity.
   static final class Audience {
     final KeyRange range;
     final boolean previousValues;
+    final Watcher.Kind kind;
     final Set<Watcher> watchers = new LinkedHashSet<>(2);
 
     private Audience(Watcher like) {
       this.range = like.range;
       this.previousValues = like.previousValues;
+      this.kind = like.kind;
     }
   }
 

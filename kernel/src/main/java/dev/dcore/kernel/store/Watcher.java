@@ -16,6 +16,7 @@ public final class Watcher {
   final KeyRange range;
 
   final boolean previousValues;
+  final Kind kind;
 
   private final Deque<SharedChanges> backlog = new ArrayDeque<>(1);
 
@@ -29,6 +30,16 @@ public final class Watcher {
 
   private int events;
   private long bytes;
+
+  /// Clients of etcd's API give up where a native watcher reads its range again, so their watchers
+  /// continue wherever they can: see [FeedMessages.AdjustEtcd].
+  enum Kind {
+    NATIVE,
+    ETCD,
+
+    /// Its client filters out puts.
+    ETCD_DELETIONS
+  }
 
   /// What a watcher takes at once.
   ///
@@ -55,14 +66,15 @@ public final class Watcher {
 
   /// @param from the first revision to report
   public Watcher(long id, KeyRange range, long from) {
-    this(id, range, from, false);
+    this(id, range, from, false, Kind.NATIVE);
   }
 
-  Watcher(long id, KeyRange range, long from, boolean previousValues) {
+  Watcher(long id, KeyRange range, long from, boolean previousValues, Kind kind) {
     this.id = id;
     this.range = range;
     this.from = from;
     this.previousValues = previousValues;
+    this.kind = kind;
   }
 
   long from() {

@@ -99,7 +99,7 @@ public final class Watches {
         ranges.forEachWith(entry.key(), audience -> changes.add(audience, entry));
       }
     }
-    changes.forEach(this::publish);
+    changes.forEach((audience, its) -> publish(audience, its, changes.isOnlyChanceOf(audience)));
     shed();
   }
 
@@ -212,13 +212,15 @@ public final class Watches {
   }
 
   /// @param changes null if their previous values are too large to buffer, or are forgotten
-  private void publish(Audience audience, @Nullable SharedChanges changes) {
+  /// @param onlyChance whether the changes are buffered even beyond a watcher's limit of events
+  private void publish(Audience audience, @Nullable SharedChanges changes, boolean onlyChance) {
+    long eventsMax = onlyChance ? Long.MAX_VALUE : limits.eventsMax();
     for (Watcher watcher : audience.watchers) {
       if (watcher.isBehind() || revision < watcher.from()) {
         continue;
       }
       if (changes == null
-          || (watcher.waits() && watcher.events() + changes.changes.size() > limits.eventsMax())) {
+          || (watcher.waits() && watcher.events() + changes.changes.size() > eventsMax)) {
         watcher.missFrom(revision);
       } else {
         hold(watcher, changes);

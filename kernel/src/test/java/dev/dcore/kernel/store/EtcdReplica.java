@@ -22,7 +22,9 @@ final class EtcdReplica {
     KvMachine machine = new KvMachine(limits);
     state =
         new ReplicatedState(
-            new StateStore(new MemoryBytes()), machine, ReplicatedState.Config.DEFAULT);
+            StateStore.late(new MemoryBytes(), ReplicatedState.BRIEF_FROM),
+            machine,
+            ReplicatedState.Config.DEFAULT);
     companion = machine.companion();
     companion.restored(state.reader());
     companion.lead(0, state.reader());

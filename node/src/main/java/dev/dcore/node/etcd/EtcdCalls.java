@@ -156,12 +156,20 @@ final class EtcdCalls {
         TIMEOUT,
         body -> {
           EtcdResponse response = decode(body);
-          if (!(response instanceof EtcdResponse.Failed)) {
+          if (hasOwnRevision(response)) {
             ended.accept(response.revision());
           }
           return response;
         },
         EtcdCalls::failure);
+  }
+
+  /// A write is traced by its position, which its response shows only if it has changed a key.
+  private static boolean hasOwnRevision(EtcdResponse response) {
+    return response instanceof EtcdResponse.Put
+        || (response instanceof EtcdResponse.DeleteRange delete && delete.deleted() > 0)
+        || (response instanceof EtcdResponse.Txn txn
+            && txn.responses().stream().anyMatch(EtcdCalls::hasOwnRevision));
   }
 
   <T extends EtcdResponse> CompletableFuture<T> read(

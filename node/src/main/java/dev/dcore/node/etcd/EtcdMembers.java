@@ -4,6 +4,8 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.etcd.EtcdMessages;
+import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.identity.NodeId;
@@ -11,6 +13,7 @@ import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.store.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// What etcd's Maintenance and Cluster services report, as this node sees it. These calls need no
 /// leader. Thread-safe.
@@ -57,6 +61,9 @@ public final class EtcdMembers {
   ///   by itself when keys are deleted. Only the leader knows of replicas with less capacity
   public record Alarms(long revision, boolean noSpace) {}
 
+  /// A replica that can be read answers at once.
+  private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
+
   private final Replica replica;
   private final long labelId;
   private final NodeId self;
@@ -72,10 +79,12 @@ public final class EtcdMembers {
   }
 
   public CompletableFuture<Status> status() {
-    return replicaStatus().thenCombine(usage(), this::status);
+    return withRevision(
+        revision ->
+            replicaStatus().thenCombine(usage(), (raft, usage) -> status(revision, raft, usage)));
   }
 
-  private Status status(GroupAnswer.Status status, GroupAnswer.Usage usage) {
+  private Status status(long revision, GroupAnswer.Status status, GroupAnswer.Usage usage) {
     RaftStatus raft = status.raft();
     NodeId leader = raft.leader();
     List<String> errors = new ArrayList<>();
@@ -89,7 +98,7 @@ public final class EtcdMembers {
       errors.add(status.stopped());
     }
     return new Status(
-        status.state(),
+        revision,
         EtcdService.VERSION,
         usage.heldBytes(),
         leader == null ? 0 : id(leader),
@@ -102,15 +111,19 @@ public final class EtcdMembers {
 
   /// Lists the voters, and as learners the other members that serve etcd's API.
   public CompletableFuture<Listed> list() {
+    return withRevision(this::list);
+  }
+
+  private CompletableFuture<Listed> list(long revision) {
     return replicaStatus()
         .thenCombine(
             replica
                 .context()
                 .command(Command.ListMembers::new, Delivery.Members.class::cast, each -> each),
-            (status, known) -> list(status, known.members()));
+            (status, known) -> new Listed(revision, entries(status, known.members())));
   }
 
-  private static Listed list(GroupAnswer.Status status, List<Member> known) {
+  private static List<Entry> entries(GroupAnswer.Status status, List<Member> known) {
     TreeSet<NodeId> unseenVoters = new TreeSet<>(status.raft().configuration().all());
     List<Entry> entries = new ArrayList<>();
     for (Member member : known) {
@@ -128,12 +141,22 @@ public final class EtcdMembers {
     }
     unseenVoters.forEach(each -> entries.add(new Entry(id(each), "", List.of(), List.of(), false)));
     entries.sort(Comparator.comparingLong(Entry::id));
-    return new Listed(status.state(), List.copyOf(entries));
+    return List.copyOf(entries);
   }
 
   public CompletableFuture<Alarms> alarms() {
-    return replicaStatus()
-        .thenCombine(usage(), (status, usage) -> new Alarms(status.state(), isFull(usage)));
+    return withRevision(
+        revision -> usage().thenApply(usage -> new Alarms(revision, isFull(usage))));
+  }
+
+  /// Runs a call with the replica's revision, or with 0 if the replica cannot be read: the status
+  /// must report why.
+  private <T> CompletableFuture<T> withRevision(Function<Long, CompletableFuture<T>> call) {
+    byte[] query = EtcdMessages.QUERIES.encode(new EtcdRequest.Supported());
+    return replica
+        .ask(query, ReadLevel.LOCAL, REVISION_TIMEOUT, EtcdMessages.RESPONSES::decode, each -> each)
+        .handle((response, failure) -> failure == null ? response.revision() : 0L)
+        .thenCompose(call);
   }
 
   private static boolean isFull(GroupAnswer.Usage usage) {

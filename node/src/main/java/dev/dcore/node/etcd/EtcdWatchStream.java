@@ -178,7 +178,10 @@ public final class EtcdWatchStream implements AutoCloseable {
       }
       StreamWatches.Adjustment next = watches.nextAdjustment();
       if (next != null) {
-        when(open.adjust(next.serial(), next.joins(), next.leaves(), next.awaited()), _ -> {});
+        when(
+            open.adjustEtcd(
+                next.serial(), next.joins(), next.ignoringPuts(), next.leaves(), next.awaited()),
+            _ -> {});
       }
     }
     if (!taking) {

@@ -69,8 +69,9 @@ final class StreamWatches {
   /// Whether an interval has ended, so that idle watches are notified after the next adjustment.
   private boolean intervalEnded;
 
-  /// As [FeedMessages.Adjust].
-  record Adjustment(long serial, List<Join> joins, List<Long> leaves, long awaited) {}
+  /// As [FeedMessages.AdjustEtcd].
+  record Adjustment(
+      long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long awaited) {}
 
   private static final class Watch {
     final long id;
@@ -210,7 +211,10 @@ final class StreamWatches {
     adjustmentDue = false;
     adjusting = true;
     awaited = progressRequests == 0 ? 0 : progressRevisionMin();
-    Adjustment next = new Adjustment(++serial, List.copyOf(joins), List.copyOf(leaves), awaited);
+    List<Long> ignoringPuts =
+        joins.stream().map(Join::watcher).filter(each -> joining(each).request.noPut()).toList();
+    Adjustment next =
+        new Adjustment(++serial, List.copyOf(joins), ignoringPuts, List.copyOf(leaves), awaited);
     joins.clear();
     leaves.clear();
     return next;

@@ -39,7 +39,17 @@ public final class ChangeFeed {
   /// As [FeedMessages.Adjust].
   public CompletableFuture<GroupAnswer> adjust(
       long serial, List<Join> joins, List<Long> leaves, long awaited) {
+    return send(new FeedMessages.Adjust(id, serial, joins, leaves, awaited));
+  }
+
+  /// As [FeedMessages.AdjustEtcd].
+  public CompletableFuture<GroupAnswer> adjustEtcd(
+      long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long awaited) {
     FeedMessages.Adjust adjust = new FeedMessages.Adjust(id, serial, joins, leaves, awaited);
+    return send(new FeedMessages.AdjustEtcd(adjust, ignoringPuts));
+  }
+
+  private CompletableFuture<GroupAnswer> send(FeedMessages.Request adjust) {
     return replica.request(
         new GroupRequest.Watch(FeedMessages.REQUESTS.encode(adjust)),
         answer -> answer,

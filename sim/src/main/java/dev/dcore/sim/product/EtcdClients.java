@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,9 @@ final class EtcdClients implements Workload {
 
   /// The highest revision in any response so far. No later call may take effect before it.
   private long answered;
+
+  /// The revisions of all responses.
+  private final SortedSet<Long> headers = new TreeSet<>();
 
   private static final class Written {
     final String words;
@@ -183,6 +188,7 @@ final class EtcdClients implements Workload {
       throws EtcdFailed, InterruptedException {
     T response = await(call);
     answered = Math.max(answered, response.revision());
+    headers.add(response.revision());
     return response;
   }
 
@@ -235,7 +241,25 @@ final class EtcdClients implements Workload {
           held);
     }
     course.counts().put("events that watches got", watchers.verify(history, last));
+    verifyHeaders(history, last);
     return "";
+  }
+
+  /// A revision is that of a change of keys. The history lacks only the revision of the empty
+  /// store, and one for each lease whose end no watch has reported.
+  private void verifyHeaders(EtcdHistory history, long last) {
+    long unreported =
+        leases.entrySet().stream()
+            .filter(each -> !watchers.leasedKeysDeleted().containsKey(each.getKey()))
+            .map(Map.Entry::getValue)
+            .distinct()
+            .count();
+    List<Long> unchanged =
+        headers.headSet(last + 1).stream().filter(each -> !history.hasChangeAt(each)).toList();
+    check(
+        unchanged.size() <= 1 + unreported,
+        "responses have the revisions %s, at which no key changed",
+        unchanged);
   }
 
   private EtcdHistory replay(EtcdResponse.Range receipts) {

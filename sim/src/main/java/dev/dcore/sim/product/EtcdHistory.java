@@ -78,6 +78,10 @@ final class EtcdHistory {
         .put(text(event.kv().key()), event);
   }
 
+  boolean hasChangeAt(long revision) {
+    return events.containsKey(revision);
+  }
+
   /// Returns the keys of a range as they were at a revision.
   String read(byte[] key, byte[] rangeEnd, long revision) {
     SortedMap<String, KeyValue> then = new TreeMap<>();

@@ -30,8 +30,8 @@ class EtcdMutantsTest {
           new Mutant(
               "starts-a-watch-before-an-acknowledged-write",
               STORE + "WatchFeeds.java",
-              "long position = Math.max(watches.revision(), join.notBefore());",
-              "long position = watches.revision();",
+              "long position = Math.max(revision(feed), join.notBefore());",
+              "long position = revision(feed);",
               1),
           new Mutant(
               "reports-progress-before-the-start-of-a-watch",
@@ -44,6 +44,12 @@ class EtcdMutantsTest {
               ETCD + "StreamWatches.java",
               "out.accept(WatchResponse.progress(reached.revision(), watch.id));",
               "out.accept(WatchResponse.progress(reached.revision() + 1, watch.id));",
+              1),
+          new Mutant(
+              "advances-the-revision-without-a-change",
+              STORE + "StateHistory.java",
+              "return view.lastChange();",
+              "return view.position();",
               1),
           new Mutant(
               "answers-a-linearizable-read-from-the-local-replica",

@@ -46,6 +46,7 @@ final class Journal {
   private static final byte[] NO_VERSION = {};
   private static final byte[][] KINDS = {{PUT}, {INDEXED_PUT}, {DELETE}};
 
+  private final JournalSummary summary;
   private JournalMeta meta = JournalMeta.NONE;
   private long horizon;
   private long bytes;
@@ -53,6 +54,11 @@ final class Journal {
 
   /// No record has a lower position.
   private long oldest;
+
+  /// @param summary is told about each record that is removed
+  Journal(JournalSummary summary) {
+    this.summary = summary;
+  }
 
   void load(OrderedView backend) {
     byte[] found = backend.get(StateKeys.JOURNAL_META);
@@ -79,6 +85,11 @@ final class Journal {
   /// Gives up all changes up to this position. Later batches remove their records.
   void advance(long position) {
     horizon = Math.max(horizon, position);
+  }
+
+  /// Whether the changes of this position are given up.
+  boolean hasPassed(long position) {
+    return position <= horizon;
   }
 
   /// Whether the next batch would remove records, given this size limit.
@@ -113,9 +124,6 @@ final class Journal {
       byte[] key,
       byte @Nullable [] before,
       byte @Nullable [] after) {
-    if (position <= horizon) {
-      return 0;
-    }
     byte kind = kind(before, after);
     byte[] at = StateKeys.journal(position, kind, key);
     byte[] record = before == null ? NO_VERSION : before;
@@ -194,8 +202,10 @@ final class Journal {
   private void remove(ByteWrites writes, byte[] at, byte[] record) {
     writes.remove(at);
     bytes -= size(at.length, record.length);
-    if (StateKeys.kindOfJournal(at) != PUT) {
-      byte[] key = StateKeys.keyOfJournal(at);
+    byte kind = StateKeys.kindOfJournal(at);
+    byte[] key = StateKeys.keyOfJournal(at);
+    summary.onDiscarded(writes, key, StateKeys.number(at), kind == DELETE);
+    if (kind != PUT) {
       byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.number(at));
       writes.remove(indexed);
       bytes -= size(indexed.length, 1);

@@ -28,9 +28,7 @@ record JournalMeta(byte[] prefix, long since, long horizon, long bytes, long oth
 
   /// Whether this key is journaled.
   boolean covers(byte[] key) {
-    return exists()
-        && key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    return exists() && KeyRange.startsWith(key, prefix);
   }
 
   /// Whether all keys of this range are journaled.

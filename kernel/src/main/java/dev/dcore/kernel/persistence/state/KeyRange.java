@@ -31,6 +31,11 @@ public record KeyRange(byte[] from, byte @Nullable [] to) {
         && (end == null || Arrays.compareUnsigned(key, end) < 0);
   }
 
+  static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
   /// The first key after all that begin so, or null when there is none.
   static byte @Nullable [] successor(byte[] prefix) {
     for (int last = prefix.length - 1; last >= 0; last--) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// the lookup of a current key, and the keys of a tree have a long common prefix.
 public final class MemoryBytes implements OrderedBytes {
   /// The last tree also takes all keys with a higher first byte.
-  private static final int TREES = StateKeys.JOURNAL_INDEX + 1;
+  private static final int TREES = StateKeys.DELETION + 1;
 
   private final ByteWrites.Visitor change = this::change;
   private final CopyOnWriteTree[] trees = new CopyOnWriteTree[TREES];

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// 05                                        the extent of the journal      (JournalMeta)
 /// 06 position:8, kind:1, key                the version that a change replaced (StateRecord)
 /// 07 escaped key, 00 01, ~position:8        some changes of a key, newest first      (kind:1)
+/// 08                                        the positions of the summary   (SummaryMeta)
+/// 09 key or prefix                          a deletion that the journal has lost (JournalSummary)
 /// ```
 ///
 /// Kinds 05 to 07 are the [Journal]. A journaled key has entries of kinds 02 and 03 only from
@@ -38,6 +40,8 @@ final class StateKeys {
   static final byte[] JOURNAL_META = {5};
   static final byte JOURNAL = 6;
   static final byte JOURNAL_INDEX = 7;
+  static final byte[] SUMMARY_META = {8};
+  static final byte DELETION = 9;
 
   private static final int GARBAGE_KEY_OFFSET = 17;
   private static final int EXPIRY_KEY_OFFSET = 9;
@@ -112,6 +116,10 @@ final class StateKeys {
 
   static byte[] keyOfJournal(byte[] journal) {
     return Arrays.copyOfRange(journal, JOURNAL_KEY_OFFSET, journal.length);
+  }
+
+  static byte[] deletion(byte[] key) {
+    return Bytes.prefixed(DELETION, key);
   }
 
   static byte[] garbage(long replacedAt, long position, byte[] key) {

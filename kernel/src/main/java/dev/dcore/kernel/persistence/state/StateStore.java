@@ -35,11 +35,15 @@ public final class StateStore {
   /// each into memory, and one batch may delete more than memory holds.
   static final long REPLACED_BYTES_MAX = 16L << 20;
 
+  /// The same in a state with a [JournalSummary]: the size of the smallest default history.
+  private static final long SUMMARIZED_REPLACED_BYTES_MAX = 32L << 20;
+
   private final OrderedBytes bytes;
   private final boolean late;
-  private final long replacedBytesMax;
+  private final long replacedBytesLimit;
   private final RecentVersions recent = new RecentVersions();
-  private final Journal journal = new Journal();
+  private final JournalSummary summary = new JournalSummary();
+  private final Journal journal = new Journal(summary);
   private final BriefKeys brief;
   private final Runnable settling = this::settle;
   private final DueKeys expiries = new DueKeys(StateKeys.EXPIRY);
@@ -64,7 +68,7 @@ public final class StateStore {
 
   private StateStore(OrderedBytes bytes, boolean late, int briefFrom, long replacedBytesMax) {
     this.bytes = bytes;
-    this.replacedBytesMax = replacedBytesMax;
+    this.replacedBytesLimit = replacedBytesMax;
     this.brief = new BriefKeys(late ? briefFrom : BriefKeys.NONE);
     this.late = late;
     reload();
@@ -76,8 +80,8 @@ public final class StateStore {
   /// batch's work.
   ///
   /// Brief keys are keys that are soon erased and seldom read. Their writes are deferred in the
-  /// same way, or until one of them is read. A batch that replaces more than 16 MiB moves the
-  /// horizon to its own position.
+  /// same way, or until one of them is read. A batch that replaces more than 16 MiB, or 32 MiB
+  /// once the journal has a summary, moves the horizon to its own position.
   ///
   /// @param briefFrom a key is brief if its first byte, unsigned, is at least this value
   public static StateStore late(OrderedBytes bytes, int briefFrom) {
@@ -139,16 +143,30 @@ public final class StateStore {
   /// Like [#apply(StateBatch)], but the batch's horizon concerns only the keys that the rule does
   /// not journal.
   public Applied apply(StateBatch batch, JournalRule rule) {
+    return apply(batch, rule, summary.meta().hidden(), 0);
+  }
+
+  /// Like [#apply(StateBatch, JournalRule)], and starts a summary of what the journal discards,
+  /// unless it exists. [StateView#lastChange] and the methods after it read the summary.
+  ///
+  /// @param hidden the prefix of the journaled keys that the summary ignores; empty to start none
+  /// @param compacted the summary too gives up the changes up to this position
+  public Applied apply(StateBatch batch, JournalRule rule, byte[] hidden, long compacted) {
     Invariant.check(batch.position() > meta.position(), "a batch is applied once, in order");
     Invariant.check(rule.horizon() <= batch.position(), "the horizon is not in the future");
     if (rule.prefix().length > 0) {
       Invariant.check(!brief.includes(rule.prefix()[0]), "journaled keys are not brief");
       journal.start(rule.prefix(), meta.position());
+      if (hidden.length > 0) {
+        summary.start(hidden, journal.meta(), batch.position());
+        summary.raiseFloor(compacted);
+      }
     }
     Edit edit = new Edit(batch, rule);
     Applied applied = edit.run();
     StateMeta next = edit.meta();
     journal.commit();
+    summary.commit(batch.position());
     recent.add(edit.replaced);
     unsettled = late;
     if (!late) {
@@ -193,18 +211,19 @@ public final class StateStore {
     recent.moveTo(writes, garbage);
     brief.moveTo(writes);
     journal.writeMeta(writes);
+    summary.writeMeta(writes);
     writes.put(StateKeys.META, now.encode());
   }
 
   /// Returns a view of the current state, valid until the next batch. It need not be closed.
   public StateView latest() {
-    return new StateView(bytes, meta, journal.meta(), brief::reach, settling);
+    return new StateView(bytes, meta, journal.meta(), summary.meta(), brief::reach, settling);
   }
 
   /// Returns a snapshot that later batches do not affect. The caller must close it.
   public StateView snapshot() {
     settle();
-    return new StateView(bytes.snapshot(), meta, journal.meta(), _ -> false, () -> {});
+    return new StateView(bytes.snapshot(), meta, journal.meta(), summary.meta(), _ -> false, () -> {});
   }
 
   /// Rereads the progress record after other code has filled the backend.
@@ -215,6 +234,7 @@ public final class StateStore {
     expiries.reload();
     garbage.reload();
     journal.load(bytes);
+    summary.load(bytes);
     byte[] found = bytes.get(StateKeys.META);
     meta = found == null ? StateMeta.NONE : StateMeta.decode(found);
   }
@@ -231,6 +251,9 @@ public final class StateStore {
       journal.advance(position);
       journal.commit();
       journal.writeMeta(writes);
+      summary.raiseFloor(position);
+      summary.commit(position);
+      summary.writeMeta(writes);
     }
     bytes.write(writes);
     meta = moved;
@@ -264,7 +287,8 @@ public final class StateStore {
   /// A journaled key that a batch changes.
   ///
   /// @param at its key in the backend
-  /// @param before its version before the batch, or null
+  /// @param before its version before the batch; null if it had none, or if the batch replaces too
+  ///   much to keep it
   private record Touched(byte[] key, byte[] at, byte @Nullable [] before) {}
 
   /// Turns one batch into writes to the backend.
@@ -275,6 +299,7 @@ public final class StateStore {
     private final long nowNanos;
     private final long horizon;
     private final int backlogMax;
+    private final long replacedBytesMax;
     private final ByteWrites writes = new ByteWrites();
     private final List<Replaced> replaced = new ArrayList<>();
     private final List<Touched> touched = new ArrayList<>();
@@ -290,6 +315,8 @@ public final class StateStore {
       this.nowNanos = Math.max(meta.nowNanos(), batch.nowNanos());
       this.horizon = Math.max(meta.horizon(), batch.horizon());
       this.backlogMax = BACKLOG_PER_BATCH + 2 * batch.changes().size();
+      this.replacedBytesMax =
+          Math.max(replacedBytesLimit, summary.meta().exists() ? SUMMARIZED_REPLACED_BYTES_MAX : 0);
       this.keys = meta.keys();
       this.keyAndValueBytes = meta.bytes();
     }
@@ -322,9 +349,16 @@ public final class StateStore {
       }
       journal.count(added);
       for (Touched each : touched) {
-        added += journal.append(writes, position, each.key, each.before, writes.decided(each.at));
+        byte[] after = writes.decided(each.at);
+        summary.onChanged(each.key, position);
+        if (journal.hasPassed(position)) {
+          summary.onDiscarded(writes, each.key, position, after == null);
+        } else {
+          added += journal.append(writes, position, each.key, each.before, after);
+        }
       }
-      return journal.trim(bytes, writes, rule, position, added + writtenBytes, touched.size());
+      int changes = replacedBytes > replacedBytesMax ? 0 : touched.size();
+      return journal.trim(bytes, writes, rule, position, added + writtenBytes, changes);
     }
 
     /// Notes the first change of a journaled key in this batch.
@@ -334,9 +368,8 @@ public final class StateStore {
       if (!journal.meta().covers(key)) {
         return true;
       }
-      if (!writes.decides(at) && replacedBytes <= replacedBytesMax) {
-        touched.add(new Touched(key, at, old));
-        countReplaced(old == null ? 0 : old.length);
+      if (!writes.decides(at)) {
+        touched.add(new Touched(key, at, countReplaced(old == null ? 0 : old.length) ? old : null));
       }
       return false;
     }
@@ -348,7 +381,7 @@ public final class StateStore {
       if (fitted && replacedBytes > replacedBytesMax) {
         // Tombstones stay, to hide the older versions that are not forgotten yet.
         replaced.removeIf(each -> each.written() < position);
-        touched.clear();
+        touched.replaceAll(each -> new Touched(each.key, each.at, null));
       }
       return replacedBytes <= replacedBytesMax;
     }

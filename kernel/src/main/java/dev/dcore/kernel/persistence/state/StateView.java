@@ -19,6 +19,7 @@ public final class StateView implements AutoCloseable {
   private final OrderedView bytes;
   private final StateMeta meta;
   private final JournalMeta journal;
+  private final SummaryMeta summary;
   private final Predicate<byte[]> brief;
   private final Runnable settle;
 
@@ -28,9 +29,11 @@ public final class StateView implements AutoCloseable {
       OrderedView bytes,
       StateMeta meta,
       JournalMeta journal,
+      SummaryMeta summary,
       Predicate<byte[]> brief,
       Runnable settle) {
     this.journal = journal;
+    this.summary = summary;
     this.brief = brief;
     this.bytes = bytes;
     this.meta = meta;
@@ -310,6 +313,34 @@ public final class StateView implements AutoCloseable {
       throw new Forgotten(after, journal.covers(range) ? journal.since() : position());
     }
     return page.build();
+  }
+
+  /// Returns a position after which no visible key has changed: a journaled key that the summary
+  /// does not hide. It advances only with such a change, or with a compaction that passes it.
+  /// Without a summary, it is the state's position.
+  public long lastChange() {
+    return summary.exists() ? summary.latest() : position();
+  }
+
+  /// Returns whether the visible keys are known to be the same at the journal's horizon as at this
+  /// earlier position.
+  public boolean unchangedUntilHorizon(long at) {
+    return expired().noneAfter(at);
+  }
+
+  /// Returns what a position before the journal's horizon wrote in a range of visible keys,
+  /// provided that no later position up to the horizon changed that range.
+  ///
+  /// @param puts whether puts count; if not, only deletions are looked for and returned
+  /// @param examine bounds the work. It is asked before each key and each deletion
+  /// @return null if the range has changed again, or if that is unknown
+  public @Nullable List<Entry> lastExpiredChanges(
+      KeyRange range, long at, boolean puts, BooleanSupplier examine) {
+    return expired().lastAt(range, at, puts, examine);
+  }
+
+  private ExpiredChanges expired() {
+    return new ExpiredChanges(this, bytes, summary, journalHorizon());
   }
 
   private static void check(long at, long horizon) {

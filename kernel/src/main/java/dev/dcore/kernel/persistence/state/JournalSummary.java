@@ -1,0 +1,158 @@
+package dev.dcore.kernel.persistence.state;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Records what the [Journal] discards, in bounded space, so that [ExpiredChanges] can prove that a
+/// range was unchanged for longer than the journal reaches back.
+///
+/// A put needs no record, because its key has the position. A deletion leaves a [Mark] for its key.
+/// When there are too many marks, one mark for a prefix replaces a group of them. A merged mark can
+/// make a range appear changed, but never unchanged.
+final class JournalSummary {
+  /// With keys of the largest size, the marks take less than 1 MiB.
+  static final int MARKS_MAX = 2_048;
+
+  /// A longer key is marked by a prefix of this size.
+  static final int KEY_BYTES_MAX = 256;
+
+  /// Only a prefix with so many marks is merged, so busy prefixes do not blur quiet ones.
+  private static final int GROUP_MARKS = 128;
+
+  private final TreeMap<byte[], Mark> marks = new TreeMap<>(Arrays::compareUnsigned);
+  private SummaryMeta meta = SummaryMeta.NONE;
+  private long floor;
+  private long latest;
+  private long discarded;
+
+  /// ```text
+  /// offset  0          8       9
+  ///         +----------+-------+
+  ///         | position | exact |      big endian
+  ///         +----------+-------+
+  /// ```
+  ///
+  /// @param position of the last deletion
+  /// @param exact whether it concerns this key alone, and not all keys with this prefix
+  record Mark(long position, boolean exact) {
+    byte[] encode() {
+      return ByteBuffer.allocate(Long.BYTES + 1)
+          .putLong(position)
+          .put((byte) (exact ? 1 : 0))
+          .array();
+    }
+
+    static Mark decode(byte[] encoded) {
+      return new Mark(Bytes.getLong(encoded, 0), encoded[Long.BYTES] == 1);
+    }
+
+    Mark and(Mark other) {
+      return new Mark(Math.max(position, other.position), exact && other.exact);
+    }
+  }
+
+  void load(OrderedView backend) {
+    byte[] found = backend.get(StateKeys.SUMMARY_META);
+    take(found == null ? SummaryMeta.NONE : SummaryMeta.decode(found));
+    marks.clear();
+    byte[] end = {StateKeys.DELETION + 1};
+    try (var cursor = backend.cursor(StateKeys.deletion(new byte[0]), end, Order.ASCENDING)) {
+      while (cursor.next()) {
+        marks.put(Bytes.unprefixed(cursor.key()), Mark.decode(cursor.value()));
+      }
+    }
+  }
+
+  private void take(SummaryMeta taken) {
+    meta = taken;
+    floor = taken.floor();
+    latest = taken.latest();
+    discarded = taken.discarded();
+  }
+
+  /// The positions at the last [#commit].
+  SummaryMeta meta() {
+    return meta;
+  }
+
+  /// Starts the summary with the batch at this position, unless it exists.
+  void start(byte[] hidden, JournalMeta journal, long position) {
+    if (!meta.exists()) {
+      take(new SummaryMeta(hidden, Math.max(journal.since(), journal.horizon()), position, 0));
+    }
+  }
+
+  /// Gives up what is known about the changes up to this position.
+  void raiseFloor(long position) {
+    floor = Math.max(floor, position);
+  }
+
+  void onChanged(byte[] key, long position) {
+    if (meta.covers(key)) {
+      latest = position;
+    }
+  }
+
+  /// Called for each change that leaves the journal, or never enters it.
+  void onDiscarded(ByteWrites writes, byte[] key, long position, boolean deleted) {
+    if (!meta.covers(key) || position <= floor) {
+      return;
+    }
+    discarded = Math.max(discarded, position);
+    if (deleted) {
+      boolean exact = key.length <= KEY_BYTES_MAX;
+      mark(writes, exact ? key : Arrays.copyOf(key, KEY_BYTES_MAX), new Mark(position, exact));
+      if (marks.size() > MARKS_MAX) {
+        merge(writes, longestSharedPrefix());
+      }
+    }
+  }
+
+  private void mark(ByteWrites writes, byte[] key, Mark mark) {
+    writes.put(StateKeys.deletion(key), marks.merge(key, mark, Mark::and).encode());
+  }
+
+  private byte[] longestSharedPrefix() {
+    byte[][] keys = marks.keySet().toArray(byte[][]::new);
+    byte[] longest = {};
+    for (int first = 0; first + GROUP_MARKS <= keys.length; first++) {
+      int shared = Arrays.mismatch(keys[first], keys[first + GROUP_MARKS - 1]);
+      if (shared > longest.length) {
+        longest = Arrays.copyOf(keys[first], shared);
+      }
+    }
+    return longest;
+  }
+
+  private void merge(ByteWrites writes, byte[] prefix) {
+    byte[] end = KeyRange.successor(prefix);
+    SortedMap<byte[], Mark> group = end == null ? marks.tailMap(prefix) : marks.subMap(prefix, end);
+    Mark merged = new Mark(0, false);
+    for (Map.Entry<byte[], Mark> each : group.entrySet()) {
+      merged = merged.and(each.getValue());
+      writes.remove(StateKeys.deletion(each.getKey()));
+    }
+    group.clear();
+    mark(writes, prefix, merged);
+  }
+
+  /// Ends the batch at this position. `latest` passes the floor as soon as it can, because readers
+  /// ask for the changes from that position on.
+  void commit(long position) {
+    if (meta.exists()) {
+      latest = Math.max(latest, Math.min(floor + 1, position));
+      meta = new SummaryMeta(meta.hidden(), floor, latest, discarded);
+    }
+  }
+
+  void writeMeta(ByteWrites writes) {
+    if (meta.exists()) {
+      writes.put(StateKeys.SUMMARY_META, meta.encode());
+    }
+  }
+}
