@@ -1,5 +1,6 @@
 package dev.dcore.adapters.rocksdb;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.OrderedView;
@@ -7,6 +8,8 @@ import dev.dcore.kernel.persistence.state.StateFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Filter;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
@@ -74,6 +80,10 @@ public final class RocksBytes implements OrderedBytes {
 
   private static final long DIARIES_MAX = 2;
 
+  /// An empty column family. Releases up to 0.3 would misread [SplitValues], and RocksDB refuses
+  /// them a database with a column family that they do not name.
+  private static final byte[] FORMAT = Bytes.utf8("format-2");
+
   /// Snapshots that are read by other threads: none of them may use RocksDB after its end.
   private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
 
@@ -84,10 +94,21 @@ public final class RocksBytes implements OrderedBytes {
   private final ReadOptions reads = new ReadOptions();
   private boolean closed;
 
-  private RocksBytes(Path directory, Options options, RocksDB db) {
+  /// Whether any value may be split. If not, a write need not look at what it replaces.
+  private boolean anySplit;
+
+  private RocksBytes(Path directory, Options options) throws RocksDBException {
     this.directory = directory;
     this.options = options;
-    this.db = db;
+    try (DBOptions ofAll = new DBOptions(options).setCreateMissingColumnFamilies(true);
+        ColumnFamilyOptions ofEach = new ColumnFamilyOptions(options)) {
+      List<ColumnFamilyDescriptor> families =
+          List.of(
+              new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, ofEach),
+              new ColumnFamilyDescriptor(FORMAT, ofEach));
+      // The database closes the handles.
+      this.db = RocksDB.open(ofAll, directory.toString(), families, new ArrayList<>());
+    }
   }
 
   /// @param directory made if there is none
@@ -111,7 +132,7 @@ public final class RocksBytes implements OrderedBytes {
     Options options = options().setCreateIfMissing(!hasTables(directory));
     RocksBytes opened;
     try {
-      opened = new RocksBytes(directory, options, RocksDB.open(options, directory.toString()));
+      opened = new RocksBytes(directory, options);
     } catch (RocksDBException e) {
       options.close();
       throw new IOException("RocksDB cannot open " + directory + ": " + e.getMessage(), e);
@@ -119,11 +140,19 @@ public final class RocksBytes implements OrderedBytes {
     try {
       // Each start begins another manifest.
       ManifestCheck.record(directory);
-    } catch (IOException e) {
+      opened.anySplit = opened.hasKeysFrom(SplitValues.BODIES);
+    } catch (IOException | StateFailed e) {
       opened.close();
       throw e;
     }
     return opened;
+  }
+
+  private boolean hasKeysFrom(byte[] from) {
+    try (Cursor keys =
+        new RocksCursor(db(), reads, from, SplitValues.BODIES_END, Order.ASCENDING)) {
+      return keys.next();
+    }
   }
 
   static boolean isTable(Path file) {
@@ -178,25 +207,38 @@ public final class RocksBytes implements OrderedBytes {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    return RocksCursor.get(db(), reads, key);
+    return head(key, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public byte @Nullable [] head(byte[] key, int bytesMin) {
+    return values().head(key, bytesMin);
+  }
+
+  @Override
+  public int length(byte[] key) {
+    byte[] stored = values().stored(key);
+    return stored == null ? -1 : SplitValues.length(stored);
+  }
+
+  private SplitValues values() {
+    return new SplitValues(db(), reads);
   }
 
   @Override
   public Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
-    return new RocksCursor(db(), reads, from, to, order);
+    return new RocksCursor(db(), reads, from, RocksCursor.end(to), order);
   }
 
   @Override
   public void write(ByteWrites writes) {
+    SplitValues values = values();
     try (WriteBatch batch = new WriteBatch()) {
       writes.forEach(
           (key, value) -> {
             try {
-              if (value == null) {
-                batch.delete(key);
-              } else {
-                batch.put(key, value);
-              }
+              values.write(batch, key, value, anySplit);
+              anySplit |= value != null && SplitValues.splits(value);
             } catch (RocksDBException e) {
               throw failed(e);
             }
@@ -239,11 +281,9 @@ public final class RocksBytes implements OrderedBytes {
 
   @Override
   public void clear() {
-    try (Cursor last = cursor(new byte[0], null, Order.DESCENDING);
-        WriteBatch all = new WriteBatch()) {
-      if (last.next()) {
-        all.deleteRange(new byte[0], last.key());
-        all.delete(last.key());
+    try (WriteBatch all = new WriteBatch()) {
+      if (hasKeysFrom(new byte[0])) {
+        all.deleteRange(new byte[0], SplitValues.BODIES_END);
         db.write(withoutLog, all);
       }
     } catch (RocksDBException e) {

@@ -13,7 +13,8 @@ import org.rocksdb.Slice;
 /// both ends: else it would step over all deleted keys beyond them, to find one that is there.
 final class RocksCursor implements OrderedView.Cursor {
   private final Slice from;
-  private final @Nullable Slice to;
+  private final Slice to;
+  private final SplitValues values;
   private final ReadOptions bounded;
   private final RocksIterator iterator;
   private final boolean up;
@@ -21,25 +22,22 @@ final class RocksCursor implements OrderedView.Cursor {
   private boolean ended;
   private byte[] key = {};
 
-  RocksCursor(
-      RocksDB db, ReadOptions reads, byte[] from, byte @Nullable [] to, OrderedView.Order order) {
+  RocksCursor(RocksDB db, ReadOptions reads, byte[] from, byte[] to, OrderedView.Order order) {
     this.from = new Slice(from);
-    this.to = to == null ? null : new Slice(to);
-    this.bounded = new ReadOptions(reads).setIterateLowerBound(this.from);
-    if (this.to != null) {
-      bounded.setIterateUpperBound(this.to);
-    }
+    this.to = new Slice(to);
+    this.values = new SplitValues(db, reads);
+    this.bounded =
+        new ReadOptions(reads).setIterateLowerBound(this.from).setIterateUpperBound(this.to);
     this.iterator = db.newIterator(bounded);
     this.up = order == OrderedView.Order.ASCENDING;
-    this.ended = to != null && Arrays.compareUnsigned(from, to) >= 0;
+    this.ended = Arrays.compareUnsigned(from, to) >= 0;
   }
 
-  static byte @Nullable [] get(RocksDB db, ReadOptions reads, byte[] key) {
-    try {
-      return db.get(reads, key);
-    } catch (RocksDBException e) {
-      throw RocksBytes.failed(e);
-    }
+  /// Returns where a range of keys ends in RocksDB: never after the start of the large values.
+  static byte[] end(byte @Nullable [] to) {
+    return to == null || Arrays.compareUnsigned(to, SplitValues.BODIES) > 0
+        ? SplitValues.BODIES
+        : to;
   }
 
   @Override
@@ -68,7 +66,17 @@ final class RocksCursor implements OrderedView.Cursor {
 
   @Override
   public byte[] value() {
-    return iterator.value();
+    return head(Integer.MAX_VALUE);
+  }
+
+  @Override
+  public byte[] head(int bytesMin) {
+    return values.head(key, iterator.value(), bytesMin);
+  }
+
+  @Override
+  public int length() {
+    return SplitValues.length(iterator.value());
   }
 
   @Override
@@ -76,9 +84,7 @@ final class RocksCursor implements OrderedView.Cursor {
     iterator.close();
     bounded.close();
     from.close();
-    if (to != null) {
-      to.close();
-    }
+    to.close();
   }
 
   private void move() {

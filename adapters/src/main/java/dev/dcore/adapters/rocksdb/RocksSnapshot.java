@@ -29,15 +29,20 @@ final class RocksSnapshot implements OrderedView {
   }
 
   @Override
-  public synchronized byte @Nullable [] get(byte[] key) {
+  public byte @Nullable [] get(byte[] key) {
+    return head(key, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public synchronized byte @Nullable [] head(byte[] key, int bytesMin) {
     requireOpen();
-    return RocksCursor.get(db, reads, key);
+    return new SplitValues(db, reads).head(key, bytesMin);
   }
 
   @Override
   public synchronized Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
     requireOpen();
-    RocksCursor cursor = new RocksCursor(db, reads, from, to, order);
+    RocksCursor cursor = new RocksCursor(db, reads, from, RocksCursor.end(to), order);
     cursors.add(cursor);
     return new Shared(cursor);
   }
@@ -82,9 +87,14 @@ final class RocksSnapshot implements OrderedView {
 
     @Override
     public byte[] value() {
+      return head(Integer.MAX_VALUE);
+    }
+
+    @Override
+    public byte[] head(int bytesMin) {
       synchronized (RocksSnapshot.this) {
         requireOpen();
-        return cursor.value();
+        return cursor.head(bytesMin);
       }
     }
 

@@ -1,5 +1,6 @@
 package dev.dcore.adapters.rocksdb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,14 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.persistence.StateBackend;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.contracts.StateStoreContract;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.Change;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
+import dev.dcore.kernel.persistence.state.OrderedView;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.persistence.state.StateBatch;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import dev.dcore.kernel.persistence.state.StateStore;
+import dev.dcore.kernel.persistence.state.StateView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -29,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class RocksBytesTest extends StateStoreContract {
   @TempDir private Path directory;
@@ -171,6 +180,70 @@ class RocksBytesTest extends StateStoreContract {
       assertEquals(1, store.latest().versions(new byte[] {20}, 10).size(), "its tombstone");
     }
     assertTrue(dump(memory).equals(dump(bytes)), "both backends hold the same");
+  }
+
+  /// What the deletion reads decides how long it stalls the node's loop.
+  @Test
+  void aHugeDeletionReadsNoMoreThanTheHistoryWouldKeep() {
+    StateStore store = StateStore.late(bytes, 's');
+    for (byte key = 1; key <= 48; key++) {
+      Change put = new Change.Put(new byte[] {key}, new byte[1 << 20], StateStore.NEVER);
+      var _ = store.apply(new StateBatch(key, 0, 0, List.of(put)));
+    }
+    RocksDB db = ((RocksBytes) bytes).db();
+    db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    PerfContext counts = db.getPerfContext();
+    counts.reset();
+
+    List<Change> deletes = new ArrayList<>();
+    StateView view = store.latest();
+    view.walk(
+        KeyRange.ALL,
+        Order.ASCENDING,
+        9,
+        each -> view.head(each.key(), 9) != null && deletes.add(new Change.Delete(each.key())));
+    var _ = store.apply(new StateBatch(49, 0, 0, deletes));
+
+    long read = counts.getReadBytes() + counts.getIterReadBytes();
+    assertTrue(read > 16 << 20 && read < 18 << 20, read + " bytes");
+    assertEquals(0, store.latest().keyAndValueBytes());
+  }
+
+  @Test
+  void aLargeValueGoesWithItsKeyAfterARestart() throws Exception {
+    byte[] large = new byte[10_000];
+    Arrays.fill(large, (byte) 7);
+    ByteWrites writes = new ByteWrites();
+    writes.put(new byte[] {1}, large);
+    writes.put(new byte[] {2}, large);
+    bytes.write(writes);
+    bytes.flush();
+    bytes.close();
+
+    try (RocksBytes again = RocksBytes.open(directory.resolve("state"));
+        OrderedView before = again.snapshot()) {
+      byte[] stub = again.db().get(new byte[] {1});
+      writes.put(new byte[] {3}, stub);
+      writes.remove(new byte[] {2});
+      again.write(writes);
+      again.write(one(1));
+
+      assertArrayEquals(large, before.get(new byte[] {2}));
+      assertArrayEquals(stub, again.get(new byte[] {3}), "a value that looks like a stub");
+      for (byte key = 1; key <= 2; key++) {
+        assertNull(again.db().get(Bytes.joined(SplitValues.BODIES, new byte[] {key})));
+      }
+    }
+  }
+
+  @Test
+  void aReleaseThatDoesNotKnowSplitValuesCannotOpenTheState() {
+    bytes.close();
+
+    String path = directory.resolve("state").toString();
+    RocksDBException refused = assertThrows(RocksDBException.class, () -> RocksDB.open(path));
+
+    assertTrue(refused.getMessage().contains("format-2"), refused::getMessage);
   }
 
   private static ByteWrites one(int key) {

@@ -166,6 +166,16 @@ public final class KeptState implements OrderedBytes {
   }
 
   @Override
+  public byte @Nullable [] head(byte[] key, int bytesMin) {
+    return current.head(key, bytesMin);
+  }
+
+  @Override
+  public int length(byte[] key) {
+    return current.length(key);
+  }
+
+  @Override
   public Cursor cursor(byte[] from, byte @Nullable [] to, Order order) {
     return current.cursor(from, to, order);
   }

@@ -187,7 +187,7 @@ final class Journal {
           oldest = written;
           break;
         }
-        remove(writes, at, cursor.value());
+        remove(writes, at, cursor.length());
         advance(written);
         removed++;
       }
@@ -199,9 +199,9 @@ final class Journal {
     return Math.min(CLEANUP_BYTES, rule.bytesMax() / SLACK_PART);
   }
 
-  private void remove(ByteWrites writes, byte[] at, byte[] record) {
+  private void remove(ByteWrites writes, byte[] at, int recordBytes) {
     writes.remove(at);
-    bytes -= size(at.length, record.length);
+    bytes -= size(at.length, recordBytes);
     byte kind = StateKeys.kindOfJournal(at);
     byte[] key = StateKeys.keyOfJournal(at);
     summary.onDiscarded(writes, key, StateKeys.number(at), kind == DELETE);

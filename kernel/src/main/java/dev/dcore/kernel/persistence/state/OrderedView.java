@@ -10,6 +10,20 @@ public interface OrderedView extends AutoCloseable {
   /// @return null if the key does not exist
   byte @Nullable [] get(byte[] key);
 
+  /// Returns the key's value, or a start of it that has at least so many bytes. A backend on a disk
+  /// can then leave most of a large value unread.
+  ///
+  /// @return null if the key does not exist
+  default byte @Nullable [] head(byte[] key, int bytesMin) {
+    return get(key);
+  }
+
+  /// Returns the size of the key's value, or -1 if the key does not exist.
+  default int length(byte[] key) {
+    byte[] value = get(key);
+    return value == null ? -1 : value.length;
+  }
+
   /// Opens a cursor over a range. The caller must close it, and must not use it after a write to
   /// the underlying data.
   ///
@@ -40,6 +54,16 @@ public interface OrderedView extends AutoCloseable {
 
     /// Returns the value of the current key.
     byte[] value();
+
+    /// Returns the current value as [OrderedView#head] does.
+    default byte[] head(int bytesMin) {
+      return value();
+    }
+
+    /// Returns the size of the current value.
+    default int length() {
+      return value().length;
+    }
 
     @Override
     void close();

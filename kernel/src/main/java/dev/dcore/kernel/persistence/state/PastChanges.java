@@ -86,7 +86,7 @@ final class PastChanges {
     byte[] from = StateKeys.current(range.from());
     try (var keys = backend.cursor(from, StateKeys.currentEnd(range.to()), Order.ASCENDING)) {
       while (keys.next()) {
-        if (--left < 0 || StateRecord.position(keys.value()) > since) {
+        if (--left < 0 || StateRecord.position(keys.head(StateRecord.headBytes(0))) > since) {
           return false;
         }
       }
@@ -143,7 +143,7 @@ final class PastChanges {
       return true;
     }
     OrderedView whole = view.bytes();
-    view.walkRecords(range, Order.ASCENDING, upTo, () -> true, this::addScanned);
+    view.walkRecords(range, Order.ASCENDING, upTo, Integer.MAX_VALUE, () -> true, this::addScanned);
     byte[] from = StateKeys.upTo(StateKeys.GARBAGE, after);
     byte[] to = StateKeys.upTo(StateKeys.GARBAGE, Long.MAX_VALUE);
     try (OrderedView.Cursor cursor = whole.cursor(from, to, Order.ASCENDING)) {

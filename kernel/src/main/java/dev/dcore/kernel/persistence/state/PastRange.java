@@ -35,7 +35,8 @@ final class PastRange {
 
   /// @param visitor gets a key and its [StateRecord], and says whether it wants the next one
   /// @param examine as for [StateView#walkAt]
-  void walk(BooleanSupplier examine, BiPredicate<byte[], byte[]> visitor) {
+  /// @param headBytes how much of a record the visitor needs
+  void walk(int headBytes, BooleanSupplier examine, BiPredicate<byte[], byte[]> visitor) {
     try (OrderedView.Cursor cursor =
         backend.cursor(StateKeys.current(range.from()), StateKeys.currentEnd(range.to()), order)) {
       byte[] current = next(cursor);
@@ -50,7 +51,7 @@ final class PastRange {
         if ((exists || Arrays.equals(key, indexed)) && !examine.getAsBoolean()) {
           return;
         }
-        byte[] then = versions.at(key, exists ? cursor.value() : null, at);
+        byte[] then = versions.at(key, exists ? cursor.head(headBytes) : null, at);
         if (then != null && !visitor.test(key, then)) {
           return;
         }

@@ -59,6 +59,11 @@ final class StateRecord {
     return bytes.length - VALUE_OFFSET;
   }
 
+  /// The size of a record's start that has so many bytes of the value.
+  static int headBytes(int valueBytes) {
+    return (int) Math.min(Integer.MAX_VALUE, (long) VALUE_OFFSET + valueBytes);
+  }
+
   static Entry decode(byte[] key, byte[] bytes) {
     return decode(key, bytes, Integer.MAX_VALUE);
   }

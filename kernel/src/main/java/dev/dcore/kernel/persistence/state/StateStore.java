@@ -80,8 +80,8 @@ public final class StateStore {
   /// batch's work.
   ///
   /// Brief keys are keys that are soon erased and seldom read. Their writes are deferred in the
-  /// same way, or until one of them is read. A batch that replaces more than 16 MiB, or 32 MiB
-  /// once the journal has a summary, moves the horizon to its own position.
+  /// same way, or until one of them is read. A batch that replaces more than 16 MiB, or 32 MiB once
+  /// the journal has a summary, moves the horizon to its own position.
   ///
   /// @param briefFrom a key is brief if its first byte, unsigned, is at least this value
   public static StateStore late(OrderedBytes bytes, int briefFrom) {
@@ -223,7 +223,8 @@ public final class StateStore {
   /// Returns a snapshot that later batches do not affect. The caller must close it.
   public StateView snapshot() {
     settle();
-    return new StateView(bytes.snapshot(), meta, journal.meta(), summary.meta(), _ -> false, () -> {});
+    return new StateView(
+        bytes.snapshot(), meta, journal.meta(), summary.meta(), _ -> false, () -> {});
   }
 
   /// Rereads the progress record after other code has filled the backend.
@@ -304,6 +305,7 @@ public final class StateStore {
     private final List<Replaced> replaced = new ArrayList<>();
     private final List<Touched> touched = new ArrayList<>();
     private long replacedBytes;
+    private long readBytes;
     private long writtenBytes;
     private long keys;
     private long keyAndValueBytes;
@@ -413,7 +415,7 @@ public final class StateStore {
     /// @return the version that there was, or 0
     private int put(byte[] key, byte[] value, long expiresAtNanos, boolean history) {
       byte[] at = StateKeys.current(key);
-      byte[] old = current(at);
+      byte[] old = release(key, at, history);
       boolean kept = history && keptAsVersions(key, at, old);
       int found = old == null ? 0 : StateRecord.version(old);
       long created = old == null ? position : StateRecord.createdPosition(old);
@@ -443,7 +445,7 @@ public final class StateStore {
     /// @return the version that there was, or 0
     private int delete(byte[] key, boolean history) {
       byte[] at = StateKeys.current(key);
-      byte[] old = current(at);
+      byte[] old = release(key, at, history);
       if (old == null) {
         return 0;
       }
@@ -461,7 +463,6 @@ public final class StateStore {
 
     /// Keeps a version that is the newest no more, unless it can no longer be asked for.
     private void replace(byte[] key, byte[] old, boolean kept) {
-      keyAndValueBytes -= key.length + StateRecord.valueBytes(old);
       long expires = StateRecord.expiresAtNanos(old);
       if (expires != NEVER) {
         writes.remove(StateKeys.expiry(expires, key));
@@ -476,12 +477,28 @@ public final class StateStore {
       replaced.add(new Replaced(position, written, key, record, journal.meta().exists()));
     }
 
-    private byte @Nullable [] current(byte[] at) {
-      byte[] held = brief.get(at);
-      if (held != null || brief.beyondBackend(at)) {
-        return held;
+    /// Subtracts a key's newest version from the size of the state. A batch may replace most of the
+    /// state, so a large one reads only the start of the versions that it does not keep.
+    ///
+    /// @return that version or its start, or null if there is none
+    private byte @Nullable [] release(byte[] key, byte[] at, boolean history) {
+      byte[] old = brief.get(at);
+      int unread = 0;
+      if (old == null && !brief.beyondBackend(at)) {
+        if (writes.decides(at)) {
+          old = writes.decided(at);
+        } else if (history ? replacedBytes > replacedBytesMax : readBytes > REPLACED_BYTES_MAX) {
+          old = bytes.head(at, StateRecord.headBytes(0));
+          unread = old == null ? 0 : bytes.length(at) - old.length;
+        } else {
+          old = bytes.get(at);
+        }
       }
-      return writes.decides(at) ? writes.decided(at) : bytes.get(at);
+      if (old != null) {
+        readBytes += old.length;
+        keyAndValueBytes -= key.length + StateRecord.valueBytes(old) + unread;
+      }
+      return old;
     }
   }
 }

@@ -99,7 +99,7 @@ public final class StateView implements AutoCloseable {
 
   /// Whether there is such a key.
   public boolean has(byte[] key) {
-    return record(key) != null;
+    return record(key, 0) != null;
   }
 
   /// @return null when there is no such key
@@ -109,13 +109,17 @@ public final class StateView implements AutoCloseable {
 
   /// As [#get(byte[])], with no more than the first bytes of the value.
   public @Nullable Entry head(byte[] key, int valueBytesMax) {
-    byte[] found = record(key);
+    byte[] found = record(key, valueBytesMax);
     return found == null ? null : StateRecord.decode(key, found, valueBytesMax);
   }
 
   private byte @Nullable [] record(byte[] key) {
+    return record(key, Integer.MAX_VALUE);
+  }
+
+  private byte @Nullable [] record(byte[] key, int valueBytesMin) {
     byte[] at = StateKeys.current(key);
-    return upTo(at).get(at);
+    return upTo(at).head(at, StateRecord.headBytes(valueBytesMin));
   }
 
   /// The newest versions of a range.
@@ -246,27 +250,30 @@ public final class StateView implements AutoCloseable {
         range,
         order,
         at,
+        valueBytesMax,
         examine,
         (key, record) -> visitor.test(StateRecord.decode(key, record, valueBytesMax)));
   }
 
-  /// As [#walkAt], with each key and its [StateRecord].
+  /// As [#walkAt], with each key and its [StateRecord], of which a start may be all.
   void walkRecords(
       KeyRange range,
       OrderedView.Order order,
       long at,
+      int valueBytesMin,
       BooleanSupplier examine,
       BiPredicate<byte[], byte[]> visitor) {
+    int headBytes = StateRecord.headBytes(valueBytesMin);
     if (at < meta.position()) {
       boolean onlyJournal = journal.covers(range) && at >= journal.since();
       new PastRange(onlyJournal ? bytes : bytes(), past(), range, order, at, onlyJournal)
-          .walk(examine, visitor);
+          .walk(headBytes, examine, visitor);
       return;
     }
     try (OrderedView.Cursor cursor = current(range, order)) {
       boolean more = true;
       while (more && cursor.next()) {
-        more = visitor.test(StateKeys.keyOfCurrent(cursor.key()), cursor.value());
+        more = visitor.test(StateKeys.keyOfCurrent(cursor.key()), cursor.head(headBytes));
       }
     }
   }

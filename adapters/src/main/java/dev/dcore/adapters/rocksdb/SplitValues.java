@@ -1,0 +1,125 @@
+package dev.dcore.adapters.rocksdb;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.StateFailed;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/// Stores large values apart from their keys. RocksDB reads a whole value to reach its key, so a
+/// deletion of many large values would otherwise stall the node's loop.
+///
+/// The value is stored under [#BODIES] followed by its key, and the key itself holds a stub:
+///
+/// ```text
+/// offset  0       16       20                    84
+///         +-------+--------+---------------------+
+///         | MAGIC | length | the value's start   |      big endian
+///         +-------+--------+---------------------+
+/// ```
+///
+/// A value that looks like a stub is split too. Releases up to 0.3 split nothing, so a large value
+/// may also be stored whole.
+final class SplitValues {
+  /// The most keys that one write deletes have 100 MiB of such values: some tenths of a second.
+  private static final int WHOLE_BYTES_MAX = 4 << 10;
+
+  /// Sorts after all keys that can be stored.
+  static final byte[] BODIES = HexFormat.of().parseHex("ff".repeat(31) + "fe");
+
+  static final byte[] BODIES_END = HexFormat.of().parseHex("ff".repeat(32));
+
+  private static final byte[] MAGIC = HexFormat.of().parseHex("ff9d41c7e2085b36a1f47c93d05e28b6");
+  private static final int START_OFFSET = MAGIC.length + Integer.BYTES;
+
+  /// Room for the numbers of a version and the lease of its key.
+  private static final int START_BYTES = 64;
+
+  private static final int STUB_BYTES = START_OFFSET + START_BYTES;
+
+  private final RocksDB db;
+  private final ReadOptions reads;
+
+  SplitValues(RocksDB db, ReadOptions reads) {
+    this.db = db;
+    this.reads = reads;
+  }
+
+  static boolean splits(byte[] value) {
+    return value.length > WHOLE_BYTES_MAX || isStub(value);
+  }
+
+  private static boolean isStub(byte[] stored) {
+    return stored.length == STUB_BYTES
+        && Arrays.equals(stored, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+  }
+
+  private static byte[] body(byte[] key) {
+    return Bytes.joined(BODIES, key);
+  }
+
+  /// Returns what is stored under the key: a value, a stub or null.
+  byte @Nullable [] stored(byte[] key) {
+    try {
+      return db.get(reads, key);
+    } catch (RocksDBException e) {
+      throw RocksBytes.failed(e);
+    }
+  }
+
+  /// Returns at least the first bytes of a key's value, or null if it has none.
+  byte @Nullable [] head(byte[] key, int bytesMin) {
+    byte[] stored = stored(key);
+    return stored == null ? null : head(key, stored, bytesMin);
+  }
+
+  byte[] head(byte[] key, byte[] stored, int bytesMin) {
+    if (!isStub(stored)) {
+      return stored;
+    }
+    if (bytesMin <= START_BYTES) {
+      return Arrays.copyOfRange(stored, START_OFFSET, STUB_BYTES);
+    }
+    byte[] value = stored(body(key));
+    if (value == null) {
+      throw new StateFailed("RocksDB has lost a large value");
+    }
+    return value;
+  }
+
+  static int length(byte[] stored) {
+    return isStub(stored) ? Bytes.getInt(stored, MAGIC.length) : stored.length;
+  }
+
+  /// Adds the change of a key to a batch.
+  ///
+  /// @param value null to delete the key
+  /// @param mayBeSplit whether the key's present value may be split; finding out costs a lookup
+  void write(WriteBatch batch, byte[] key, byte @Nullable [] value, boolean mayBeSplit)
+      throws RocksDBException {
+    if (Arrays.compareUnsigned(key, BODIES) >= 0) {
+      throw new IllegalArgumentException("keys that begin with 31 bytes FF are reserved");
+    }
+    if (value != null && splits(value)) {
+      byte[] stub = Arrays.copyOf(MAGIC, STUB_BYTES);
+      Bytes.putInt(stub, MAGIC.length, value.length);
+      System.arraycopy(value, 0, stub, START_OFFSET, START_BYTES);
+      batch.put(key, stub);
+      batch.put(body(key), value);
+      return;
+    }
+    byte[] before = mayBeSplit ? stored(key) : null;
+    if (before != null && isStub(before)) {
+      batch.delete(body(key));
+    }
+    if (value == null) {
+      batch.delete(key);
+    } else {
+      batch.put(key, value);
+    }
+  }
+}
