@@ -13,6 +13,7 @@ import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdRequest.Compare;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.store.FeedMessages.Join;
 import dev.dcore.kernel.store.FeedMessages.Notice;
 import java.time.Duration;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,7 +136,8 @@ class EtcdHistoryTest {
 
     assertEquals(List.of(), events(watch(new KeyRange(utf8("a"), utf8("y")), from)));
     assertEquals(CANCELED, events(watch(only("z"), from)));
-    assertNotEquals(CANCELED, events(watch(new Join(1, new KvWatch(only("z"), from), false, 0, true))));
+    assertNotEquals(
+        CANCELED, events(watch(new Join(1, new KvWatch(only("z"), from), false, 0), 1L)));
   }
 
   @Test
@@ -178,7 +179,7 @@ class EtcdHistoryTest {
     int resumed = 0;
     for (int step = 0; step < 1_500; step++) {
       // Low numbers are rare, so their keys are often quiet for longer than the history.
-      String key = prefix + Math.max(draw.below(10), draw.below(10)) + draw.below(4);
+      String key = prefix + (int) StrictMath.sqrt(draw.below(100)) + draw.below(4);
       KeyRange group = KeyRange.ofPrefix(utf8(key.substring(0, prefixBytes + 1)));
       long revision = draw.chance(0.7) ? put(key) : delete(draw.chance(0.5) ? group : only(key));
       all.putIfAbsent(revision, events(live));
@@ -254,11 +255,12 @@ class EtcdHistoryTest {
   }
 
   /// @return the id of a new feed with this watcher
-  private long watch(Join join) throws Exception {
-    byte[] open = FeedMessages.REQUESTS.encode(new FeedMessages.OpenEtcd());
+  private long watch(Join join, Long... ignoringPuts) throws Exception {
+    byte[] open = FeedMessages.REQUESTS.encode(new FeedMessages.Open());
     assertEquals("", replica.companion.watch(++feeds, open, replica.state.reader()));
     FeedMessages.Adjust adjust = new FeedMessages.Adjust(feeds, 1, List.of(join), List.of(), 0);
-    assertTrue(replica.companion.amend(FeedMessages.REQUESTS.encode(adjust), replica.state.reader()));
+    var etcd = new FeedMessages.AdjustEtcd(adjust, List.of(ignoringPuts));
+    assertTrue(replica.companion.amend(FeedMessages.REQUESTS.encode(etcd), replica.state.reader()));
     return feeds;
   }
 

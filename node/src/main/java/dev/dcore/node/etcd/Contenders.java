@@ -138,6 +138,10 @@ final class Contenders {
     private final Function<Turn, T> result;
     private volatile KvStore.@Nullable Notices watch;
 
+    /// The revision of the last notice. A read's revision may have left the history, and a watch
+    /// from there would end at once. The read is also valid at this one, since it comes later.
+    private volatile long noticed;
+
     /// What gives up the place if the call does not succeed. It is known once the call has joined.
     private final CompletableFuture<Txn> leaving = new CompletableFuture<>();
 
@@ -209,7 +213,9 @@ final class Contenders {
             result.apply(new Turn(seen.revision(), turn.key, turn.created, turn.lease)));
       } else {
         KeyRange before = only(found(seen, 0).getFirst().key());
-        then(watch(before, seen.revision()), notices -> onWatching(turn, notices));
+        then(
+            watch(before, Math.max(seen.revision(), noticed)),
+            notices -> onWatching(turn, notices));
       }
     }
 
@@ -221,7 +227,8 @@ final class Contenders {
       }
       then(
           notices.next(),
-          _ -> {
+          all -> {
+            all.forEach(each -> noticed = each.revision());
             notices.end();
             look(turn);
           });

@@ -34,6 +34,10 @@ public final class ElectionObserver implements AutoCloseable {
   /// The key of the watch's first event.
   private byte @Nullable [] followed;
 
+  /// The revision at which the last watch lost its history. A read's revision may have expired too,
+  /// but the read comes later and is also valid at this one.
+  private volatile long resynced;
+
   private byte[] reportedKey = {};
   private long reportedRevision;
   private boolean closed;
@@ -96,12 +100,13 @@ public final class ElectionObserver implements AutoCloseable {
   }
 
   private CompletableFuture<KvStore.Notices> onRead(EtcdResponse.Range found) {
+    long after = Math.max(found.revision(), resynced);
     if (found.kvs().isEmpty()) {
-      return contenders.watch(Contenders.queue(name), found.revision());
+      return contenders.watch(Contenders.queue(name), after);
     }
     KeyValue leader = found.kvs().getFirst();
     report(new Leader(found.revision(), leader));
-    return contenders.watch(Contenders.only(leader.key()), found.revision());
+    return contenders.watch(Contenders.only(leader.key()), after);
   }
 
   private synchronized void onWatching(KvStore.Notices notices) {
@@ -113,6 +118,7 @@ public final class ElectionObserver implements AutoCloseable {
   private void onNotices(List<WatchNotice> notices) {
     for (WatchNotice notice : notices) {
       if (!(notice instanceof WatchNotice.Events(long revision, List<KvEvent> events))) {
+        resynced = notice.revision();
         endWatch();
         return;
       }

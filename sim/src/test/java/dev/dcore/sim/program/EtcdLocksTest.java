@@ -19,6 +19,7 @@ import dev.dcore.node.etcd.EtcdLocks.Locked;
 import dev.dcore.node.etcd.EtcdService;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -185,6 +186,24 @@ class EtcdLocksTest {
     node.sharedKeyValues().put(utf8("dcore/own"), NAME).get();
 
     assertFalse(Awaited.within(A_WHILE, seen::isDone));
+  }
+
+  @Test
+  void anObserverDoesNotPollWhenTheLastChangeHasExpired() throws Exception {
+    Node node = LocalCluster.start(1, each -> each.historyBytes(4_000)).node(1);
+    EtcdService etcd = Handles.make().etcd(node);
+    etcd.leaseGrant(1, 600).get();
+    for (int i = 0; i < 30; i++) {
+      node.sharedKeyValues().put(utf8("dcore/own"), new byte[1_000]).get();
+    }
+    AtomicInteger reads = new AtomicInteger();
+    var _ = node.listen((write, _, _) -> reads.addAndGet(write ? 0 : 1));
+
+    var seen = etcd.elections().observe(NAME).next();
+
+    assertFalse(Awaited.within(A_WHILE, () -> reads.get() > 20));
+    etcd.elections().campaign(NAME, 1, utf8("a")).get();
+    assertEquals("a", value(seen));
   }
 
   private static CompletableFuture<Locked> lock(EtcdService etcd, long lease) throws Exception {
