@@ -117,7 +117,8 @@ public final class KeyValues {
             });
   }
 
-  /// Sets a key if it has the expected value. The key keeps its lease.
+  /// Sets a key if it has the expected value. The key keeps its lease. With an expected value this
+  /// is a read and then a write, so it is not ordered with other writes in flight; [#transact] is.
   ///
   /// @param expected the expected value, or null if the key must not exist
   /// @return whether the comparison succeeded; if not, the result's only answer has the key's
