@@ -67,6 +67,30 @@ final class Aftermath {
         .allMatch(status -> status != null && status.roster().isEmpty() && status.entries() == 0);
   }
 
+  /// Ages the writers until they are retired, which must not change any value.
+  boolean retireWriters() {
+    List<Replica> members = fleet.members();
+    long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
+    members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
+    return await(
+        "old writers are retired",
+        () ->
+            isAtRest(status -> status.writers() <= members.size() || fleet.mayLackLineage(status)));
+  }
+
+  /// Members are rarely ready to fold a counter during the faults, so some runs delete one now. The
+  /// others do not, because a deletion hides what went wrong before it.
+  boolean deleteWhileFolding() {
+    if (!fleet.simulation.choices("clients").choice("deletes-last").chance(0.4)) {
+      return true;
+    }
+    List<Replica> members = fleet.members();
+    fleet.simulation.runFor(2L * members.size() * fleet.config.repairPeriod().toNanos());
+    workload.deleteCounter(members.getFirst(), Consistency.ONE);
+    workload.add(members.getLast(), Data.QUOTA.object(), Consistency.ONE);
+    return await("the deletion of a counter spreads", () -> isIdle() && isAtRest(_ -> true));
+  }
+
   /// The final state explains the history, and the listeners have heard all of it.
   boolean explainHistory() {
     Map<Replica, Map<Row, List<Long>>> states = new LinkedHashMap<>();
@@ -113,19 +137,10 @@ final class Aftermath {
     }
   }
 
-  /// Once the writers have aged and the map is empty, nothing is left of deleted keys, of past runs
-  /// of a process, or of members that are gone.
+  /// Once the writers are retired and the map is empty, nothing is left of deleted keys, of past
+  /// runs of a process, or of members that are gone.
   boolean boundMetadata() {
     List<Replica> members = fleet.members();
-    long ageMillis = Operator.JUMP_MAX.plus(fleet.config.writerAge()).toMillis();
-    members.forEach(member -> member.process.clock().wallAhead(2 * ageMillis));
-    if (!await(
-        "old writers are retired",
-        () ->
-            isAtRest(
-                status -> status.writers() <= members.size() || fleet.mayLackLineage(status)))) {
-      return false;
-    }
     Replica last = members.getLast();
     List<Row> keys =
         settled.keySet().stream().filter(key -> key.object().equals(Data.MAP)).toList();

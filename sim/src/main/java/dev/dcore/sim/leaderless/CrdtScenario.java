@@ -120,7 +120,12 @@ public final class CrdtScenario {
     boolean converged = after.converge();
     long convergedNanos = Math.max(0, simulation.queue().nowNanos() - endNanos);
     boolean _ =
-        converged && after.explainHistory() && after.boundMetadata() && after.survivePowerLoss();
+        converged
+            && after.retireWriters()
+            && after.deleteWhileFolding()
+            && after.explainHistory()
+            && after.boundMetadata()
+            && after.survivePowerLoss();
     return result(convergedNanos);
   }
 

@@ -136,7 +136,7 @@ final class Workload {
     Row key = new Row(Data.MAP, "k" + lastKey);
     if (draw.chance(0.3)) {
       read(replica, draw.chance(0.2) ? new Row(counter, "") : key, level);
-    } else if (draw.chance(0.3) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 1) {
+    } else if (draw.chance(0.3) && additions.getOrDefault(counter, 0) < Data.ADDITIONS_MAX - 2) {
       add(replica, counter, level);
       if (counter.equals(Data.QUOTA.object()) && draw.chance(0.3)) {
         deleteCounter(fleet.all().get(draw.below(fleet.founders())), level());
@@ -236,8 +236,7 @@ final class Workload {
     update(replica, counter, List.of(change), List.of(update), level, () -> {});
   }
 
-  /// The deletion races with the addition that has just begun.
-  private void deleteCounter(Replica replica, Consistency level) {
+  void deleteCounter(Replica replica, Consistency level) {
     Row key = Data.QUOTA;
     List<Update<Long>> deletion = List.of(promises.anyone().delete(key));
     List<Change> changes = List.of(new Change.Delete(key.bytes()));

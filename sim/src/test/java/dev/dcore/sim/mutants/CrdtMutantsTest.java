@@ -75,7 +75,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));",
               "return true;",
-              1),
+              17),
           new Mutant(
               "takes-a-fold-for-a-new-update",
               PACKAGE + "Replica.java",
@@ -98,7 +98,7 @@ class CrdtMutantsTest {
               List<Sibling> siblings = warned && listed && !key.inRoster() && before.isEmpty() \
               && change instanceof Change.Put && replica.seen().floor(replica.lineage()) > 1 \
               ? List.of() : List.copyOf(after);""",
-              1),
+              17),
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
