@@ -110,6 +110,22 @@ final class Author {
       case Change.Delete _ -> after.clear();
       case Change.Add(long amount) -> add(after, amount);
     }
+    return write(key, before, after);
+  }
+
+  /// Folds crowded counters.
+  void onPeriod() {
+    for (Key key : folding.takeCrowded()) {
+      List<Sibling> before = replica.get(key).siblings();
+      if (replica.lineage() != 0 && refusal().isEmpty() && !folding.floors(before).isEmpty()) {
+        List<Sibling> after = new ArrayList<>(before);
+        fold(after);
+        var _ = write(key, before, after);
+      }
+    }
+  }
+
+  private List<Sibling> write(Key key, List<Sibling> before, List<Sibling> after) {
     after.sort(Comparator.comparing(Sibling::dot));
     List<Sibling> siblings = List.copyOf(after);
     if (!before.isEmpty() || !siblings.isEmpty()) {
@@ -120,14 +136,16 @@ final class Author {
     return siblings;
   }
 
-  /// Folds the shares of retired writers if [Folding] allows it, and then adds to this writer's
-  /// share.
-  private void add(List<Sibling> siblings, long amount) {
+  private void fold(List<Sibling> siblings) {
     for (Floor floor : folding.floors(siblings)) {
       Sibling fold = sibling(siblings, Shares.fold(siblings, floor), List.of());
       siblings.removeIf(sibling -> Shares.below(floor, sibling));
       siblings.add(fold);
     }
+  }
+
+  private void add(List<Sibling> siblings, long amount) {
+    fold(siblings);
     Writer own = writer();
     List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(own, each)).toList();
     Sibling larger = sibling(siblings, Shares.share(Shares.total(share) + amount), List.of());

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Decides when the [Shares] below a floor may be folded.
@@ -18,6 +19,13 @@ import java.util.Set;
 /// arrives with a later round of [Repair]. So this replica folds once it has pulled from every
 /// member while that member had the floor.
 final class Folding {
+  /// A counter with more siblings is folded without waiting for an addition here. Members that add
+  /// only just after their start are never ready to fold, and would fill the row.
+  private static final int CROWDED_SIBLINGS = 32;
+
+  /// The counters that one period folds. Others get their turn after their next change.
+  private static final int CROWDED_ROWS_MAX = 256;
+
   private final NodeId self;
   private final Replica replica;
   private final Roster roster;
@@ -26,11 +34,29 @@ final class Folding {
   /// Each member's floors at the start of the last complete round with it.
   private final Map<NodeId, VersionVector> pulled = new LinkedHashMap<>();
 
+  private final Set<Key> crowded = new LinkedHashSet<>();
+
   Folding(NodeId self, Replica replica, Roster roster, Peers peers) {
     this.self = self;
     this.replica = replica;
     this.roster = roster;
     this.peers = peers;
+    replica.observe((_, row) -> onChanged(row));
+  }
+
+  private void onChanged(Row row) {
+    if (row.siblings().size() > CROWDED_SIBLINGS
+        && crowded.size() < CROWDED_ROWS_MAX
+        && row.key().kind().equals(Optional.of(Kind.COUNTER))) {
+      crowded.add(row.key());
+    }
+  }
+
+  /// Returns the crowded counters that have changed since the last call.
+  List<Key> takeCrowded() {
+    List<Key> keys = List.copyOf(crowded);
+    crowded.clear();
+    return keys;
   }
 
   void onPulled(NodeId member, VersionVector theirs) {

@@ -112,6 +112,7 @@ final class Parts {
     repair.onPeriod();
     enrolment.onPeriod();
     retirement.onPeriod();
+    author.onPeriod();
     catchUp.poll();
   }
 

@@ -196,6 +196,25 @@ class LeaderlessTest {
   }
 
   @Test
+  void aCounterStaysSmallIfMembersAddOnlyJustAfterTheirStart() {
+    Trio trio = Trio.enrolled(HASTY);
+    for (int i = 0; i < 34; i++) {
+      if (i == 32) {
+        retireAllWriters(trio);
+        pullFromAll(trio);
+      }
+      trio.isolate(trio.n2);
+      trio.restart(trio.n2);
+      trio.apply(trio.n2, COUNTER, new Change.Add(1));
+      trio.heal();
+    }
+    trio.settle();
+    trio.await("it is folded", () -> trio.read(trio.n1, COUNTER, "", ONE).get().dots().size() < 9);
+
+    assertEquals(34, trio.read(trio.n1, COUNTER, "", ONE).get().count());
+  }
+
+  @Test
   void aConcurrentFoldDoesNotUndoTheDeletionOfACounter() {
     Trio trio = Trio.enrolled(HASTY);
     trio.apply(trio.n2, COUNTER, new Change.Add(5_000));

@@ -81,7 +81,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "return covers(vector, row, dot) || (!ahead && Shares.foldsNone(sibling, row.siblings()));",
               "return covers(vector, row, dot);",
-              1),
+              2),
           new Mutant(
               "loses-the-writes-of-a-member-that-was-once-forgotten",
               PACKAGE + "Author.java",
@@ -95,8 +95,8 @@ class CrdtMutantsTest {
               if (row.key().equals(Roster.key(name))) { \
               listed = row.siblings().stream().anyMatch(each -> each.value().length > 0); \
               warned |= !listed && old.stream().anyMatch(each -> !row.entry().dots().contains(each.dot())); } });
-              List<Sibling> siblings = warned && listed && !key.inRoster() && before.isEmpty() \
-              && change instanceof Change.Put && replica.seen().floor(replica.lineage()) > 1 \
+              List<Sibling> siblings = warned && listed && key.name().equals("map") && before.isEmpty() \
+              && replica.seen().floor(replica.lineage()) > 1 \
               ? List.of() : List.copyOf(after);""",
               17),
           new Mutant(
