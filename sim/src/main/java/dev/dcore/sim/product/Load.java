@@ -6,13 +6,18 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.Node;
+import dev.dcore.sim.program.Simulated;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 
 /// One workload on one life of a node: its threads, and its random draws.
 final class Load {
   /// How often a resting activity looks whether the last round has begun.
   private static final Duration REST = Duration.ofMillis(500);
+
+  /// How long after a fault a node may still report that its loop did not answer.
+  private static final Duration STALL = Duration.ofSeconds(10);
 
   /// One round of an activity.
   @FunctionalInterface
@@ -107,14 +112,18 @@ final class Load {
     }
   }
 
-  /// A call fails with an error code, or with an `IllegalStateException` when its node stops.
+  /// A call fails with an error code, or with an `IllegalStateException` when its node stops. Under
+  /// faults, [Node#members] also throws that when the node's loop does not answer in time.
   ///
   /// @param what as for [#repeat]
   void checkFailure(String what, Exception failure) {
     boolean stops = node().phase() == Phase.LEAVING || node().phase() == Phase.DOWN;
-    boolean closed =
+    boolean stalled =
+        failure.getCause() instanceof TimeoutException
+            && course.isDisturbedSince(Simulated.nanos() - STALL.toNanos());
+    boolean illegal =
         failure instanceof IllegalStateException && !(failure instanceof Invariant.Violation);
-    if (!(failure instanceof DcoreException) && !(stops && closed)) {
+    if (!(failure instanceof DcoreException) && !(illegal && (stops || stalled))) {
       throw new AssertionError(life + " tries to " + what + ", and gets " + failure, failure);
     }
   }

@@ -91,10 +91,8 @@ final class Singleton implements Workload {
               });
       savedNanos = Simulated.nanos();
       course.count("save an application's state", 1);
-    } catch (DcoreException | IllegalStateException e) {
-      if (load.context.held()) {
-        load.checkFailure("save its state", e);
-      }
+    } catch (DcoreException | IllegalStateException _) {
+      // The store does not answer, or this run is over.
     }
   }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Turns {
   private static final Duration STEP = Duration.ofMillis(250);
 
-  /// After a pause, the node's clock says at once that a lease is over, so the interrupt is prompt.
-  private static final Duration WAKING = Duration.ofSeconds(1);
+  /// After a pause the clock shows that a lease is over, and a node checks it once a second.
+  private static final Duration WAKING = Duration.ofSeconds(2);
 
   /// How a holder learns that its turn is over, from which follows when it may learn it too late.
   enum Guard {
