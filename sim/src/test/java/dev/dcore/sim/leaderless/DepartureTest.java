@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Members that stop in order, and return.
-class HandOverTest {
+class DepartureTest {
   private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
 
   @Test
