@@ -47,6 +47,7 @@ final class Course implements Observer {
   private long restoredNanos = NEVER;
   private long hurriedNanos = NEVER;
   private int era;
+  private int fillerWrites;
   private String dawdler = "";
 
   /// @param slowShare of the handlers and holders that take very long
@@ -168,5 +169,14 @@ final class Course implements Observer {
   /// Whether this life ran through a restore that did not wait for its leases.
   boolean wasOvertakenSince(Life life, long nanos) {
     return hurriedNanos >= Math.max(nanos, life.begunNanos);
+  }
+
+  /// Counts an attempt of the operator to put or delete a key that fills the store.
+  void onFillerWrite() {
+    fillerWrites++;
+  }
+
+  int fillerWrites() {
+    return fillerWrites;
   }
 }

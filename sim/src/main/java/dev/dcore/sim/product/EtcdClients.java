@@ -246,7 +246,7 @@ final class EtcdClients implements Workload {
   }
 
   /// A revision is that of a change of keys. The history lacks only the revision of the empty
-  /// store, and one for each lease whose end no watch has reported.
+  /// store, one for each lease whose end no watch has reported, and the operator's writes.
   private void verifyHeaders(EtcdHistory history, long last) {
     long unreported =
         leases.entrySet().stream()
@@ -257,7 +257,7 @@ final class EtcdClients implements Workload {
     List<Long> unchanged =
         headers.headSet(last + 1).stream().filter(each -> !history.hasChangeAt(each)).toList();
     check(
-        unchanged.size() <= 1 + unreported,
+        unchanged.size() <= 1 + unreported + course.fillerWrites(),
         "responses have the revisions %s, at which no key changed",
         unchanged);
   }

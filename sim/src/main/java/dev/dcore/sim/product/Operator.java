@@ -232,6 +232,7 @@ final class Operator {
     tell(name, "makes room in the store");
     for (int i = 0; i < keys; i++) {
       String key = "filler/" + i;
+      course.onFillerWrite();
       Patience.retry("a full store deletes nothing", () -> node(name).keyValues().delete(key));
     }
   }
@@ -240,6 +241,7 @@ final class Operator {
       throws DcoreException, InterruptedException {
     TextKeyValues store = node(name).keyValues();
     try {
+      course.onFillerWrite();
       store.put(key, value);
       return true;
     } catch (DcoreException e) {
