@@ -75,7 +75,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));",
               "return true;",
-              17),
+              91),
           new Mutant(
               "takes-a-fold-for-a-new-update",
               PACKAGE + "Replica.java",
