@@ -3,8 +3,8 @@ package dev.dcore.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.kernel.testing.Soak;
-import dev.dcore.sim.ProjectRoot;
 import dev.dcore.sim.Rotation;
 import dev.dcore.sim.mutants.SearchRun.Cost;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.mutants;
 
-import dev.dcore.sim.ProjectRoot;
+import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;

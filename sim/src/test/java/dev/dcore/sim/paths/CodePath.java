@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.kernel.runtime.RuntimeTrace;
-import dev.dcore.sim.ProjectRoot;
+import dev.dcore.kernel.testing.ProjectRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
