@@ -6,7 +6,7 @@
 
   <groupId>dev.dcore</groupId>
   <artifactId>dcore-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>distributed-core</name>
   <description>A research kernel for distributed systems.</description>

@@ -7,7 +7,7 @@
   <!-- Without a parent: a project that imports this gets our versions and no others. -->
   <groupId>dev.dcore</groupId>
   <artifactId>dcore-bom</artifactId>
-  <version>0.2.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>bom</name>
   <description>The versions of distributed-core's libraries, which belong together.</description>
