@@ -87,9 +87,9 @@ public final class Lock {
 
   /// Waits until this program holds the lock.
   ///
-  /// @param atMost the maximum wait; with zero, the lock is acquired only if it is free. Finding
-  ///   that out can take a few seconds longer, or up to 20 behind a crowd of this program's callers
-  ///   that all get the lock
+  /// @param atMost the maximum wait; with zero, the lock is acquired only if it is free. That check
+  ///   can take a few seconds, or up to 20 seconds if many of this program's threads are acquiring
+  ///   the lock
   /// @throws NotGranted if the wait times out
   /// @throws KvStoreFailed if the store refuses the request
   /// @throws IllegalArgumentException if others hold the semaphore with a different number of
