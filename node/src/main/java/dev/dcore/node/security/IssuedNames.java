@@ -71,8 +71,9 @@ public record IssuedNames(Path authority) {
     }
   }
 
+  /// A file that root has written is closed to the agent, which must still let others join.
   private List<String> lines() throws IOException {
     Path file = authority.resolve(FILE);
-    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
   }
 }
