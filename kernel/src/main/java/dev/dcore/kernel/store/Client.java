@@ -112,6 +112,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private int hops;
   private SessionId session = SessionId.NONE;
   private @Nullable ClientOperation opening;
+
+  /// The end of the session, while it waits for the session's commands.
+  private @Nullable ClientOperation closing;
+
   private boolean closed;
   private long lastSequence;
   private long lastOperation;
@@ -204,17 +208,19 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       effects.add(new ClientEffect.Completed(ticket, new Outcome.Ok(NO_BYTES)));
       return;
     }
-    ClientOperation closing =
-        operation(ticket, Kind.CLOSE_SESSION, ReadLevel.LINEARIZABLE, NO_BYTES, timeoutNanos);
+    closing = operation(ticket, Kind.CLOSE_SESSION, ReadLevel.LINEARIZABLE, NO_BYTES, timeoutNanos);
     closing.session = session;
     byDeadline.add(closing);
-    toLeader.add(closing);
   }
 
   // ------------------------------------------------------------------------------------ to be sent
 
   private void sendAll(Effects<ClientEffect> effects) {
     number();
+    if (closing != null && commands.isEmpty()) {
+      toLeader.add(closing);
+      closing = null;
+    }
     send(toLeader, effects);
     send(toFollower, effects);
     send(toState, effects);
@@ -566,6 +572,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     commands.remove(operation.sequence, operation);
     endCall(operation);
     operation.route.remove(operation);
+    if (operation == closing) {
+      closing = null;
+    }
     if (operation.isCommand() && operation.sequence == 0) {
       unnumbered.remove(operation);
     }

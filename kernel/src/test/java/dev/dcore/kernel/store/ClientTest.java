@@ -141,6 +141,25 @@ class ClientTest {
         effects.getLast());
   }
 
+  /// A command that the leader sends back would otherwise find its session closed.
+  @Test
+  void theSessionEndsAfterItsCommands() {
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+    List<ClientEffect.Call> sent = calls().subList(1, 3);
+    effects.clear();
+    step(new ClientInput.Close(0, SECOND));
+    ClientReply back = new ClientReply.NotLeader("out of order", LEADER);
+    step(new ClientInput.Replied(sent.get(0).call(), LEADER, new ClientReply.Rejected(FULL)));
+    step(new ClientInput.Replied(sent.get(1).call(), LEADER, back));
+    assertEquals(List.of("2"), commands());
+    assertEquals(1, calls().size());
+
+    reply(new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of())));
+    assertEquals(
+        new ClientCall.Write(new Operation.CloseSession(new SessionId(1, 1))),
+        calls().getLast().what());
+  }
+
   @Test
   void commandsOfAnExpiredSessionGoBeforeNewerOnes() {
     step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
