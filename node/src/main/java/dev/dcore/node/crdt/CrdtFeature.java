@@ -59,12 +59,16 @@ public final class CrdtFeature implements Feature, Served {
 
   @Override
   public void handOver() {
+    boolean late = Thread.interrupted();
     try {
       boolean _ = replica.handOver().get();
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      late = true;
     } catch (ExecutionException | IllegalStateException e) {
       LOG.debug("the replica has stopped before it could hand its data over", e);
+    }
+    if (late) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -15,6 +15,7 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.context.Failures;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Texts;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,10 @@ import java.util.function.UnaryOperator;
 
 /// The node's own replica.
 final class LocalCrdts implements CrdtPort {
+  /// Applications and resources stop first, and may use up the stop timeout. The replica then gets
+  /// a part of the time for cleaning up.
+  private static final long HAND_OVER_NANOS_MIN = OrderlyStop.CLEANUP.toNanos() / 3;
+
   /// Objects of one page: some 200 KB of JSON at most.
   private static final int OBJECTS_MAX = 1_000;
 
@@ -116,7 +121,8 @@ final class LocalCrdts implements CrdtPort {
 
   /// Answers once the replica has handed its data over, or has given up and logged that.
   CompletableFuture<Boolean> handOver() {
-    return ask(new Questions.HandOver(context.orderlyStop().nanosLeft()), delivered -> delivered);
+    long nanos = Math.max(context.orderlyStop().nanosLeft(), HAND_OVER_NANOS_MIN);
+    return ask(new Questions.HandOver(nanos), delivered -> delivered);
   }
 
   void closeWatches() {

@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.node.Application;
+import dev.dcore.node.ApplicationContext;
+import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.Coordinators;
+import dev.dcore.node.CrdtCounter;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
@@ -65,6 +71,34 @@ final class NodeStopTest {
       assertTrue(acknowledged.getNow(false));
       left.getFirst().get();
     }
+  }
+
+  @Test
+  void aReplicaHandsOverAlthoughAnApplicationHasUsedUpTheStopTimeout() throws Exception {
+    CountDownLatch started = new CountDownLatch(3);
+    Application slow =
+        new Application() {
+          @Override
+          public ApplicationSpec spec() {
+            return ApplicationSpec.of("slow");
+          }
+
+          @Override
+          public ApplicationRun start(ApplicationContext context) {
+            started.countDown();
+            return () -> Thread.sleep(PATIENCE);
+          }
+        };
+    LocalCluster cluster =
+        LocalCluster.start(
+            3, node -> node.application(slow).crdtReplicas(2).stopTimeout(Duration.ofSeconds(2)));
+    started.await();
+    CrdtCounter visits = cluster.node(1).crdts().counter("visits");
+    assertEquals(1, cluster.node(3).crdts().counter("visits").add(1, Consistency.ALL));
+
+    cluster.node(3).close();
+
+    assertEquals(2, visits.add(1, Consistency.ALL));
   }
 
   @ParameterizedTest
