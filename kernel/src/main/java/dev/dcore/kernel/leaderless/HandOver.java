@@ -102,7 +102,7 @@ final class HandOver {
     this.quorums = quorums;
     this.counters = counters;
     this.attempt = run;
-    this.polls = host.timers(_ -> poll());
+    this.polls = host.timers(_ -> onTimer());
   }
 
   // -------------------------------------------------------------------------------------- leaving
@@ -122,7 +122,7 @@ final class HandOver {
     if (!begun) {
       begun = true;
       deadlineNanos = untilNanos;
-      polls.set(true, Math.max(0, untilNanos - host.nowNanos()));
+      polls.set(true, Math.clamp(untilNanos - host.nowNanos(), 0, PATIENCE_NANOS));
       order.whenIdle(this::start);
     }
   }
@@ -141,6 +141,16 @@ final class HandOver {
     rosterChanges = roster.changes();
     progressNanos = host.nowNanos();
     seenAtStart = replica.seen();
+  }
+
+  /// An update that still waits for its quorum could use up all the time, so it is refused.
+  private void onTimer() {
+    if (fence.isHandingOver() || host.nowNanos() >= deadlineNanos) {
+      poll();
+    } else {
+      polls.set(true, POLL_NANOS);
+      quorums.failFetches();
+    }
   }
 
   private void poll() {

@@ -168,6 +168,11 @@ final class Quorums {
     }
   }
 
+  /// Ends the first phases as if their time were over. Their operations have had no effect.
+  void failFetches() {
+    phases.stream().filter(phase -> !phase.spreads).toList().forEach(Phase::fail);
+  }
+
   /// Other members may count now, and one that has appeared can answer the phases that wait.
   void onPeersChanged() {
     links.values().removeIf(link -> !peers.isLive(link.member));

@@ -16,6 +16,7 @@ import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,24 @@ class DepartureTest {
     assertFalse(trio.ask(trio.n3, new Questions.HandOver(Trio.TIMEOUT_NANOS)).get());
     assertTrue(trio.cluster.lately().toString().contains("stopped-with-unsent-updates"));
     assertEquals(3, trio.status(trio.n3).replicas());
+  }
+
+  @Test
+  void anUpdateThatFindsNoQuorumDoesNotHoldUpTheStop() {
+    Trio trio = Trio.enrolled(DEFAULT, 4);
+    trio.cluster.nodes().getLast().kill();
+    long minute = Duration.ofMinutes(1).toNanos();
+    List<ErrorCode> failures = new ArrayList<>();
+    trio.n3.ask(
+        new Questions.Update(MAP, List.of(put("k", "stuck")), ALL, minute),
+        answer -> failures.add(answer.refusal().code()));
+    trio.n3.ask(new Questions.Update(MAP, List.of(put("k", "next")), ONE, minute), _ -> {});
+
+    trio.stop(trio.n3);
+
+    assertEquals(List.of("n1", "n2", "n4"), Fleet.roster(trio.status(trio.n1)));
+    assertEquals(List.of(ErrorCode.UNAVAILABLE), failures);
+    assertEquals(List.of("next"), trio.values(trio.n1, "k"));
   }
 
   @Test
