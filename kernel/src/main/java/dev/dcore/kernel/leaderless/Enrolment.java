@@ -44,6 +44,10 @@ final class Enrolment {
   /// are forgotten. They add at most 4 kB to a message.
   private static final int SURPLUS_MAX = 128;
 
+  /// With more writers, members are forgotten as soon as they have departed. Every departure adds a
+  /// writer and holds up [Retirement], so a steady turnover would otherwise fill the vector.
+  private static final int CROWDED_WRITERS = Limits.WRITERS_MAX / 2;
+
   /// Tombstones that are kept although this node's membership no longer lists their members, since
   /// that of another node may.
   private static final int TOMBSTONES_MAX = 128;
@@ -352,9 +356,12 @@ final class Enrolment {
     } else if (wanted()) {
       peers.random().ifPresent(this::ask);
     }
-    if (roster.departed().size() + replica.seen().dots().size() - roster.size() > SURPLUS_MAX) {
+    int writers = replica.seen().dots().size();
+    if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());
-      overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
+      if (writers <= CROWDED_WRITERS) {
+        overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
+      }
       overdue.forEach(this::remove);
     }
     if (roster.forgotten().size() > TOMBSTONES_MAX) {

@@ -828,6 +828,23 @@ class LeaderlessTest {
     assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
   }
 
+  /// Where members come and go all the time, one departure is always recent.
+  @Test
+  void aRecentDepartureDoesNotLetWritersReachTheirLimit() {
+    Trio trio = withN3Departed();
+    long lineage = writerOfN1(trio).lineage();
+    sendFromN2(
+        trio,
+        IntStream.range(0, Limits.WRITERS_MAX / 2 + 10)
+            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
+            .toList());
+    assertTrue(trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2);
+
+    trio.cluster.runFor(Duration.ofSeconds(10));
+
+    assertTrue(trio.status(trio.n1).writers() < 20);
+  }
+
   private static Trio withN3Departed() {
     Trio trio = Trio.enrolled(HASTY);
     trio.stop(trio.n3);
