@@ -4,6 +4,7 @@ import static dev.dcore.kernel.base.Bytes.utf8;
 import static dev.dcore.kernel.store.KvModel.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choice;
@@ -217,6 +218,22 @@ class EtcdHistoryTest {
     assertTrue(events.stream().allMatch(each -> each.endsWith("previous") == (mebibytes < 32)));
     put("later");
     assertEquals(List.of(), events(watch(only("lock"), idle)));
+  }
+
+  @Test
+  void theSearchOfExpiredHistoryIsBoundedRightAfterALargeDeletion() throws Exception {
+    for (int i = 0; i < 33; i++) {
+      var _ = replica.write(EtcdRequest.Put.of(utf8("services/" + i), new byte[1 << 20], 0));
+    }
+    put("quiet/a");
+    put("quiet/b");
+    long deleted = delete(SERVICES);
+    StateHistory state = replica.state.reader();
+    KeyRange quiet = KvState.data(KeyRange.ofPrefix(utf8("quiet/")));
+    assertEquals(state.position(), state.horizon());
+
+    assertEquals(List.of(), state.lastExpiredChanges(quiet, deleted, true, () -> true));
+    assertNull(state.lastExpiredChanges(quiet, deleted, true, () -> false));
   }
 
   private void limitHistory() throws Exception {

@@ -137,7 +137,8 @@ final class ExpiredChanges {
       } else if (head.position() > position) {
         proven = false;
       }
-      return proven;
+      // Only a walk at an earlier position asks by itself.
+      return horizon < view.position() ? proven : mayContinue();
     }
   }
 }
