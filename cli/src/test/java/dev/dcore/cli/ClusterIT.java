@@ -659,6 +659,15 @@ class ClusterIT {
           () ->
               dcore.members("n1").stream()
                   .anyMatch(member -> member.name().equals("guest") && member.alive()));
+      // A seed lists the guest before its answer has arrived there.
+      Dcore.await(
+          "the guest has joined",
+          DETECTION,
+          () ->
+              dcore
+                  .run("members", "--data-dir", home.toString())
+                  .out()
+                  .matches("(?s).*n1 [^\\n]*alive.*"));
       if (how.equals("leave")) {
         dcore.run("leave", "--data-dir", home.toString()).succeeded();
       } else {
