@@ -15,8 +15,8 @@ gate_check() {
   [[ ${1:--} == -* ]] || usage_error "check takes only --all, --install and options for Maven, not '$1'"
   read_arguments check "$@"
   options=(-Dspotless.check.skip=true "-Ddcore.seeds.fresh=$(fresh_seed '')" ${given_options[@]+"${given_options[@]}"})
-  # One JVM then runs the scenarios of all turns.
-  [[ -z $all_turns ]] || options=(-Ddcore.test.jvmLimitSeconds=2700 "${options[@]}")
+  # One JVM then runs the scenarios of all turns. More of them at once would starve their servers.
+  [[ -z $all_turns ]] || options=(-Ddcore.test.jvmLimitSeconds=2700 -Ddcore.it.parallel=2 "${options[@]}")
   if [[ -n $chosen ]]; then
     [[ -z $all_turns ]] || choose_turns
     gate check check_chosen
