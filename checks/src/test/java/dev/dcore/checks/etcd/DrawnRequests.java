@@ -17,7 +17,9 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -81,7 +83,8 @@ final class DrawnRequests {
       case 0, 1, 2, 3, 4, 5 -> range();
       case 6, 7, 8, 9, 10 -> put();
       case 11 -> delete(true);
-      case 12, 13, 14, 15, 16 -> txn(0);
+      case 12, 13, 14, 15, 16 ->
+          Stream.generate(() -> txn(0)).filter(txn -> !undoesPut(txn)).findFirst().orElseThrow();
       default -> lease();
     };
   }
@@ -168,6 +171,42 @@ final class DrawnRequests {
         .addAllSuccess(Stream.generate(() -> step(depth)).limit(random.nextInt(4)).toList())
         .addAllFailure(Stream.generate(() -> step(depth)).limit(random.nextInt(3)).toList())
         .build();
+  }
+
+  /// Whether a nested transaction deletes a key that an earlier one puts. etcd's check for
+  /// duplicates overlooks this, and the manual lists how the events then differ.
+  private static boolean undoesPut(TxnRequest txn) {
+    for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      List<ByteString> put = new ArrayList<>();
+      for (RequestOp nested : branch.stream().filter(RequestOp::hasRequestTxn).toList()) {
+        if (undoesPut(nested.getRequestTxn())
+            || leaves(nested).anyMatch(step -> put.stream().anyMatch(key -> deletes(step, key)))) {
+          return true;
+        }
+        leaves(nested)
+            .filter(RequestOp::hasRequestPut)
+            .forEach(step -> put.add(step.getRequestPut().getKey()));
+      }
+    }
+    return false;
+  }
+
+  private static Stream<RequestOp> leaves(RequestOp step) {
+    TxnRequest txn = step.getRequestTxn();
+    return step.hasRequestTxn()
+        ? Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .flatMap(DrawnRequests::leaves)
+        : Stream.of(step);
+  }
+
+  private static boolean deletes(RequestOp step, ByteString key) {
+    DeleteRangeRequest range = step.getRequestDeleteRange();
+    Comparator<ByteString> order = ByteString.unsignedLexicographicalComparator();
+    return step.hasRequestDeleteRange()
+        && (range.getRangeEnd().isEmpty()
+            ? key.equals(range.getKey())
+            : order.compare(range.getKey(), key) <= 0
+                && order.compare(key, range.getRangeEnd()) < 0);
   }
 
   private RequestOp step(int depth) {
