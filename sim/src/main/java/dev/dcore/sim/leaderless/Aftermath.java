@@ -78,17 +78,24 @@ final class Aftermath {
             isAtRest(status -> status.writers() <= members.size() || fleet.mayLackLineage(status)));
   }
 
-  /// Members are rarely ready to fold a counter during the faults, so some runs delete one now. The
-  /// others do not, because a deletion hides what went wrong before it.
-  boolean deleteWhileFolding() {
-    if (!fleet.simulation.choices("clients").choice("deletes-last").chance(0.4)) {
+  /// Members are rarely ready to fold a counter during the faults, so some runs let a fold race
+  /// with a deletion now, and some with another fold. The others do neither, because a deletion
+  /// hides what went wrong before it, and concurrent folds may stay.
+  boolean raceWithFold() {
+    var choices = fleet.simulation.choices("clients");
+    boolean deletes = choices.choice("deletes-last").chance(0.4);
+    if (!deletes && !choices.choice("folds-twice").chance(0.5)) {
       return true;
     }
     List<Replica> members = fleet.members();
     fleet.simulation.runFor(2L * members.size() * fleet.config.repairPeriod().toNanos());
-    workload.deleteCounter(members.getFirst(), Consistency.ONE);
+    if (deletes) {
+      workload.deleteCounter(members.getFirst(), Consistency.ONE);
+    } else {
+      workload.add(members.getFirst(), Data.QUOTA.object(), Consistency.ONE);
+    }
     workload.add(members.getLast(), Data.QUOTA.object(), Consistency.ONE);
-    return await("the deletion of a counter spreads", () -> isIdle() && isAtRest(_ -> true));
+    return await("the racing updates of a counter spread", () -> isIdle() && isAtRest(_ -> true));
   }
 
   /// The final state explains the history, and the listeners have heard all of it.

@@ -122,7 +122,7 @@ public final class CrdtScenario {
     boolean _ =
         converged
             && after.retireWriters()
-            && after.deleteWhileFolding()
+            && after.raceWithFold()
             && after.explainHistory()
             && after.boundMetadata()
             && after.survivePowerLoss();

@@ -25,7 +25,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "if (!same || (withContext && !local.residual().covers(residual))) {",
               "if (!same) {",
-              4),
+              9),
           new Mutant(
               "acknowledges-before-it-has-saved",
               PACKAGE + "Operations.java",
@@ -37,7 +37,7 @@ class CrdtMutantsTest {
               PACKAGE + "Author.java",
               "writer = new Writer(lineage, epoch, unique());",
               "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
-              12),
+              5),
           new Mutant(
               "advances-its-vector-over-a-lost-delta",
               PACKAGE + "Deltas.java",
@@ -63,7 +63,7 @@ class CrdtMutantsTest {
               PACKAGE + "Shares.java",
               "folds.merge(lineage(each), each, (a, b) -> floor(a) >= floor(b) ? a : b);",
               "folds.put(folds.containsKey(lineage(each)) ? -lineage(each) : lineage(each), each);",
-              9),
+              1),
           new Mutant(
               "keeps-what-a-fold-replaces",
               PACKAGE + "Author.java",
@@ -104,13 +104,13 @@ class CrdtMutantsTest {
               PACKAGE + "Quorums.java",
               "return Math.max(config.replicasMin(), Math.max(names.size(), enrolled));",
               "return 1 + peers.live().size();",
-              2),
+              1),
           new Mutant(
               "reads-a-quorum-without-repairing-it",
               PACKAGE + "Operations.java",
               "fetched -> fetched.repair(answering(answer, replica.get(key).entry()), failed),",
               "fetched -> answering(answer, replica.get(key).entry()).run(),",
-              9),
+              27),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",
               PACKAGE + "Residuals.java",

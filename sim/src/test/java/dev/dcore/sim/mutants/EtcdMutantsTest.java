@@ -32,7 +32,7 @@ class EtcdMutantsTest {
               STORE + "WatchFeeds.java",
               "long position = Math.max(revision(feed), join.notBefore());",
               "long position = revision(feed);",
-              1),
+              2),
           new Mutant(
               "reports-progress-before-the-start-of-a-watch",
               ETCD + "StreamWatches.java",
