@@ -33,6 +33,10 @@ final class Repair {
   /// The asking replica's rows in the ranges of one reply, all of which it has to examine.
   private static final int EXAMINED_ROWS_MAX = 4_096;
 
+  /// The requests in flight once a reply has been full. Each waits for a sync before it is sent, so
+  /// a single one would copy only one reply's rows for each sync.
+  private static final int BULK_REQUESTS = 8;
+
   private static final long[] NO_CHILDREN = {};
 
   private final Host host;
@@ -100,6 +104,8 @@ final class Repair {
     private final Deque<Range> differing = new ArrayDeque<>();
 
     private @Nullable VersionVector atStart;
+    private int inFlight;
+    private int inFlightMax = 1;
     private long changed;
     private boolean ended;
 
@@ -109,6 +115,7 @@ final class Repair {
     }
 
     void ask(List<Probe> probes) {
+      inFlight++;
       peers.call(
           peer,
           new Compare(probes),
@@ -119,6 +126,7 @@ final class Repair {
 
     private void onDifferences(List<Probe> probes, VersionVector theirs, Differences reply)
         throws MalformedFrame {
+      inFlight--;
       VersionVector start = atStart == null ? theirs : atStart;
       atStart = start;
       // A peer that went back in time no longer has all that its first vector promised.
@@ -133,12 +141,15 @@ final class Repair {
         require(difference.probe() >= 0 && difference.probe() < reply.compared());
         onDifference(probes.get(difference.probe()).range(), difference, rows);
       }
+      if (rows.stream().mapToInt(Row::bytes).sum() >= Message.ROWS_BYTES) {
+        inFlightMax = BULK_REQUESTS;
+      }
       // The peer prepares its next reply while this one is merged and saved.
-      boolean more = askNext();
+      askNext();
       int merged = replica.merge(theirs, rows, false);
       changed += merged;
       counters.repairedRows += merged;
-      if (!more) {
+      if (inFlight == 0) {
         replica.advance(start);
         deltas.onRepaired();
         folding.onPulled(peer, start);
@@ -172,15 +183,15 @@ final class Repair {
       unlisted.forEach(key -> rows.add(Row.absent(key)));
     }
 
-    private boolean askNext() {
-      List<Probe> probes = new ArrayList<>();
-      while (!differing.isEmpty() && probes.size() < Message.ITEMS_MAX) {
-        probes.add(probe(differing.pop()));
-      }
-      if (!probes.isEmpty()) {
+    private void askNext() {
+      while (!differing.isEmpty() && inFlight < inFlightMax) {
+        int share = Math.ceilDiv(differing.size(), inFlightMax - inFlight);
+        List<Probe> probes = new ArrayList<>();
+        while (probes.size() < Math.min(share, Message.ITEMS_MAX)) {
+          probes.add(probe(differing.pop()));
+        }
         ask(probes);
       }
-      return !probes.isEmpty();
     }
 
     private void end(boolean completed) {

@@ -43,6 +43,26 @@ class DepartureTest {
   }
 
   @Test
+  void aLargeCopyDoesNotWaitForASyncAfterEachReply() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.n1.kill();
+    trio.cluster.simulation().runFor(Duration.ofSeconds(60).toNanos());
+    String value = "x".repeat(20_000);
+    for (int i = 0; i < 200; i++) {
+      trio.put(trio.n3, "k" + i, value);
+    }
+    trio.isolate(trio.n1);
+    trio.start(trio.n1);
+    trio.cluster.simulation().runFor(Duration.ofSeconds(1).toNanos());
+    trio.n1.disk().hang();
+    trio.heal();
+    trio.cluster.simulation().runFor(Duration.ofSeconds(60).toNanos());
+
+    long bytes = trio.status(trio.n1).bytes();
+    assertTrue(bytes > 1_500_000, () -> "only " + bytes + " bytes arrived before the first sync");
+  }
+
+  @Test
   void aMemberThatReachesNobodyWarnsOfItsDeletionAndCountsOn() {
     Trio trio = Trio.enrolled(DEFAULT);
     trio.isolate(trio.n3);
