@@ -15,7 +15,8 @@ import java.util.List;
 /// member that had the value.
 ///
 /// A discard does not excuse the loss of an earlier value, unless an exposed member has retired
-/// writers too. Two sides can then each discard what the other wrote over that value.
+/// writers too, or another exposed member has written the same key. Two sides can then each discard
+/// what the other wrote over that value.
 final class Discards {
   private static final class Written {
     final Replica author;
@@ -108,8 +109,12 @@ final class Discards {
   }
 
   private void endanger(Written write) {
+    boolean contested =
+        written.stream()
+            .filter(each -> each.author != write.author && each.row.equals(write.row))
+            .anyMatch(each -> each.atRisk && !each.discards.isEmpty());
     write.discards.add(
-        retiredOnBothSides
+        retiredOnBothSides || contested
             ? session.delete(write.row).replaces(List.of(write.value))
             : session.discard(write.row, write.value));
   }

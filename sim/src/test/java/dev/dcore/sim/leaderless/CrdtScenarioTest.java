@@ -49,6 +49,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void twoForgottenMembersThatOverwriteOneValueMayDiscardEachOthersWrite() {
+    assertEquals(List.of(), run(700_236, 4, true).violations());
+  }
+
+  @Test
   void aSeedIsOneRun() {
     String first = run(1, 3, false).traceHash();
     assertEquals(first, run(1, 3, false).traceHash());

@@ -37,7 +37,7 @@ class CrdtMutantsTest {
               PACKAGE + "Author.java",
               "writer = new Writer(lineage, epoch, unique());",
               "writer = new Writer(lineage, Math.max(epochMin, 1), self.id().low());",
-              5),
+              14),
           new Mutant(
               "advances-its-vector-over-a-lost-delta",
               PACKAGE + "Deltas.java",
@@ -47,8 +47,8 @@ class CrdtMutantsTest {
           new Mutant(
               "advances-its-vector-before-a-repair-is-complete",
               PACKAGE + "Repair.java",
-              "boolean more = askNext();",
-              "boolean more = askNext(); replica.merge(theirs, rows, false); replica.advance(start);",
+              "askNext();",
+              "askNext(); replica.merge(theirs, rows, false); replica.advance(start);",
               1),
           new Mutant(
               "retires-writers-by-their-age-alone",
@@ -75,7 +75,7 @@ class CrdtMutantsTest {
               PACKAGE + "Replica.java",
               "return !Ancestors.neverSeen(sibling, row.siblings(), each -> covers(vector, row, each));",
               "return true;",
-              91),
+              105),
           new Mutant(
               "takes-a-fold-for-a-new-update",
               PACKAGE + "Replica.java",
