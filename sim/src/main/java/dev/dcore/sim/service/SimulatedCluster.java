@@ -25,6 +25,7 @@ import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.history.SequentialModel;
+import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.search.Subject;
@@ -87,6 +88,7 @@ public final class SimulatedCluster {
   private final @Nullable Subject subject;
 
   private final Story story;
+  private final StoppedReplicas stoppedReplicas = new StoppedReplicas();
   private final SampledProperties properties;
   private final EnumSet<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
@@ -102,7 +104,7 @@ public final class SimulatedCluster {
     this.machine = machine;
     this.story = new Story(simulation);
     this.properties = new SampledProperties(simulation.queue(), why -> failure(why, null));
-    simulation.observe(story);
+    simulation.observe(Observer.both(story, stoppedReplicas));
     trial.watch().accept(simulation);
   }
 
@@ -257,6 +259,7 @@ public final class SimulatedCluster {
     simulation.log().allowCrashes(true);
     schedule.arm();
     runFor(time);
+    stoppedReplicas.restart();
   }
 
   /// Excludes these kinds of fault from now on, for a protocol that does not claim to tolerate

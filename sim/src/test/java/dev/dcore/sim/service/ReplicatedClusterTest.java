@@ -174,6 +174,12 @@ class ReplicatedClusterTest {
     assertArrayEquals(new byte[] {3}, found.items().getFirst().value());
   }
 
+  /// In this run the disks of two nodes fail a sync.
+  @Test
+  void replicasThatADiskHasStoppedRunAgainAfterTheFaults() throws Exception {
+    stateMachinesBesideKeysAndValuesSellTheirOwnSeats(578_812_869);
+  }
+
   @Test
   void oneNodeAnswersForAll() {
     SimulatedCluster cluster = SimulatedCluster.replicated(1, 3, Seats::new);
