@@ -47,8 +47,10 @@ final class StoreChecks {
       explained.add(Alert.STORE_STOPPED);
       idle.add(check);
       String repair =
-          "; if files are damaged or missing, repair it with `dcore backup FILE`, `dcore down` and"
-              + " `dcore restore FILE`";
+          group.diskFull()
+              ? ""
+              : "; if files are damaged or missing, repair it with `dcore backup FILE`, `dcore down` and"
+                  + " `dcore restore FILE`";
       found.add(
           Finding.wrong(check, who + " has stopped its replica of the store: " + stopped + repair));
     } else if (group.failing() != null) {

@@ -142,6 +142,14 @@ class DoctorTest {
   }
 
   @Test
+  void aReplicaThatAFullDiskHasStoppedNeedsNoRestore() throws Exception {
+    List<Finding> found = new ArrayList<>();
+    String status = "{\"stopped\": \"free some space\", \"diskFull\": true}";
+    new StoreChecks(found).replica("n1", GroupStatuses.of(status), false);
+    assertTrue(found.getLast().sentence().endsWith(": free some space"), found::toString);
+  }
+
+  @Test
   void aVoterThatIsGoneIsStartedReplacedOrRestored() throws Exception {
     ClusterFile three = ClusterPlan.make(directory, request()).cluster();
     String n1 = Node.identity(directory.resolve("n1")).toString();

@@ -87,7 +87,9 @@ public final class GroupApi {
       @Field(value = "Set if the cluster has a second store.", since = "0.3")
           @Nullable String conflict,
       @Field("Why a newer checkpoint could not be written.") @Nullable String failing,
-      @Field("Why the replica is not accepting requests.") @Nullable String stopped)
+      @Field("Why the replica is not accepting requests.") @Nullable String stopped,
+      @Field(value = "Whether a full disk has stopped the replica.", since = "0.4")
+          boolean diskFull)
       implements Led {
     public String name() {
       return origin.name();

@@ -5,6 +5,7 @@ import static dev.dcore.node.admin.Routes.await;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.AskTransfers;
@@ -87,7 +88,13 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
                 .exceptionally(_ -> "")
                 .join()),
         Json.orNull(status.failing()),
-        Json.orNull(status.stopped()));
+        Json.orNull(status.stopped()),
+        !status.stopped().isEmpty() && refusalCode(group) == ErrorCode.STORE_FULL);
+  }
+
+  /// A stopped replica refuses to read its history, with the code of the failure that stopped it.
+  private static ErrorCode refusalCode(Group group) {
+    return group.history().handle((_, failure) -> ErrorCode.of(failure)).join();
   }
 
   private static Follower follower(

@@ -194,7 +194,8 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
         null,
         null,
         null,
-        null);
+        null,
+        false);
   }
 
   private static TopologyInfo topology() {
