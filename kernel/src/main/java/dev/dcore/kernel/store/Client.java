@@ -9,6 +9,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.store.ClientOperation.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,12 +69,14 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// [#CALL_TIMEOUT_NANOS].
   private static final int LARGE_ANSWER_BYTES = 16 << 10;
 
-  /// An unanswered call is retried after this time. It outlasts a sync on a slow disk, and is
+  /// An unanswered call is retransmitted after this time. It outlasts a sync on a slow disk, and is
   /// shorter than people wait at a terminal. A longer election timeout replaces it.
   private static final long CALL_TIMEOUT_NANOS = Duration.ofMillis(2_500).toNanos();
 
-  /// The delay between attempts while no leader is known. An election takes several of these.
-  private static final long BACKOFF_NANOS = Duration.ofMillis(40).toNanos();
+  /// The pauses while no leader is known. They grow once per round over the nodes, and start short
+  /// because a leader whose process has exited is replaced within tens of milliseconds.
+  private static final BackoffPolicy BACKOFF =
+      new BackoffPolicy(Duration.ofMillis(4).toNanos(), Duration.ofMillis(50).toNanos());
 
   /// After this many redirects the client backs off, because nodes may redirect to each other.
   private static final int REDIRECTS_MAX = 3;
@@ -425,7 +428,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
           }
         }
         boolean backsOff = hint.equals(NodeId.NONE) || ++redirects % REDIRECTS_MAX == 0;
-        retry(operation, hint, reply.refusal(), backsOff ? BACKOFF_NANOS : 0);
+        retry(operation, hint, reply.refusal(), backsOff ? backoffNanos(operation) : 0);
       }
       case ClientReply.Stopped(String _, boolean everywhere) -> {
         if (operation.route == toLocalState) {
@@ -436,7 +439,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       }
       case ClientReply.Indeterminate _ -> {
         operation.maybeExecuted = true;
-        retry(operation, NodeId.NONE, Refusal.NONE, BACKOFF_NANOS);
+        retry(operation, NodeId.NONE, Refusal.NONE, backoffNanos(operation));
       }
     }
   }
@@ -506,6 +509,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     route.onUnanswered(operation, reason, nowNanos + backoffNanos);
   }
 
+  private long backoffNanos(ClientOperation operation) {
+    return BACKOFF.pauseNanos(operation.route.failures() / Math.max(1, nodes.size()), nowNanos);
+  }
+
   private void onStopped(
       ClientOperation operation, boolean everywhere, Effects<ClientEffect> effects) {
     if (operation.route == toFollower) {
@@ -513,7 +520,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       toLeader.add(operation);
     } else {
       operation.maybeExecuted |= everywhere;
-      retry(operation, NodeId.NONE, Refusal.NONE, BACKOFF_NANOS);
+      retry(operation, NodeId.NONE, Refusal.NONE, backoffNanos(operation));
     }
     long stoppedNodes = nodes.stream().filter(stopped::containsKey).count();
     if (everywhere || 2 * stoppedNodes > nodes.size()) {

@@ -24,6 +24,9 @@ final class ClientRoute {
   /// Whether the destination has answered since its last failure.
   private boolean reachable;
 
+  /// The failed attempts since the destination last answered.
+  private int failures;
+
   /// No probe is sent before this time.
   private long retryAtNanos = Long.MIN_VALUE;
 
@@ -63,6 +66,10 @@ final class ClientRoute {
     return reachable;
   }
 
+  int failures() {
+    return failures;
+  }
+
   Refusal refusal() {
     return refusal;
   }
@@ -90,6 +97,7 @@ final class ClientRoute {
   /// Ends probing, so that all queued operations may be sent.
   void onAnswered() {
     reachable = true;
+    failures = 0;
     probe = null;
     refusal = Refusal.NONE;
   }
@@ -105,6 +113,7 @@ final class ClientRoute {
     add(operation);
     reachable = false;
     probe = null;
+    failures = Math.max(failures, failures + 1); // Saturates.
     refusal = reason;
     retryAtNanos = retryAt;
   }
