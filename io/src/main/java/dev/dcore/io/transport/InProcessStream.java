@@ -107,6 +107,9 @@ final class InProcessStream {
           sender.later(
               () -> {
                 sender.forget(this);
+                if (receiver == null) {
+                  sender.tell(new TransportEvent.ConnectionRefused(way.to()));
+                }
                 sender.tell(new TransportEvent.StreamClosed(way.to(), reason));
               });
     }

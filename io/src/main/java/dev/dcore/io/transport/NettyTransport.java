@@ -14,11 +14,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -324,19 +326,28 @@ public final class NettyTransport implements NodeTransport {
 
   /// The stream is taken away only when the node hears of it: frames sent before then are lost with
   /// it, and those sent afterwards open a new one.
-  void onOutboundClosed(OutboundStream stream, String reason, Mismatch.@Nullable Kind mismatch) {
+  void onOutboundClosed(OutboundStream stream, String reason, @Nullable Throwable cause) {
     thread
         .loop()
         .execute(
             () -> {
               forget(stream);
               if (stream.hadFrames()) {
-                if (mismatch != null && !closed) {
-                  refusals.mismatched(stream.to(), mismatch, reason);
+                if (cause instanceof Mismatch mismatch && !closed) {
+                  refusals.mismatched(stream.to(), mismatch.kind(), reason);
+                }
+                if (isRefusal(cause)) {
+                  onReceived(new TransportEvent.ConnectionRefused(stream.to()));
                 }
                 onReceived(new TransportEvent.StreamClosed(stream.to(), reason));
               }
             });
+  }
+
+  /// An unreachable host has another type. A few local errors, such as a lack of ports, have this
+  /// one too, and differ only in their wording.
+  private static boolean isRefusal(@Nullable Throwable cause) {
+    return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
   }
 
   void later(Duration after, Runnable task) {

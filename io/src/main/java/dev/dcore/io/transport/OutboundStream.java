@@ -172,15 +172,13 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   }
 
   private void fail(String prefix, @Nullable Throwable cause) {
-    close(
-        prefix + NettyTransport.describe(cause),
-        cause instanceof Mismatch mismatch ? mismatch.kind() : null);
+    close(prefix + NettyTransport.describe(cause), cause);
   }
 
-  private void close(String reason, Mismatch.@Nullable Kind mismatch) {
+  private void close(String reason, @Nullable Throwable cause) {
     if (state != State.CLOSED) {
       end();
-      transport.onOutboundClosed(this, reason, mismatch);
+      transport.onOutboundClosed(this, reason, cause);
     }
   }
 
@@ -210,7 +208,8 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
     boolean encrypted = FirstByte.isRefusal(message);
     ReferenceCountUtil.release(message);
     if (http || encrypted) {
-      close(http ? WebSockets.ONLY_THERE : FirstByte.ONLY_ENCRYPTED, Mismatch.Kind.PROTOCOL);
+      String reason = http ? WebSockets.ONLY_THERE : FirstByte.ONLY_ENCRYPTED;
+      close(reason, new Mismatch(Mismatch.Kind.PROTOCOL, reason, null));
     } else {
       fail("the peer sent data on a one-way stream");
     }

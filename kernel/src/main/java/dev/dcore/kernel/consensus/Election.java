@@ -3,7 +3,10 @@ package dev.dcore.kernel.consensus;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Leader election (sections 3.4 and 3.6.1 of Ongaro's dissertation), with pre-vote (9.6). A node
@@ -11,9 +14,16 @@ import java.util.Set;
 /// disrupt the group (4.2.3). A node that may have lost entries or its saved vote is further
 /// restricted by [LogLossRecovery].
 ///
+/// After the leader's process has exited ([RaftInput.Exited]), the voters do not wait for the
+/// timeout. They campaign in *turns*, in the order of their ids, and one that grants a pre-vote
+/// gives up its turn, so the votes do not split. Each voter relies only on its own evidence of the
+/// exit, so a mistaken minority loses the pre-vote. The election timer runs on unchanged.
+///
 /// Invariants: a node grants at most one vote per term, and only to a candidate whose log is at
 /// least as up to date as its own. A candidate's own vote counts only once it is durable.
 final class Election {
+  private record Denied(RaftMessage.PreVote request, long nanos) {}
+
   private final RaftState replica;
   private final LogLossRecovery lossRecovery;
   private final BuggifyPoint skipPreVote;
@@ -22,6 +32,15 @@ final class Election {
   private final Set<NodeId> votesGranted = new LinkedHashSet<>();
 
   private final Runnable onElected;
+
+  /// Each voter's last pre-vote that was denied only because of the leader's lease. Its sender may
+  /// have seen the leader's exit first.
+  private final Map<NodeId, Denied> denied = new LinkedHashMap<>();
+
+  /// The last leader that was reported to have exited, and its term.
+  private NodeId exited = NodeId.NONE;
+
+  private long exitedTerm = -1;
 
   Election(RaftState replica, LogLossRecovery lossRecovery, Choices choices, Runnable onElected) {
     this.replica = replica;
@@ -50,6 +69,59 @@ final class Election {
     } else {
       // This node may not campaign, but must still forget a leader that has gone silent.
       replica.become(Role.FOLLOWER, NodeId.NONE);
+    }
+  }
+
+  /// Shortens the election timeout if membership has given up on the leader. If the leader was
+  /// heard within two heartbeat intervals, the report is stale and is ignored.
+  void onGone(NodeId peer) {
+    boolean follows = peer.equals(replica.leader()) && !replica.leads();
+    boolean lostTurn = peer.equals(exited) && isAfterExit() && replica.role() == Role.PRE_CANDIDATE;
+    long recentNanos = replica.now() - 2 * replica.config.heartbeatNanos();
+    if ((follows || lostTurn) && !replica.heardAfter(recentNanos)) {
+      replica.endLeaderLease();
+      replica.shortenElectionTimer();
+    }
+  }
+
+  /// Schedules this node's turn, and reconsiders the pre-votes that it denied since it last heard
+  /// from the leader.
+  void onExited(NodeId leader) {
+    if (replica.leads() || !leader.equals(replica.leader())) {
+      return;
+    }
+    Map<NodeId, Denied> recent = new LinkedHashMap<>(denied);
+    recent.values().removeIf(each -> replica.heardAfter(each.nanos()));
+    denied.clear();
+    exited = leader;
+    exitedTerm = replica.term();
+    replica.endLeaderLease();
+    long turnNanos = replica.now() + rank(replica.self) * replica.config.exitNanos();
+    replica.emit(new RaftEffect.SetTimer(RaftTimer.TURN, turnNanos));
+    recent.forEach((from, each) -> onPreVote(from, each.request()));
+  }
+
+  /// A node's position among the voters other than the exited leader. Learners come last.
+  private int rank(NodeId node) {
+    List<NodeId> others =
+        replica.log.configuration().all().stream().filter(id -> !id.equals(exited)).toList();
+    return others.contains(node) ? others.indexOf(node) : others.size() + 1;
+  }
+
+  /// Whether this term's leader was reported to have exited, and has not been heard since.
+  private boolean isAfterExit() {
+    return exitedTerm == replica.term() && !replica.hasCurrentLeader();
+  }
+
+  /// Starts no round of [LogLossRecovery], which counts its rounds as election timeouts.
+  void onTurn() {
+    if (!isAfterExit() || replica.role() != Role.FOLLOWER) {
+      return;
+    }
+    if (!replica.votes()) {
+      requestLog();
+    } else if (lossRecovery.isRecovered() && !replica.ballot().lost()) {
+      preCampaign();
     }
   }
 
@@ -107,11 +179,28 @@ final class Election {
   }
 
   void onPreVote(NodeId from, RaftMessage.PreVote message) {
-    boolean grants =
-        message.term() > replica.term()
-            && mayVoteFor(message.lastIndex(), message.lastTerm())
-            && !replica.inLeaderLease();
+    boolean eligible =
+        message.term() > replica.term() && mayVoteFor(message.lastIndex(), message.lastTerm());
+    boolean grants = eligible && !replica.inLeaderLease();
     replica.send(from, new RaftMessage.PreVoted(grants ? message.term() : replica.term(), grants));
+    if (grants && isAfterExit()) {
+      yieldTo(from, message);
+    } else if (eligible && !grants && !replica.leads()) {
+      denied.put(from, new Denied(message, replica.now()));
+      denied.keySet().retainAll(replica.log.configuration().all());
+    }
+  }
+
+  /// Gives up this node's turn. If two pre-votes have crossed, the longer log wins, and then the
+  /// earlier rank.
+  private void yieldTo(NodeId rival, RaftMessage.PreVote message) {
+    replica.emit(new RaftEffect.CancelTimer(RaftTimer.TURN));
+    boolean sameLog =
+        message.lastIndex() == replica.log.lastIndex()
+            && message.lastTerm() == replica.log.lastTerm();
+    if (replica.role() == Role.PRE_CANDIDATE && (!sameLog || rank(rival) < rank(replica.self))) {
+      replica.become(Role.FOLLOWER, NodeId.NONE);
+    }
   }
 
   void onPreVoted(NodeId from, RaftMessage.PreVoted message) {

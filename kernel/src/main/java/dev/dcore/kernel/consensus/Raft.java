@@ -144,7 +144,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
         replication.onDisconnected(peer);
         reads.onDisconnected(peer);
       }
-      case RaftInput.Gone(NodeId peer) -> replica.onGone(peer);
+      case RaftInput.Gone(NodeId peer) -> election.onGone(peer);
+      case RaftInput.Exited(NodeId leader) -> election.onExited(leader);
       case RaftInput.Compact(long through) -> replica.log.compactThrough(through);
       case RaftInput.LogRead read -> replication.onLogRead(read);
       case RaftInput.SnapshotTaken(long index) -> snapshotSender.onTaken(index);
@@ -248,6 +249,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
   private void onTimer(RaftTimer timer) {
     switch (timer) {
       case ELECTION -> election.onTimer();
+      case TURN -> election.onTurn();
       case HEARTBEAT -> {
         heartbeatArmed = false;
         if (replica.leads()) {

@@ -37,6 +37,9 @@ public record RaftConfig(
 
   private static final int HEARTBEATS_PER_ELECTION = 5;
 
+  /// More than [Configuration#VOTERS_MAX], so that every voter's turn comes within one timeout.
+  private static final int EXITS_PER_ELECTION = 25;
+
   /// Creates limits with a `noticeNanos` of 0.
   public RaftConfig(
       long electionNanos,
@@ -81,6 +84,13 @@ public record RaftConfig(
         waitingBytesMax,
         keptBytesMax,
         noticeNanos);
+  }
+
+  /// The step of a failover after the leader's process has exited: how long a leader that refuses
+  /// connections may be silent, and the interval between the voters' turns to campaign. It allows
+  /// for a round trip, and so grows with the election timeout.
+  public long exitNanos() {
+    return electionNanos / EXITS_PER_ELECTION;
   }
 
   /// The election timeout of a node without a vote. Such a node only looks for the leader, which

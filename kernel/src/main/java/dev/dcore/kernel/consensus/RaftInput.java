@@ -87,8 +87,13 @@ public sealed interface RaftInput {
   /// Messages that were sent to that node may be lost.
   record Disconnected(NodeId peer) implements RaftInput {}
 
-  /// That node's process has exited. If it was the leader, an election can start early.
+  /// Membership reports that node as dead, left or restarted. If it was the leader, an election can
+  /// start early.
   record Gone(NodeId peer) implements RaftInput {}
+
+  /// The leader has just refused this node's connection and fallen silent, so its process has
+  /// probably exited. Unlike [Gone], this is first-hand and recent, and starts an election at once.
+  record Exited(NodeId leader) implements RaftInput {}
 
   /// Drops the applied entries up to this index from memory.
   record Compact(long through) implements RaftInput {}

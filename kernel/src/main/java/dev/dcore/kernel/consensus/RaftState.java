@@ -250,18 +250,18 @@ final class RaftState {
     effects.add(new RaftEffect.SetTimer(RaftTimer.ELECTION, nowNanos + nanos));
   }
 
-  /// Shortens the election timeout when the leader's process has exited. If the leader has just
-  /// been heard, the report is stale and is ignored.
-  void onGone(NodeId peer) {
-    if (peer.equals(leader) && !leads() && !heardJustNow()) {
-      heardNanos = Long.MIN_VALUE;
-      setElectionTimer(timeoutJitter.between(0, config.electionNanos() / 2));
-    }
+  void shortenElectionTimer() {
+    setElectionTimer(timeoutJitter.between(0, config.electionNanos() / 2));
   }
 
-  /// Whether the leader was heard within the last two heartbeat intervals.
-  private boolean heardJustNow() {
-    return heardNanos != Long.MIN_VALUE && nowNanos - heardNanos < 2 * config.heartbeatNanos();
+  /// Lets this node vote for others until it hears from a leader again.
+  void endLeaderLease() {
+    heardNanos = Long.MIN_VALUE;
+  }
+
+  /// Whether the leader was heard after that time.
+  boolean heardAfter(long nanos) {
+    return heardNanos > nanos;
   }
 
   /// Whether this node is the leader, or has heard from it within the minimum election timeout.

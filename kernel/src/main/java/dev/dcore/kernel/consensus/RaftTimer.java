@@ -14,5 +14,7 @@ public enum RaftTimer {
   /// Fails a follower's read index requests that the leader has not answered.
   READS,
   /// Repeats a recovering node's query for the leader's log end.
-  TAIL
+  TAIL,
+  /// This node's turn to campaign after the leader's process has exited.
+  TURN
 }

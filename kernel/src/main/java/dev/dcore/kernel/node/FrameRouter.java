@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /// Encodes outgoing messages as frames with this node's header, and validates incoming frames and
@@ -97,6 +98,7 @@ final class FrameRouter {
   /// Stream frames that arrived before the node had started or had a cluster, in order.
   private final Deque<StreamReceived> early = new ArrayDeque<>();
 
+  private Consumer<NodeId> senderListener = _ -> {};
   private long earlyBytes;
   private boolean earlyOverflowed;
   private boolean open;
@@ -146,6 +148,11 @@ final class FrameRouter {
       }
     }
     add(family);
+  }
+
+  /// Sets the listener that gets the sender of every accepted frame, whatever its protocol.
+  void onSender(Consumer<NodeId> listener) {
+    senderListener = listener;
   }
 
   /// From now on frames carry this identity.
@@ -293,6 +300,7 @@ final class FrameRouter {
       } else if (frame.sender().equals(sender) && !acceptsFromSelf(frame.type())) {
         dropped.dropped(from, "it carries this node's own identity");
       } else if (frame.sender().equals(sender) || clusterIdGuard.accepts(frame)) {
+        senderListener.accept(frame.sender());
         dispatch(frame, from, datagram);
       } else {
         dropped.dropped(from, "it comes from another cluster");

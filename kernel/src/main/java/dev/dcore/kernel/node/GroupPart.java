@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: a call or a reply that carries another group's number is never executed or believed.
 /// It becomes a redirect, so the client tries another node.
-final class GroupPart implements Part, GroupReplica.Outputs {
+final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs {
   /// How long a leaving node waits for its session to close. Without a leader, the session expires
   /// later for lack of use.
   private static final long CLOSE_NANOS = Duration.ofMillis(500).toNanos();
@@ -84,6 +84,7 @@ final class GroupPart implements Part, GroupReplica.Outputs {
   private final FrameRouter router;
   private final Choices choices;
   private final Steps steps;
+  private final LeaderExitDetector leaderExit;
 
   /// Members that take part in the cluster, by their addresses.
   private final Map<Address, NodeId> byAddress = new LinkedHashMap<>();
@@ -143,6 +144,8 @@ final class GroupPart implements Part, GroupReplica.Outputs {
     this.router = router;
     this.choices = choices;
     this.steps = steps;
+    this.leaderExit = new LeaderExitDetector(raftConfig(config), this);
+    router.onSender(leaderExit::onFrame);
     router.add(
         new FrameRouter.Family<>(
             RaftMessages.TABLE,
@@ -244,8 +247,12 @@ final class GroupPart implements Part, GroupReplica.Outputs {
   }
 
   long electionNanos() {
+    return raftConfig(config).electionNanos();
+  }
+
+  private static RaftConfig raftConfig(NodeConfig config) {
     GroupConfig group = config.group();
-    return (group == null ? RaftConfig.DEFAULT : group.raft()).electionNanos();
+    return group == null ? RaftConfig.DEFAULT : group.raft();
   }
 
   private void startClient(GroupConfig group, List<NodeId> voters) {
@@ -490,6 +497,30 @@ final class GroupPart implements Part, GroupReplica.Outputs {
   public void onStreamClosed(Address to, String reason) {
     calledAt(to).forEach(node -> toClient(new ClientInput.Lost(node)));
     disconnected(to);
+    NodeId peer = byAddress.get(to);
+    if (peer != null) {
+      leaderExit.onStreamClosed(now(), peer);
+    }
+  }
+
+  void onConnectionRefused(Address to) {
+    NodeId peer = byAddress.get(to);
+    if (peer != null) {
+      leaderExit.onConnectionRefused(now(), peer);
+    }
+  }
+
+  /// A leader of any release ignores this request from a node to which it already replicates.
+  @Override
+  public void reconnect(NodeId leader, long term) {
+    send(leader, new RaftMessage.Learn(term, self));
+  }
+
+  @Override
+  public void exited(NodeId leader) {
+    if (replica != null) {
+      replica.exited(now(), leader);
+    }
   }
 
   private List<NodeId> calledAt(Address address) {
@@ -624,11 +655,13 @@ final class GroupPart implements Part, GroupReplica.Outputs {
 
   @Override
   public long deadlineNanos() {
-    return replica == null ? clientWakeNanos : Math.min(clientWakeNanos, replica.deadlineNanos());
+    long own = Math.min(clientWakeNanos, leaderExit.deadlineNanos());
+    return replica == null ? own : Math.min(own, replica.deadlineNanos());
   }
 
   @Override
   public void onWoken() {
+    leaderExit.onWoken(now());
     if (replica != null) {
       replica.onWoken(now());
     }
@@ -690,6 +723,7 @@ final class GroupPart implements Part, GroupReplica.Outputs {
   @Override
   public void roleChanged(RaftEffect.RoleChanged role) {
     leads = role.role() == Role.LEADER;
+    leaderExit.onLeader(leads || role.leader() == null ? NodeId.NONE : role.leader(), role.term());
     if (!isOwnStore()) {
       loop.deliver(new Delivery.LeaderChanged(role.role(), role.term(), role.leader()));
     }

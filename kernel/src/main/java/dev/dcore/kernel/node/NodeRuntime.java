@@ -247,6 +247,7 @@ public final class NodeRuntime implements Loop {
       }
       // A message that a full stream refused is repeated by a timer, or its caller gets an error.
       case TransportEvent.StreamWritable _ -> {}
+      case TransportEvent.ConnectionRefused(Address to) -> group.onConnectionRefused(to);
       case TransportEvent.StreamClosed(Address to, String reason) -> {
         streamFailures.onClosed(nowNanos, to, reason, swim.aliveAt(to));
         membership.toSwim(new SwimInput.StreamClosed(to, reason));

@@ -243,6 +243,11 @@ public final class GroupReplica {
     stepIfActive(nowNanos, new RaftInput.Gone(peer));
   }
 
+  /// See [RaftInput.Exited].
+  public void exited(long nowNanos, NodeId leader) {
+    stepIfActive(nowNanos, new RaftInput.Exited(leader));
+  }
+
   /// Handles the completion of a disk operation.
   public void onDisk(long nowNanos, DiskEvent event) {
     driver.setTime(nowNanos);

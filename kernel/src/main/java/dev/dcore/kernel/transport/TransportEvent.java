@@ -19,6 +19,10 @@ public sealed interface TransportEvent {
   /// The outbox to this peer was full and is now half empty.
   record StreamWritable(Address to) implements TransportEvent {}
 
+  /// The peer's machine refused a new stream, as it does when no process listens at the address.
+  /// The stream's [StreamClosed] follows. A timeout or a failed handshake is not a refusal.
+  record ConnectionRefused(Address to) implements TransportEvent {}
+
   /// The outgoing stream to this peer has closed, and its queued frames are lost.
   record StreamClosed(Address to, String reason) implements TransportEvent {}
 }

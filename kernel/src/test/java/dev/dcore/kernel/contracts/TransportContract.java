@@ -170,6 +170,23 @@ public abstract class TransportContract extends Contract<TransportHarness> {
   }
 
   @Test
+  void crashedPeerBreaksTheStreamAndThenRefusesTheNext() {
+    TransportEndpoint a = world.open();
+    TransportEndpoint b = world.open();
+    Address where = b.address();
+    a.onLoop(port -> port.sendStream(where, 1, TestFrames.frame(1, 100)));
+    assertTrue(world.await(() -> b.frameCount() == 1));
+
+    b.crash();
+    assertTrue(world.await(() -> a.closedCount() == 1));
+    a.onLoop(port -> port.sendStream(where, 2, TestFrames.frame(2, 100)));
+
+    assertTrue(world.await(() -> a.closedCount() == 2));
+    assertEquals(3, a.eventCount());
+    assertEquals(new TransportEvent.ConnectionRefused(where), a.events().get(1));
+  }
+
+  @Test
   void crashedPeerClosesTheStreamAndTheNextFrameOpensAnother() {
     TransportEndpoint a = world.open();
     TransportEndpoint b = world.open();

@@ -1,20 +1,30 @@
 package dev.dcore.sim.consensus;
 
 import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
+import java.time.Duration;
 
 /// Resets a follower's connections right after it has synced entries, so that its acknowledgement
 /// is lost. The leader's match index then lags, and it resends entries or a snapshot that the
 /// follower already has. Crashes and partitions rarely cause this, because they last so long that
 /// the follower really falls behind.
+///
+/// It also makes a running leader refuse the connections of some nodes. If the leader is slow or a
+/// ping is lost, they take it for dead and start an election while it still serves clients.
 final class StreamNemesis implements Nemesis {
   /// The probability per sync of a follower, which gives one or two resets a second.
   private static final double CHANCE = 0.1;
+
+  private static final String REFUSALS = "connections_refused";
+  private static final Duration REFUSAL_SLOT = Duration.ofSeconds(1);
+  private static final double REFUSAL_CHANCE = 0.2;
 
   private final Simulation simulation;
   private final RaftChecker checker;
@@ -27,7 +37,23 @@ final class StreamNemesis implements Nemesis {
   }
 
   @Override
-  public void start(Faults faults) {}
+  public void start(Faults faults) {
+    faults.count(REFUSALS, 0);
+    faults.every(REFUSAL_SLOT, REFUSAL_CHANCE, choices -> refuse(faults, choices));
+  }
+
+  private void refuse(Faults faults, Choices choices) {
+    SimProcess leader = checker.leader();
+    long nanos = faults.untilEnd(choices.choice("length").between(0, REFUSAL_SLOT.toNanos()));
+    Choice refused = choices.choice("refused");
+    for (SimProcess each : simulation.processes()) {
+      if (leader != null && each != leader && refused.chance(0.7)) {
+        faults.count(REFUSALS, 1);
+        faults.report(each.name(), CrashNemesis.KIND, "is refused by " + leader.name(), nanos);
+        simulation.network().refuse(each.index(), leader.index(), nanos);
+      }
+    }
+  }
 
   @Override
   public void onEvent(Faults faults, SimProcess process, TraceEvent event) {

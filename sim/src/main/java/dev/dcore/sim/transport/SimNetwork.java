@@ -29,6 +29,10 @@ public final class SimNetwork {
   private final Hosts hosts = new Hosts();
   private final Map<Long, SimStream> streams = new LinkedHashMap<>();
   private final Map<Long, Integer> cuts = new LinkedHashMap<>();
+
+  /// The time until which each link refuses connections.
+  private final Map<Long, Long> refusals = new LinkedHashMap<>();
+
   private final BitSet dark = new BitSet();
   private final List<BitSet> splits = new ArrayList<>();
   private LinkProfile profile = LinkProfile.CALM;
@@ -144,8 +148,9 @@ public final class SimNetwork {
     splits.remove(side);
   }
 
-  /// Ends all cuts and splits.
+  /// Ends all cuts, splits and refusals.
   public void healAll() {
+    refusals.clear();
     cuts.clear();
     splits.clear();
     losses.clear();
@@ -234,6 +239,21 @@ public final class SimNetwork {
         stream.close("connection reset");
       }
     }
+  }
+
+  /// Resets the connections from one running process to another, and refuses new ones for this
+  /// long, as a firewall may. Datagrams and the reverse direction are not affected.
+  public void refuse(int from, int to, long nanos) {
+    refusals.merge(pair(from, to), queue.nowNanos() + nanos, Math::max);
+    for (SimStream stream : List.copyOf(streams.values())) {
+      if (stream.from().index() == from && indexOf(stream.to()) == to) {
+        stream.close("connection reset");
+      }
+    }
+  }
+
+  boolean refuses(int from, int to) {
+    return queue.nowNanos() < refusals.getOrDefault(pair(from, to), Long.MIN_VALUE);
   }
 
   /// Powers off a machine: it sends and receives nothing, and no peer is notified.

@@ -129,7 +129,8 @@ final class SimStream {
       } else {
         queue.in(Transport.CONNECT_PERIOD_NANOS, this::connect);
       }
-    } else if (listener == null) {
+    } else if (listener == null || network.refuses(from.index(), target)) {
+      tell(new TransportEvent.ConnectionRefused(to));
       close("connection refused");
     } else if (!from.trusts(listener) || !listener.trusts(from)) {
       close("the peer's certificate is of another cluster");

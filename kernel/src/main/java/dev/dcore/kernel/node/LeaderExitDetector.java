@@ -1,0 +1,118 @@
+package dev.dcore.kernel.node;
+
+import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.identity.NodeId;
+
+/// Tells a replica that its leader's process has exited, long before the election timeout would.
+/// The machine of a dead process closes its streams and refuses new ones:
+///
+/// ```text
+///   stream breaks --> reconnect --> refused --> silence for RaftConfig#exitNanos --> exited
+/// ```
+///
+/// A firewall or a proxy can refuse connections to a healthy leader too. Membership pings a peer
+/// whose stream has failed, so such a leader breaks the silence even if no heartbeat is due.
+///
+/// Invariant: an *episode* causes at most [#RECONNECTS_MAX] connections and one report. It lasts
+/// until the term changes, or no stream to the leader has failed for an election timeout.
+final class LeaderExitDetector {
+  /// A dying process may accept one more connection, and each of two streams reports its end.
+  static final int RECONNECTS_MAX = 4;
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /// Receives the detector's outputs.
+  interface Outputs {
+    /// Sends any message to the leader, which opens a stream.
+    void reconnect(NodeId leader, long term);
+
+    void exited(NodeId leader);
+  }
+
+  private final RaftConfig config;
+  private final Outputs outputs;
+
+  /// The leader that the replica follows in [#term], or [NodeId#NONE].
+  private NodeId leader = NodeId.NONE;
+
+  private long term;
+
+  private long episodeEndNanos = Long.MIN_VALUE;
+  private int reconnects;
+  private boolean reported;
+
+  /// When the silence after a refusal is long enough; [#NEVER] unless a refusal is being checked.
+  private long deadlineNanos = NEVER;
+
+  /// Whether a frame of the leader has arrived since that refusal.
+  private boolean heard;
+
+  LeaderExitDetector(RaftConfig config, Outputs outputs) {
+    this.config = config;
+    this.outputs = outputs;
+  }
+
+  /// @param followed [NodeId#NONE] if the replica leads, or knows no leader
+  void onLeader(NodeId followed, long itsTerm) {
+    if (itsTerm != term) {
+      episodeEndNanos = Long.MIN_VALUE;
+    }
+    leader = followed;
+    term = itsTerm;
+    deadlineNanos = NEVER;
+  }
+
+  void onStreamClosed(long nowNanos, NodeId peer) {
+    if (peer.equals(leader)) {
+      extendEpisode(nowNanos);
+      reconnect();
+    }
+  }
+
+  void onConnectionRefused(long nowNanos, NodeId peer) {
+    if (peer.equals(leader)) {
+      extendEpisode(nowNanos);
+      if (!reported && deadlineNanos == NEVER) {
+        deadlineNanos = nowNanos + config.exitNanos();
+        heard = false;
+      }
+    }
+  }
+
+  void onFrame(NodeId sender) {
+    heard |= deadlineNanos != NEVER && sender.equals(leader);
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  void onWoken(long nowNanos) {
+    if (nowNanos < deadlineNanos) {
+      return;
+    }
+    deadlineNanos = NEVER;
+    if (heard) {
+      // The frame may have been the last that a dead leader sent.
+      reconnect();
+    } else {
+      reported = true;
+      outputs.exited(leader);
+    }
+  }
+
+  private void extendEpisode(long nowNanos) {
+    if (nowNanos >= episodeEndNanos) {
+      reconnects = 0;
+      reported = false;
+    }
+    episodeEndNanos = nowNanos + config.electionNanos();
+  }
+
+  private void reconnect() {
+    if (!reported && deadlineNanos == NEVER && reconnects < RECONNECTS_MAX) {
+      reconnects++;
+      outputs.reconnect(leader, term);
+    }
+  }
+}
