@@ -100,19 +100,25 @@ public final class DirectFiles {
     }
 
     public void write(long offset, byte[] bytes) throws IOException {
-      if (offset + bytes.length - file.length() > disk.spaceBytes()) {
+      requireSpaceFor(offset + bytes.length);
+      file.write(disk.nextOrdinal(), offset, bytes);
+    }
+
+    private void requireSpaceFor(long length) throws IOException {
+      if (length - file.length() > disk.spaceBytes()) {
         disk.counts().add(DiskFault.FULL);
         throw new IOException("No space left on device");
       }
-      file.write(disk.nextOrdinal(), offset, bytes);
     }
 
     public void truncate(long length) {
       file.resize(disk.nextOrdinal(), Math.min(length, file.length()));
     }
 
-    /// Truncates the file, or extends it with zeros.
-    public void resize(long length) {
+    /// Truncates the file, or extends it with zeros. These take space, because a simulated file has
+    /// no holes.
+    public void resize(long length) throws IOException {
+      requireSpaceFor(length);
       file.resize(disk.nextOrdinal(), length);
     }
 

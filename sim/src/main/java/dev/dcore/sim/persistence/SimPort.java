@@ -124,10 +124,14 @@ final class SimPort implements Disk {
       byte[] part = count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
       SimFile file = names.findOrMake(name);
       file.write(ordinal, offset, part);
-      file.repairSectors(offset / disk.sectorBytes(), (offset + count) / disk.sectorBytes());
+      if (count > 0) {
+        file.repairSectors(offset / disk.sectorBytes(), (offset + count - 1) / disk.sectorBytes());
+      }
     }
   }
 
+  /// Also stands for [#allocate], because it writes nothing: only the length changes, and a power
+  /// loss may undo that.
   @Override
   public void reserve(long ticket, String name, long bytes) {
     change(

@@ -38,6 +38,7 @@ final class SimState implements OrderedBytes {
   void crash() {
     current = flushed.fork();
     replacing = false;
+    unflushed = 0;
   }
 
   @Override

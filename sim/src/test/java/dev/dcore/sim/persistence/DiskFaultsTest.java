@@ -10,6 +10,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.sim.runtime.RunChoices;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -56,6 +57,19 @@ final class DiskFaultsTest {
     assertEquals(new DiskEvent.Done(3), within, "what is there can be written over");
     assertArrayEquals(filled(15, 3), machine.read("f"));
     assertEquals(2, machine.disk().counts().of(DiskFault.FULL));
+  }
+
+  @Test
+  void fileCannotBeResizedBeyondTheCapacity() throws IOException {
+    Machine machine = withFile(1, filled(10, 1));
+    machine.disk().capacity(15);
+    DirectFiles.Open file = new DirectFiles(machine.disk()).findOrCreate("f");
+
+    file.resize(15);
+
+    assertThrows(IOException.class, () -> file.resize(16));
+    assertEquals(15, file.length());
+    assertEquals(1, machine.disk().counts().of(DiskFault.FULL));
   }
 
   @Test
@@ -219,6 +233,17 @@ final class DiskFaultsTest {
     assertInstanceOf(DiskEvent.Failed.class, whole);
     assertEquals(new DiskEvent.Filled(2, SECTOR), before);
     assertEquals(2, machine.read("f")[SECTOR]);
+  }
+
+  @Test
+  void writeThatEndsBeforeBrokenSectorDoesNotRepairIt() {
+    Machine machine = withFile(1, filled(3 * SECTOR, 1));
+    machine.disk().damage().breakSector("f", 1);
+
+    machine.run(disk -> disk.write(1, "f", 0, filled(SECTOR, 2)));
+    machine.run(disk -> disk.write(2, "f", SECTOR + 1, new byte[0]));
+
+    assertInstanceOf(DiskEvent.Failed.class, machine.complete(disk -> disk.read(3, "f", 1 << 20)));
   }
 
   @Test
