@@ -106,6 +106,17 @@ public final class FileDisk implements Disk {
     grow(ticket, file, () -> open.use(file, channel -> extend(channel, bytes)));
   }
 
+  /// Writes zeros to whatever the file system has not allocated, which also reports a full disk.
+  @Override
+  public void allocate(long ticket, String file, long bytes) {
+    OpenFiles.Use allocation =
+        channel -> {
+          Fallocate.attempt(path(file), channel.size(), bytes);
+          extend(channel, bytes);
+        };
+    grow(ticket, file, () -> open.use(file, allocation));
+  }
+
   @Override
   public void truncate(long ticket, String file, long bytes) {
     act(

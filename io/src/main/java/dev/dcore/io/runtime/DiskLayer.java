@@ -37,6 +37,11 @@ class DiskLayer implements Disk {
   }
 
   @Override
+  public void allocate(long ticket, String file, long bytes) {
+    real.allocate(ticket, file, bytes);
+  }
+
+  @Override
   public void truncate(long ticket, String file, long bytes) {
     real.truncate(ticket, file, bytes);
   }

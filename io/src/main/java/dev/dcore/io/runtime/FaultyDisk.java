@@ -96,6 +96,12 @@ final class FaultyDisk extends DiskLayer {
   }
 
   @Override
+  public void allocate(long ticket, String file, long bytes) {
+    grow(ticket, file, bytes);
+    super.allocate(ticket, file, bytes);
+  }
+
+  @Override
   public void sync(long ticket, String file) {
     secure(ticket, file);
     super.sync(ticket, file);

@@ -51,6 +51,12 @@ public interface Disk {
   /// within that length cannot fail for lack of space.
   void reserve(long ticket, String file, long bytes);
 
+  /// Like [#reserve], but need not write the zeros. The first sync of data in each block of that
+  /// space may then take longer.
+  default void allocate(long ticket, String file, long bytes) {
+    reserve(ticket, file, bytes);
+  }
+
   /// Truncates a file to at most this length.
   void truncate(long ticket, String file, long bytes);
 

@@ -14,6 +14,7 @@ public sealed interface DiskOperation {
       case Write(String file, long offset, ByteBuffer bytes) ->
           disk.write(ticket, file, offset, bytes);
       case Reserve(String file, long bytes) -> disk.reserve(ticket, file, bytes);
+      case Allocate(String file, long bytes) -> disk.allocate(ticket, file, bytes);
       case Truncate(String file, long bytes) -> disk.truncate(ticket, file, bytes);
       case Rename(String from, String to) -> disk.rename(ticket, from, to);
       case Delete(String file) -> disk.delete(ticket, file);
@@ -28,6 +29,8 @@ public sealed interface DiskOperation {
   record Write(String file, long offset, ByteBuffer bytes) implements DiskOperation {}
 
   record Reserve(String file, long bytes) implements DiskOperation {}
+
+  record Allocate(String file, long bytes) implements DiskOperation {}
 
   record Truncate(String file, long bytes) implements DiskOperation {}
 

@@ -90,6 +90,11 @@ public final class SharedDisk {
     }
 
     @Override
+    public void allocate(long ticket, String file, long bytes) {
+      disk.allocate(ticket(ticket), name(file), bytes);
+    }
+
+    @Override
     public void truncate(long ticket, String file, long bytes) {
       disk.truncate(ticket(ticket), name(file), bytes);
     }

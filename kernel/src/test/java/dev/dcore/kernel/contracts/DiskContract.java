@@ -144,6 +144,17 @@ public abstract class DiskContract extends Contract<DiskHarness> {
   }
 
   @Test
+  void allocatedPartIsZeroAndTheRestAsItWas() {
+    assertDone(disk -> disk.allocate(1, "d/f", 5), 1);
+    assertDone(disk -> disk.write(2, "d/f", 0, bytes(10)), 2);
+
+    assertDone(disk -> disk.allocate(3, "d/f", 10_000), 3);
+    assertDone(disk -> disk.allocate(4, "d/f", 50), 4);
+
+    assertArrayEquals(Arrays.copyOf(bytes(10), 10_000), read("d/f"));
+  }
+
+  @Test
   void truncatedFileIsShorterAndNeverLonger() {
     assertDone(disk -> disk.write(1, "f", 0, bytes(100)), 1);
 

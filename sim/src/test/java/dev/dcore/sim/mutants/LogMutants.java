@@ -80,6 +80,18 @@ final class LogMutants {
               "if (!syncing) {",
               3),
           new Mutant(
+              "unwritten-segment-grows-with-its-batches",
+              PREALLOCATOR,
+              "submit(new DiskOperation.Allocate(file(), reserved));",
+              "submit(new DiskOperation.Allocate(file(), SegmentHeader.BYTES));",
+              3),
+          new Mutant(
+              "zeros-begin-at-a-sector-boundary",
+              HOME + "ZeroFill.java",
+              "return new DiskOperation.Write(tail.file(), tail.end(), zeros.slice(0, length));",
+              "return new DiskOperation.Write(tail.file(), tail.end() & -512, zeros.slice(0, length));",
+              50),
+          new Mutant(
               "damaged-middle-is-cut-as-if-a-tail",
               RECOVERY,
               "if (last() < durable || scan().cutShort()) {",

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - An intact header's `durableThrough` is valid even if its records are torn.
 /// - The last eight record bytes in each sector are *masked*: XORed with the two checksums, so that
-///   no written sector ends in zeros. New files are zero-filled. A sector that does end in zeros
+///   no written sector ends in zeros. New files read as zeros. A sector that does end in zeros
 ///   therefore shows a torn write ([#bodyIsTorn], [#headerIsTorn]).
 /// - A mismatch that one flipped bit explains counts as corruption.
 /// - In segments of versions 1 and 2, the magic is `DCWB` and nothing is masked.

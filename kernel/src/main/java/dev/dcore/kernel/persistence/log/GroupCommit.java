@@ -31,6 +31,7 @@ final class GroupCommit {
   private final LogConfig config;
   private final Operations operations;
   private final IntFunction<ByteBuffer> memory;
+  private final ZeroFill zeroFill;
   private final CRC32C crc = new CRC32C();
   private final CommitDelay delay = new CommitDelay();
 
@@ -64,8 +65,8 @@ final class GroupCommit {
 
   private boolean syncing;
 
-  /// Operations in flight that the next acknowledgement depends on: a sync and, after a rotation,
-  /// the write and sync of the [Seal].
+  /// Operations in flight that the next acknowledgement depends on: a sync, any write of zeros and,
+  /// after a rotation, the write and sync of the [Seal].
   private int syncOperationsPending;
 
   /// The value of `submitted` when the current sync was submitted.
@@ -90,7 +91,9 @@ final class GroupCommit {
   private long writtenBytes;
   private long syncs;
 
-  GroupCommit(LogConfig config, Operations operations, IntFunction<ByteBuffer> memory) {
+  GroupCommit(
+      LogConfig config, Operations operations, IntFunction<ByteBuffer> memory, ZeroFill zeroFill) {
+    this.zeroFill = zeroFill;
     this.config = config;
     this.operations = operations;
     this.memory = memory;
@@ -259,6 +262,10 @@ final class GroupCommit {
     batches++;
     writtenBytes += bytes.position();
     bytes.flip();
+    DiskOperation.Write zeros = zeroFill.onBatch(segment, length);
+    if (zeros != null) {
+      await(zeros);
+    }
     operations.submit(
         Operations.Part.BATCHES, new DiskOperation.Write(segment.file(), offset, bytes));
   }
@@ -274,8 +281,8 @@ final class GroupCommit {
     }
   }
 
-  /// Handles the completion of a sync or of an operation of the seal. `synced` advances only when
-  /// all of them have completed.
+  /// Handles the completion of a sync, of zeros or of an operation of the seal. `synced` advances
+  /// only when all of them have completed.
   void onSynced(long nowNanos) {
     syncOperationsPending--;
     if (syncOperationsPending > 0 || !syncing) {

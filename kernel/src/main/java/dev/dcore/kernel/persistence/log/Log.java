@@ -62,6 +62,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   private final LogConfig config;
   private final IntFunction<ByteBuffer> memory;
   private final Operations operations = new Operations();
+  private final ZeroFill zeroFill;
   private final GroupCommit batches;
   private final SegmentPreallocator preallocator;
   private final boolean ofReplica;
@@ -114,14 +115,15 @@ public final class Log implements Protocol<LogInput, LogEffect> {
   ///   [LogEffect.Inspected], and changes nothing until it is opened a second time. In between, the
   ///   owner can durably record the possible loss.
   /// - Segments are never recycled, because in a recycled file a write torn by a power loss can
-  ///   look like corruption. This doubles the bytes written, since new files are filled with zeros.
+  ///   look like corruption.
   ///
   /// @param ofReplica whether the log belongs to a replica
   public Log(LogConfig config, IntFunction<ByteBuffer> memory, boolean ofReplica) {
     this.config = config;
     this.memory = memory;
     this.ofReplica = ofReplica;
-    this.batches = new GroupCommit(config, operations, memory);
+    this.zeroFill = new ZeroFill(config, memory);
+    this.batches = new GroupCommit(config, operations, memory, zeroFill);
     this.preallocator = new SegmentPreallocator(config, operations, memory, !ofReplica);
   }
 
@@ -429,7 +431,8 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private void prepareNext() {
     SegmentHeader header = batches.tail().header();
-    preallocator.begin(Segment.path(config.directory(), header.ordinal() + 1), header);
+    preallocator.begin(
+        Segment.path(config.directory(), header.ordinal() + 1), header, zeroFill.pays());
   }
 
   private void onWake(long nowNanos) {
@@ -499,6 +502,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     retried = false;
     segments.add(segment);
     batches.continueIn(segment, batches.synced());
+    zeroFill.onSegment(preallocator.unwritten());
     prepareNext();
     stage = Stage.OPEN;
   }

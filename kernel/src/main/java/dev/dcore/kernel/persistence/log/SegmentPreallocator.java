@@ -9,9 +9,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares the write-ahead log's next segment file in the background, either by renaming an
-/// obsolete segment or by zero-filling a new file piece by piece. A full disk is therefore detected
+/// obsolete segment or by allocating a new file piece by piece. A full disk is therefore detected
 /// here, never in the middle of a segment. The file is [#ready] only when its length and name are
 /// durable.
+///
+/// A new file reads as zeros. They are written only if the log's batches are small ([ZeroFill]).
 ///
 /// Until the log rotates to it, the file begins with an older segment's header. That proves to
 /// recovery that a log existed, even if all other files are lost.
@@ -43,6 +45,7 @@ final class SegmentPreallocator {
   private @Nullable String file;
   private @Nullable SegmentHeader tail;
   private boolean recycled;
+  private boolean zeroFills;
   private long reserved;
   private DiskEvent.@Nullable Failed fullFailure;
 
@@ -70,8 +73,10 @@ final class SegmentPreallocator {
   ///
   /// @param name the path of the next segment
   /// @param before the header of the segment being written
-  void begin(String name, SegmentHeader before) {
+  /// @param writeZeros whether to write the zeros of a new file
+  void begin(String name, SegmentHeader before, boolean writeZeros) {
     file = name;
+    zeroFills = writeZeros;
     tail = before;
     String spare = spares.poll();
     recycled = spare != null;
@@ -87,7 +92,7 @@ final class SegmentPreallocator {
   /// Tries again after the disk was full.
   void retry() {
     Invariant.check(stage == Stage.FULL, "only an allocation on a full disk is retried");
-    begin(file(), Invariant.present(tail, "preallocation has begun"));
+    begin(file(), Invariant.present(tail, "preallocation has begun"), zeroFills);
   }
 
   boolean ready() {
@@ -105,6 +110,11 @@ final class SegmentPreallocator {
 
   boolean recycled() {
     return recycled;
+  }
+
+  /// Returns whether the file's space is allocated but was never written.
+  boolean unwritten() {
+    return !recycled && !zeroFills;
   }
 
   /// Handles a completion. An allocation on a full disk may be retried. Any other failure is fatal,
@@ -148,7 +158,11 @@ final class SegmentPreallocator {
   private void reserve() {
     stage = Stage.RESERVING;
     reserved = Math.min(config.segmentBytes(), reserved + PIECE_BYTES);
-    submit(new DiskOperation.Reserve(file(), reserved));
+    if (zeroFills) {
+      submit(new DiskOperation.Reserve(file(), reserved));
+    } else {
+      submit(new DiskOperation.Allocate(file(), reserved));
+    }
   }
 
   private void sync() {

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
+import dev.dcore.kernel.persistence.DiskOperation;
 import dev.dcore.kernel.persistence.log.Inspection;
 import dev.dcore.kernel.persistence.log.Log;
 import dev.dcore.kernel.persistence.log.LogConfig;
@@ -20,6 +21,7 @@ import dev.dcore.sim.persistence.log.LogHistory.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One simulated process that uses a write-ahead log. It offers blocking operations, records each
@@ -44,10 +46,31 @@ public final class LogProcess {
 
   /// Starts a process on the machine's disk.
   public LogProcess(CrashMachine machine, LogConfig config, LogHistory history) {
+    this(machine, config, history, _ -> {});
+  }
+
+  /// @param observer sees each disk operation of the log
+  LogProcess(
+      CrashMachine machine,
+      LogConfig config,
+      LogHistory history,
+      Consumer<DiskOperation> observer) {
     this.machine = machine;
     this.history = history;
     this.disk = machine.open(this::onDisk);
-    this.files = new LogFiles(disk, LOG, config, (_, effect) -> onEffect(effect));
+    LogFiles.Results results =
+        new LogFiles.Results() {
+          @Override
+          public void accept(long nowNanos, LogEffect effect) {
+            onEffect(effect);
+          }
+
+          @Override
+          public void asked(DiskOperation operation) {
+            observer.accept(operation);
+          }
+        };
+    this.files = new LogFiles(disk, LOG, config, results);
   }
 
   /// Opens the log.

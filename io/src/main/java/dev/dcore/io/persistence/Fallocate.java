@@ -1,0 +1,69 @@
+package dev.dcore.io.persistence;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+import java.util.NoSuchElementException;
+
+/// Linux's `fallocate(2)`, which extends a file with blocks that read as zeros, even after a power
+/// loss, without writing them. Java itself can only make a hole, which reserves no space.
+///
+/// It links the functions for each call, and the JVM caches their stubs. A handle kept here would
+/// let a simulated process reach the real file system.
+final class Fallocate {
+  private static final int O_WRONLY = 1;
+
+  /// The mode that also sets the file's length.
+  private static final int EXTEND = 0;
+
+  private Fallocate() {}
+
+  /// Extends an existing file if the system, the JVM's flags and the free space allow it. The
+  /// file's length shows how far it got.
+  ///
+  /// @param from the file's length
+  /// @param to the wanted length
+  static void attempt(Path file, long from, long to) throws IOException {
+    if (from >= to || !available()) {
+      return;
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      MethodHandle open = link("open", ADDRESS, JAVA_INT);
+      MethodHandle fallocate = link("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
+      MethodHandle close = link("close", JAVA_INT);
+      int descriptor = (int) open.invokeExact(arena.allocateFrom(file.toString()), O_WRONLY);
+      if (descriptor >= 0) {
+        int _ = (int) fallocate.invokeExact(descriptor, EXTEND, from, to - from);
+        int _ = (int) close.invokeExact(descriptor);
+      }
+    } catch (UnsupportedOperationException | NoSuchElementException _) {
+      // There is no linker, as in the simulator, or the C library lacks the function.
+    } catch (Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IOException("cannot call fallocate: " + e, e);
+    }
+  }
+
+  /// Without native access the JVM would print a warning. Offsets have the size of an address.
+  private static boolean available() {
+    return "Linux".equals(System.getProperty("os.name"))
+        && Fallocate.class.getModule().isNativeAccessEnabled()
+        && ADDRESS.byteSize() == Long.BYTES;
+  }
+
+  @SuppressWarnings("restricted") // Called only if native access is enabled.
+  private static MethodHandle link(String function, MemoryLayout... parameters) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(function), FunctionDescriptor.of(JAVA_INT, parameters));
+  }
+}
