@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// The path copying is that of Driscoll, Sarnak, Sleator and Tarjan ("Making data structures
 /// persistent", 1989). Ownership by edits follows Clojure's transients.
 final class CopyOnWriteTree {
+  /// Whether leaves that were filled in ascending order become [PackedLeaf]s.
+  private final boolean packs;
+
   private long edit;
   private TreeNode root;
 
@@ -22,20 +25,20 @@ final class CopyOnWriteTree {
   private TreeNode.@Nullable Leaf foundIn;
   private int foundAt;
 
-  /// The leaves at both ends, or null unless they are known and belong to the current edit. They
-  /// let a queue, such as the [Journal], be appended to and trimmed without a search.
-  private TreeNode.@Nullable Leaf first;
-
+  /// The last leaf, or null unless it is known and belongs to the current edit. It lets a queue,
+  /// such as the [Journal], be appended to without a search.
   private TreeNode.@Nullable Leaf last;
 
-  CopyOnWriteTree() {
+  CopyOnWriteTree(boolean packs) {
+    this.packs = packs;
     edit = 1;
     root = new TreeNode.Leaf(edit);
   }
 
   /// Forks a frozen tree. No node is of a later edit than its root, so the fork modifies none in
   /// place.
-  CopyOnWriteTree(TreeNode frozen) {
+  CopyOnWriteTree(boolean packs, TreeNode frozen) {
+    this.packs = packs;
     edit = frozen.edit + 1;
     root = frozen;
   }
@@ -47,7 +50,7 @@ final class CopyOnWriteTree {
   byte @Nullable [] get(byte[] key) {
     TreeNode.Leaf known = lastFound(key);
     if (known != null) {
-      return known.values[foundAt];
+      return known.value(foundAt);
     }
     TreeNode.Leaf leaf = root.leafOf(key);
     int at = leaf.search(key);
@@ -57,7 +60,7 @@ final class CopyOnWriteTree {
     foundKey = key;
     foundIn = leaf;
     foundAt = at;
-    return leaf.values[at];
+    return leaf.value(at);
   }
 
   /// @return the leaf that has the key at [#foundAt], or null if the key is not the cached one
@@ -68,7 +71,6 @@ final class CopyOnWriteTree {
   /// Returns the root of an immutable snapshot.
   TreeNode freeze() {
     edit++;
-    first = null;
     last = null;
     return root;
   }
@@ -81,7 +83,7 @@ final class CopyOnWriteTree {
     }
     foundIn = null;
     TreeNode.Leaf end = last;
-    if (end != null && end.takesAtEnd(key)) {
+    if (end != null && !end.full() && end.precedes(key)) {
       end.insert(end.size, key, value);
       return;
     }
@@ -92,7 +94,7 @@ final class CopyOnWriteTree {
     TreeNode node = root;
     boolean atEnd = true;
     while (node instanceof TreeNode.Inner inner) {
-      node = inner.childWithRoom(key, edit);
+      node = inner.childWithRoom(key, edit, packs);
       atEnd &= node == inner.children[inner.size - 1];
     }
     ((TreeNode.Leaf) node).put(key, value);
@@ -101,11 +103,6 @@ final class CopyOnWriteTree {
 
   void remove(byte[] key) {
     foundIn = null;
-    TreeNode.Leaf begin = first;
-    if (begin != null && begin.size > TreeNode.SIZE_MIN && Arrays.equals(begin.keys[0], key)) {
-      begin.removeAt(0);
-      return;
-    }
     if (root.edit != edit && root.get(key) == null) {
       return; // Avoids copying nodes for an absent key.
     }
@@ -114,11 +111,6 @@ final class CopyOnWriteTree {
     while (root instanceof TreeNode.Inner inner && inner.size == 1) {
       root = inner.children[0];
     }
-    TreeNode node = root;
-    while (node instanceof TreeNode.Inner inner) {
-      node = inner.children[0];
-    }
-    first = node.edit == edit ? (TreeNode.Leaf) node : null;
     last = null;
   }
 }

@@ -29,7 +29,7 @@ final class Journal {
   static final int STRIDE = 16;
 
   /// The heap that an entry of a backend takes beyond its bytes: two arrays, and a slot in a leaf
-  /// that is half full.
+  /// that is half full. A [PackedLeaf] takes less, but all replicas must count alike.
   private static final int ENTRY_OVERHEAD_BYTES = 96;
 
   /// The amount that any batch may trim: a few dozen records, so that a step of many batches stays

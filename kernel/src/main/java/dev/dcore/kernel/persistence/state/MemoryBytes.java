@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// it.
 ///
 /// Each kind of key ([StateKeys]) has a tree of its own. A long history therefore adds no level to
-/// the lookup of a current key, and the keys of a tree have a long common prefix.
+/// the lookup of a current key, and the keys of a tree have a long common prefix. The journal's
+/// tree is a queue, and packs its leaves.
 @Api
 public final class MemoryBytes implements OrderedBytes {
   /// The last tree also takes all keys with a higher first byte.
@@ -22,11 +23,11 @@ public final class MemoryBytes implements OrderedBytes {
 
   /// Creates an empty backend. Its contents are lost when the process ends.
   public MemoryBytes() {
-    Arrays.setAll(trees, _ -> new CopyOnWriteTree());
+    Arrays.setAll(trees, at -> new CopyOnWriteTree(at == StateKeys.JOURNAL));
   }
 
   private MemoryBytes(TreeNode[] frozen) {
-    Arrays.setAll(trees, at -> new CopyOnWriteTree(frozen[at]));
+    Arrays.setAll(trees, at -> new CopyOnWriteTree(at == StateKeys.JOURNAL, frozen[at]));
   }
 
   private static int treeOf(byte[] key) {
@@ -97,7 +98,7 @@ public final class MemoryBytes implements OrderedBytes {
 
   @Override
   public void clear() {
-    Arrays.setAll(trees, _ -> new CopyOnWriteTree());
+    Arrays.setAll(trees, at -> new CopyOnWriteTree(at == StateKeys.JOURNAL));
   }
 
   @Override

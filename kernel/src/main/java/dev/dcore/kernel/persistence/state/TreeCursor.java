@@ -20,6 +20,7 @@ final class TreeCursor implements OrderedView.Cursor {
   private int depth;
   private TreeNode.Leaf leaf;
   private int at;
+  private byte[] key = {};
 
   /// @param bound where the cursor ends: exclusive if ascending, inclusive if descending
   private TreeCursor(TreeNode root, byte @Nullable [] seek, byte @Nullable [] bound, boolean up) {
@@ -53,22 +54,28 @@ final class TreeCursor implements OrderedView.Cursor {
         return false;
       }
     }
+    key = leaf.key(at);
     byte[] end = bound;
     if (end == null) {
       return true;
     }
-    int order = Arrays.compareUnsigned(leaf.keys[at], end);
+    int order = Arrays.compareUnsigned(key, end);
     return ascending ? order < 0 : order >= 0;
   }
 
   @Override
   public byte[] key() {
-    return leaf.keys[at];
+    return key;
   }
 
   @Override
   public byte[] value() {
-    return leaf.values[at];
+    return leaf.value(at);
+  }
+
+  @Override
+  public int length() {
+    return leaf.length(at);
   }
 
   @Override

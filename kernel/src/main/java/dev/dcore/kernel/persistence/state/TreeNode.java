@@ -15,7 +15,7 @@ abstract sealed class TreeNode {
   /// The fanout. Copying a node moves about a kilobyte, and a million keys need four levels.
   static final int SIZE_MAX = 64;
 
-  /// A smaller node is merged or rebalanced with its neighbour.
+  /// A smaller node is merged or rebalanced with its neighbour, except at the ends of a queue.
   static final int SIZE_MIN = SIZE_MAX / 4;
 
   /// Neighbours are merged only up to this size, so that the result is not split again soon.
@@ -23,6 +23,13 @@ abstract sealed class TreeNode {
 
   private static final int CAPACITY_INITIAL = 8;
   private static final int HEAD_BYTES = 7;
+
+  /// The edit of a node that is never modified. A tree's edits begin at 1.
+  private static final long NO_EDIT = 0;
+
+  private static final byte[][] NO_ARRAYS = {};
+  private static final long[] NO_HEADS = {};
+  private static final byte[] NO_PREFIX = {};
 
   final long edit;
   int size;
@@ -36,7 +43,7 @@ abstract sealed class TreeNode {
 
   /// @param keys sorted; the first `size` slots are occupied
   TreeNode(long edit, byte[][] keys, int size) {
-    this(edit, keys, size, new long[keys.length], new byte[0]);
+    this(edit, keys, size, new long[keys.length], NO_PREFIX);
     computeHeads();
   }
 
@@ -60,7 +67,7 @@ abstract sealed class TreeNode {
   final byte @Nullable [] get(byte[] key) {
     Leaf leaf = leafOf(key);
     int at = leaf.search(key);
-    return at < 0 ? null : leaf.values[at];
+    return at < 0 ? null : leaf.value(at);
   }
 
   /// Returns this node if it belongs to the edit, and otherwise a copy that does.
@@ -87,7 +94,7 @@ abstract sealed class TreeNode {
   }
 
   /// @return the key's index, or `-1 - insertionPoint` if it is absent
-  final int search(byte[] key) {
+  int search(byte[] key) {
     int low = lowest();
     int high = size - 1;
     int compareToPrefix = compareToPrefix(key);
@@ -166,7 +173,7 @@ abstract sealed class TreeNode {
   final void computeHeads() {
     int low = lowest();
     if (size <= low) {
-      shared = new byte[0];
+      shared = NO_PREFIX;
       return;
     }
     int same = Arrays.mismatch(keys[low], keys[size - 1]);
@@ -231,14 +238,20 @@ abstract sealed class TreeNode {
   }
 
   /// A leaf, which holds keys and values.
-  static final class Leaf extends TreeNode {
+  static sealed class Leaf extends TreeNode permits PackedLeaf {
     byte[][] values;
 
     Leaf(long edit) {
       this(edit, new byte[CAPACITY_INITIAL][], new byte[CAPACITY_INITIAL][], 0);
     }
 
-    private Leaf(long edit, byte[][] keys, byte[][] values, int size) {
+    /// For a subclass that stores its keys and values itself.
+    Leaf(int size) {
+      super(NO_EDIT, NO_ARRAYS, size, NO_HEADS, NO_PREFIX);
+      this.values = NO_ARRAYS;
+    }
+
+    Leaf(long edit, byte[][] keys, byte[][] values, int size) {
       super(edit, keys, size);
       this.values = values;
     }
@@ -254,8 +267,21 @@ abstract sealed class TreeNode {
     }
 
     @Override
-    TreeNode owned(long edit) {
+    Leaf owned(long edit) {
       return this.edit == edit ? this : new Leaf(edit, this);
+    }
+
+    byte[] key(int at) {
+      return keys[at];
+    }
+
+    byte[] value(int at) {
+      return values[at];
+    }
+
+    /// Returns the length of a value.
+    int length(int at) {
+      return values[at].length;
     }
 
     void put(byte[] key, byte[] value) {
@@ -267,9 +293,9 @@ abstract sealed class TreeNode {
       insert(-1 - at, key, value);
     }
 
-    /// Returns whether the key fits and sorts after all keys of this leaf.
-    boolean takesAtEnd(byte[] key) {
-      return size > 0 && !full() && Arrays.compareUnsigned(keys[size - 1], key) < 0;
+    /// Returns whether this leaf has keys, and the key sorts after all of them.
+    boolean precedes(byte[] key) {
+      return size > 0 && Arrays.compareUnsigned(keys[size - 1], key) < 0;
     }
 
     void insert(int at, byte[] key, byte[] value) {
@@ -284,14 +310,10 @@ abstract sealed class TreeNode {
       if (at < 0) {
         return false;
       }
-      removeAt(at);
-      return true;
-    }
-
-    void removeAt(int at) {
       System.arraycopy(values, at + 1, values, at, size - at - 1);
       clear(values, size - 1);
       removeKey(at);
+      return true;
     }
 
     @Override
@@ -306,7 +328,7 @@ abstract sealed class TreeNode {
 
     @Override
     byte[] firstKey() {
-      return keys[0];
+      return key(0);
     }
 
     /// Concatenates two leaves. The result may be oversized, and must then be split.
@@ -364,27 +386,50 @@ abstract sealed class TreeNode {
     }
 
     /// Returns the child for a key, after copying it into the edit and splitting it if it is full.
-    TreeNode childWithRoom(byte[] key, long edit) {
+    ///
+    /// @param packs whether a key after a full last leaf begins a new leaf, and the full one is
+    ///   packed
+    TreeNode childWithRoom(byte[] key, long edit, boolean packs) {
       int at = find(key);
       TreeNode child = own(at, edit);
       if (!child.full()) {
         return child;
       }
+      if (packs && at == size - 1 && child instanceof Leaf leaf && leaf.precedes(key)) {
+        children[at] = PackedLeaf.of(leaf);
+        insertChild(at + 1, key, new Leaf(edit));
+        return children[at + 1];
+      }
       TreeNode upper = child.split(edit);
-      children = withGap(children, size, at + 1);
-      children[at + 1] = upper;
-      insertKey(at + 1, upper.firstKey());
+      insertChild(at + 1, upper.firstKey(), upper);
       return Arrays.compareUnsigned(keys[at + 1], key) <= 0 ? upper : child;
+    }
+
+    private void insertChild(int at, byte[] separator, TreeNode child) {
+      children = withGap(children, size, at);
+      children[at] = child;
+      insertKey(at, separator);
+    }
+
+    private void removeChild(int at) {
+      System.arraycopy(children, at + 1, children, at, size - at - 1);
+      clear(children, size - 1);
+      removeKey(at);
     }
 
     @Override
     boolean remove(byte[] key, long edit) {
       int at = find(key);
-      TreeNode child = own(at, edit);
-      if (!child.remove(key, edit)) {
+      if (at == 0 && children[0] instanceof PackedLeaf packed && packed.beginsWith(key)) {
+        children[0] = packed.withoutFirst();
+      } else if (!own(at, edit).remove(key, edit)) {
         return false;
       }
-      if (child.size < SIZE_MIN && size > 1) {
+      // The front of a queue drains. Balancing it would unpack one leaf after the other.
+      boolean drains = at == 0 && children[1] instanceof PackedLeaf;
+      if (children[at].size == 0) {
+        removeChild(at);
+      } else if (children[at].size < SIZE_MIN && !drains) {
         balance(Math.max(0, at - 1), edit);
       }
       return true;
@@ -417,9 +462,7 @@ abstract sealed class TreeNode {
       TreeNode both = joined(edit, children[left], children[left + 1], keys[left + 1]);
       children[left] = both;
       if (both.size <= MERGED_MAX) {
-        System.arraycopy(children, left + 2, children, left + 1, size - left - 2);
-        clear(children, size - 1);
-        removeKey(left + 1);
+        removeChild(left + 1);
       } else {
         keys[left + 1] = both.keys[both.size / 2];
         children[left + 1] = both.split(edit);
@@ -429,7 +472,7 @@ abstract sealed class TreeNode {
 
     private static TreeNode joined(long edit, TreeNode left, TreeNode right, byte[] separator) {
       if (left instanceof Leaf a && right instanceof Leaf b) {
-        return Leaf.joined(edit, a, b);
+        return Leaf.joined(edit, a.owned(edit), b.owned(edit));
       }
       Inner a = (Inner) left;
       Inner b = (Inner) right;

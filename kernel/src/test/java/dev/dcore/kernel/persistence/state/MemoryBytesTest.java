@@ -26,7 +26,7 @@ class MemoryBytesTest extends StateStoreContract {
   /// Four levels deep, up and down again, in random order: every node stays within its bounds.
   @Test
   void nodesStayWithinTheirBounds() {
-    CopyOnWriteTree tree = new CopyOnWriteTree();
+    CopyOnWriteTree tree = new CopyOnWriteTree(false);
     Choice draw = Choices.seeded(1, "tree").choice("key");
     int count = 300_000;
     byte[][] keys = new byte[count][];
@@ -52,7 +52,7 @@ class MemoryBytesTest extends StateStoreContract {
   /// Writes at the ends take a short cut, which must notice splits, merges and snapshots.
   @Test
   void aTreeThatIsUsedAsAQueueKeepsItsShapeAndItsSnapshots() {
-    CopyOnWriteTree tree = new CopyOnWriteTree();
+    CopyOnWriteTree tree = new CopyOnWriteTree(false);
     Choice draw = Choices.seeded(1, "tree").choice("queue");
     TreeSet<Integer> expected = new TreeSet<>();
     TreeNode frozen = tree.freeze();
@@ -78,7 +78,7 @@ class MemoryBytesTest extends StateStoreContract {
 
   @Test
   void onlyWhatIsWrittenIsCopiedForASnapshot() {
-    CopyOnWriteTree tree = new CopyOnWriteTree();
+    CopyOnWriteTree tree = new CopyOnWriteTree(false);
     for (int i = 0; i < 10_000; i++) {
       tree.put(ByteBuffer.allocate(4).putInt(i).array(), new byte[0]);
     }

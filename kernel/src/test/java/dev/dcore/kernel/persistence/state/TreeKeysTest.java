@@ -29,7 +29,7 @@ class TreeKeysTest {
   void keysThatAreAlikeAreFoundAsInASortedMap() {
     for (long seed = 1; seed <= 20; seed++) {
       Choice draw = Choices.seeded(seed, "tree").choice("key");
-      CopyOnWriteTree tree = new CopyOnWriteTree();
+      CopyOnWriteTree tree = new CopyOnWriteTree(false);
       TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
       for (int i = 0; i < KEYS; i++) {
         byte[] key = key(draw);

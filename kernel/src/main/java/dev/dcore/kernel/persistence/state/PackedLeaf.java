@@ -1,0 +1,109 @@
+package dev.dcore.kernel.persistence.state;
+
+import java.util.Arrays;
+
+/// An immutable leaf whose keys and values are all in one array. A queue such as the [Journal]
+/// keeps its records for several garbage collections, which copy one array much faster than the
+/// many that it replaces. A read copies its key or value out, and a write unpacks the leaf, except
+/// for the removal of the first key.
+///
+/// ```text
+/// bytes     | key 0 | value 0 | key 1 | value 1 | ...
+/// offsets   0       1         2       3         4
+/// ```
+final class PackedLeaf extends TreeNode.Leaf {
+  /// Larger records are few for their size, so copying them would cost more than it saves.
+  private static final int BYTES_MAX = 128 << 10;
+
+  private final byte[] bytes;
+  private final int[] offsets;
+
+  /// The number of records at the start of the arrays that have been removed.
+  private final int removed;
+
+  private PackedLeaf(byte[] bytes, int[] offsets, int removed) {
+    super(offsets.length / 2 - removed);
+    this.bytes = bytes;
+    this.offsets = offsets;
+    this.removed = removed;
+  }
+
+  /// Returns a packed copy of the leaf, or the leaf itself if it is too large.
+  static TreeNode.Leaf of(TreeNode.Leaf leaf) {
+    long length = 0;
+    for (int at = 0; at < leaf.size; at++) {
+      length += (long) leaf.keys[at].length + leaf.values[at].length;
+    }
+    if (length > BYTES_MAX) {
+      return leaf;
+    }
+    byte[] bytes = new byte[(int) length];
+    int[] offsets = new int[2 * leaf.size + 1];
+    for (int part = 0; part < 2 * leaf.size; part++) {
+      byte[] next = part % 2 == 0 ? leaf.keys[part / 2] : leaf.values[part / 2];
+      System.arraycopy(next, 0, bytes, offsets[part], next.length);
+      offsets[part + 1] = offsets[part] + next.length;
+    }
+    return new PackedLeaf(bytes, offsets, 0);
+  }
+
+  boolean beginsWith(byte[] key) {
+    return compare(0, key) == 0;
+  }
+
+  PackedLeaf withoutFirst() {
+    return new PackedLeaf(bytes, offsets, removed + 1);
+  }
+
+  @Override
+  int search(byte[] key) {
+    int low = 0;
+    int high = size - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = compare(middle, key);
+      if (order == 0) {
+        return middle;
+      }
+      if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -1 - low;
+  }
+
+  @Override
+  byte[] key(int at) {
+    return Arrays.copyOfRange(bytes, offset(at, 0), offset(at, 1));
+  }
+
+  @Override
+  byte[] value(int at) {
+    return Arrays.copyOfRange(bytes, offset(at, 1), offset(at, 2));
+  }
+
+  @Override
+  int length(int at) {
+    return offset(at, 2) - offset(at, 1);
+  }
+
+  @Override
+  TreeNode.Leaf owned(long edit) {
+    byte[][] allKeys = new byte[size][];
+    byte[][] allValues = new byte[size][];
+    Arrays.setAll(allKeys, this::key);
+    Arrays.setAll(allValues, this::value);
+    return new TreeNode.Leaf(edit, allKeys, allValues, size);
+  }
+
+  private int compare(int at, byte[] key) {
+    return Arrays.compareUnsigned(bytes, offset(at, 0), offset(at, 1), key, 0, key.length);
+  }
+
+  /// @param part 0 for the start of the record's key, 1 for that of its value, and 2 for its end
+  private int offset(int at, int part) {
+    return offsets[2 * (removed + at) + part];
+  }
+}
