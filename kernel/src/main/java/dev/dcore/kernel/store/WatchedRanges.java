@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// An index from keys to the watchers of those keys. Watchers with the same range and options form
 /// one group, and no group is empty. Groups that watch a single key or a prefix are looked up; only
@@ -30,6 +31,10 @@ final class WatchedRanges {
 
   private final Set<WatcherGroup> others = new LinkedHashSet<>();
 
+  /// Contains every watched range, and only grows until there is none; then it is null. An agent
+  /// always watches some reserved keys, and this saves the lookups for writes of other keys.
+  private @Nullable KeyRange hull;
+
   /// The watchers with the same range and options. Compared by identity.
   static final class WatcherGroup {
     final KeyRange range;
@@ -44,8 +49,9 @@ final class WatchedRanges {
     }
   }
 
-  boolean isEmpty() {
-    return all.isEmpty();
+  /// Returns false if certainly no group watches the key.
+  boolean mayWatch(byte[] key) {
+    return hull != null && hull.contains(key);
   }
 
   WatcherGroup of(Watcher watcher) {
@@ -56,6 +62,15 @@ final class WatchedRanges {
     WatcherGroup group = all.computeIfAbsent(new WatcherGroup(watcher), fresh -> fresh);
     group.watchers.add(watcher);
     bucket(group.range).add(group);
+    hull = hull == null ? group.range : hullOf(hull, group.range);
+  }
+
+  private static KeyRange hullOf(KeyRange one, KeyRange other) {
+    KeyRange lower = Arrays.compareUnsigned(one.from(), other.from()) <= 0 ? one : other;
+    boolean endsLater =
+        one.to() == null
+            || (other.to() != null && Arrays.compareUnsigned(one.to(), other.to()) >= 0);
+    return new KeyRange(lower.from(), endsLater ? one.to() : other.to());
   }
 
   void remove(Watcher watcher) {
@@ -65,6 +80,7 @@ final class WatchedRanges {
       return;
     }
     all.remove(group);
+    hull = all.isEmpty() ? null : hull;
     bucket(group.range).remove(group);
     byte[] from = group.range.from();
     byKey.computeIfPresent(from, (_, left) -> left.isEmpty() ? null : left);

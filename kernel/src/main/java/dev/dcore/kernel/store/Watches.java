@@ -105,7 +105,7 @@ public final class Watches {
   public void applied(long position, List<Entry> written) {
     Invariant.check(position > revision, "watches see each position once, in order");
     revision = position;
-    if (ranges.isEmpty() || written.isEmpty()) {
+    if (!mayBeWatched(written)) {
       return;
     }
     AppliedChanges changes = new AppliedChanges(latest(), limits.bytesMax());
@@ -116,6 +116,15 @@ public final class Watches {
     }
     changes.forEach((group, shared) -> publish(group, shared, changes.mustDeliverNow(group)));
     dropLargestBacklogs();
+  }
+
+  private boolean mayBeWatched(List<Entry> written) {
+    for (int i = 0; i < written.size(); i++) {
+      if (ranges.mayWatch(written.get(i).key())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Called after the state is replaced by that of a later position.
