@@ -100,7 +100,7 @@ public record Configuration(List<NodeId> voters, List<NodeId> incoming, QuorumPo
 
   /// Whether that node is the only voter.
   public boolean isOnly(NodeId id) {
-    return all().equals(List.of(id));
+    return voters.size() <= 1 && all().equals(List.of(id));
   }
 
   /// Whether that node is the only voter of at least one set.

@@ -82,8 +82,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private static final int REDIRECTS_MAX = 3;
 
   private static final Comparator<ClientOperation> BY_DEADLINE =
-      Comparator.<ClientOperation>comparingLong(each -> each.deadlineNanos)
-          .thenComparingLong(each -> each.id);
+      (one, other) ->
+          one.deadlineNanos == other.deadlineNanos
+              ? Long.compare(one.id, other.id)
+              : Long.compare(one.deadlineNanos, other.deadlineNanos);
 
   private static final byte[] NO_BYTES = {};
 

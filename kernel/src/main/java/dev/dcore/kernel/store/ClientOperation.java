@@ -16,7 +16,8 @@ final class ClientOperation {
     CLOSE_SESSION
   }
 
-  static final Comparator<ClientOperation> OLDEST_FIRST = Comparator.comparingLong(each -> each.id);
+  static final Comparator<ClientOperation> OLDEST_FIRST =
+      (one, other) -> Long.compare(one.id, other.id);
 
   /// Increases in the order of submission.
   final long id;

@@ -233,7 +233,9 @@ public final class StateWriter implements StateReader {
   /// Returns the entry of each key that this command wrote, in key order. A deleted key has a
   /// tombstone.
   public List<Entry> written() {
-    return List.copyOf(written.values());
+    return written.size() == 1
+        ? List.of(written.firstEntry().getValue())
+        : List.copyOf(written.values());
   }
 
   private Entry write(byte[] key, byte[] value) {

@@ -18,11 +18,16 @@ public final class MessageTable<M> {
   public static final int CODES = 256;
 
   private final @Nullable RecordCodec<?>[] byCode;
-  private final Map<Class<?>, Integer> byClass;
+
+  /// The message types and their codes. There are few, so a scan is faster than a hash lookup.
+  private final Class<?>[] classes;
+
+  private final int[] codes;
 
   private MessageTable(@Nullable RecordCodec<?>[] byCode, Map<Class<?>, Integer> byClass) {
     this.byCode = byCode;
-    this.byClass = byClass;
+    this.classes = byClass.keySet().toArray(Class<?>[]::new);
+    this.codes = byClass.values().stream().mapToInt(Integer::intValue).toArray();
   }
 
   /// Returns the message's code for [Frame#type]. Codes are never reused.
@@ -30,7 +35,12 @@ public final class MessageTable<M> {
   /// @hidden
   @Internal
   public int typeOf(M message) {
-    return Invariant.present(byClass.get(message.getClass()), "a message has a code");
+    int at = 0;
+    while (at < classes.length && classes[at] != message.getClass()) {
+      at++;
+    }
+    Invariant.check(at < classes.length, "a message has a code");
+    return codes[at];
   }
 
   /// Returns whether the family has a message with this code.
@@ -148,7 +158,7 @@ public final class MessageTable<M> {
 
     /// Returns an immutable table of the types added so far.
     public MessageTable<M> build() {
-      return new MessageTable<>(byCode.clone(), new LinkedHashMap<>(byClass));
+      return new MessageTable<>(byCode.clone(), byClass);
     }
 
     /// @hidden

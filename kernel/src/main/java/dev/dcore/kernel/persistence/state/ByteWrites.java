@@ -2,7 +2,6 @@ package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.annotations.Api;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// each key. It is sorted by key, so that a tree is updated from left to right.
 @Api
 public final class ByteWrites {
-  private final TreeMap<byte[], byte @Nullable []> byKey = new TreeMap<>(ByteWrites::compare);
+  /// Up to this many keys, inserting into a sorted array costs less than a tree. Most batches have
+  /// two or three.
+  private static final int FEW_MAX = 32;
+
+  /// Each key, followed by its value or null, until there are too [#many].
+  private byte[][] few = new byte[8][];
+
+  private int fewKeys;
+
+  /// All changes, once there have been more than [#FEW_MAX].
+  private @Nullable TreeMap<byte[], byte @Nullable []> many;
 
   /// Creates an empty batch, which is not thread-safe.
   public ByteWrites() {}
@@ -35,38 +44,93 @@ public final class ByteWrites {
   ///
   /// @param value never modified; an empty one is a value
   public void put(byte[] key, byte[] value) {
-    byKey.put(key, value);
+    set(key, value);
   }
 
   /// Deletes a key, replacing any earlier change to it in this batch.
   public void remove(byte[] key) {
-    byKey.put(key, null);
+    set(key, null);
+  }
+
+  @SuppressWarnings("NullAway") // the slot of a value may be null
+  private void set(byte[] key, byte @Nullable [] value) {
+    if (many == null && fewKeys == FEW_MAX) {
+      TreeMap<byte[], byte @Nullable []> all = new TreeMap<>(ByteWrites::compare);
+      forEach(all::put);
+      many = all;
+    }
+    if (many != null) {
+      many.put(key, value);
+      return;
+    }
+    int slot = slotOf(key);
+    if (slot < 0) {
+      slot = -1 - slot;
+      if (2 * fewKeys == few.length) {
+        few = Arrays.copyOf(few, 2 * FEW_MAX);
+      }
+      for (int later = 2 * fewKeys - 1; later >= slot; later--) {
+        few[later + 2] = few[later];
+      }
+      few[slot] = key;
+      fewKeys++;
+    }
+    few[slot + 1] = value;
+  }
+
+  /// Searches [#few] from the end, because keys mostly come in ascending order.
+  ///
+  /// @return the key's index, or `-1 - insertionPoint` if it is absent
+  private int slotOf(byte[] key) {
+    for (int slot = 2 * fewKeys - 2; slot >= 0; slot -= 2) {
+      int order = compare(few[slot], key);
+      if (order <= 0) {
+        return order == 0 ? slot : -1 - (slot + 2);
+      }
+    }
+    return -1;
   }
 
   /// Returns the number of distinct keys that the batch sets or deletes.
   public int size() {
-    return byKey.size();
+    return many == null ? fewKeys : many.size();
   }
 
   /// Passes the last change of each key to the visitor, in the order of keys.
   public void forEach(Visitor visitor) {
-    for (Map.Entry<byte[], byte @Nullable []> each : byKey.entrySet()) {
-      visitor.change(each.getKey(), each.getValue());
+    if (many != null) {
+      many.forEach(visitor::change);
+      return;
+    }
+    for (int slot = 0; slot < 2 * fewKeys; slot += 2) {
+      visitor.change(few[slot], few[slot + 1]);
     }
   }
 
   /// Returns whether this batch sets or deletes the key.
   boolean touches(byte[] key) {
-    return byKey.containsKey(key);
+    return many == null ? slotOf(key) >= 0 : many.containsKey(key);
   }
 
   /// Returns the new value of a key that this batch touches, or null if it deletes the key.
   byte @Nullable [] valueOf(byte[] key) {
-    return byKey.get(key);
+    if (many != null) {
+      return many.get(key);
+    }
+    int slot = slotOf(key);
+    return slot < 0 ? null : few[slot + 1];
   }
 
   /// Removes the key's change from this batch.
   void forget(byte[] key) {
-    byKey.remove(key);
+    if (many != null) {
+      many.remove(key);
+      return;
+    }
+    int slot = slotOf(key);
+    if (slot >= 0) {
+      fewKeys--;
+      System.arraycopy(few, slot + 2, few, slot, 2 * fewKeys - slot);
+    }
   }
 }

@@ -46,8 +46,10 @@ final class RecentVersions {
 
   /// @param ofBatch all versions that the next batch replaced
   void add(List<Replaced> ofBatch) {
-    ofBatch.sort(BY_KEY);
-    inOrder.addAll(ofBatch);
+    if (!ofBatch.isEmpty()) {
+      ofBatch.sort(BY_KEY);
+      inOrder.addAll(ofBatch);
+    }
   }
 
   /// Discards up to `max` versions that were replaced at or before the horizon.

@@ -21,6 +21,9 @@ final class ShortLivedKeys {
   /// An upper bound of the short-lived keys in the backend.
   private byte[] highest = {};
 
+  /// The key of the last call. A key is looked up before it is written, and hashed only once.
+  private Key last = new Key(new byte[0]);
+
   /// @param from a user's key is short-lived if its first byte, unsigned, is at least this value
   ShortLivedKeys(int from) {
     this.from = from;
@@ -38,7 +41,7 @@ final class ShortLivedKeys {
   }
 
   byte @Nullable [] get(byte[] key) {
-    return mayCover(key) ? records.get(new Key(key)) : null;
+    return mayCover(key) ? records.get(keyOf(key)) : null;
   }
 
   /// @param fresh whether the key exists neither here nor in the backend
@@ -48,14 +51,14 @@ final class ShortLivedKeys {
       return false;
     }
     if (fresh) {
-      records.put(new Key(key), record);
+      records.put(keyOf(key), record);
     }
-    return fresh || records.replace(new Key(key), record) != null;
+    return fresh || records.replace(keyOf(key), record) != null;
   }
 
   /// @return false if the key is not buffered, so that the caller must remove it from the backend
   boolean remove(byte[] key) {
-    return mayCover(key) && records.remove(new Key(key)) != null;
+    return mayCover(key) && records.remove(keyOf(key)) != null;
   }
 
   /// Returns whether the backend certainly lacks the key. New keys are mostly increasing, so this
@@ -86,15 +89,31 @@ final class ShortLivedKeys {
     records.clear();
   }
 
-  private record Key(byte[] bytes) {
+  @SuppressWarnings("ReferenceEquality") // An equal array is merely hashed again.
+  private Key keyOf(byte[] key) {
+    if (last.bytes != key) {
+      last = new Key(key);
+    }
+    return last;
+  }
+
+  private record Key(byte[] bytes, int hash) {
+    Key(byte[] bytes) {
+      this(bytes, hashOf(bytes));
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Key key && Arrays.equals(bytes, key.bytes);
     }
 
-    /// Keys that differ only in a trailing counter get neighbouring buckets.
     @Override
     public int hashCode() {
+      return hash;
+    }
+
+    /// Keys that differ only in a trailing counter get neighbouring buckets.
+    private static int hashOf(byte[] bytes) {
       long hash = 0;
       int at = 0;
       for (; at < bytes.length % Long.BYTES; at++) {

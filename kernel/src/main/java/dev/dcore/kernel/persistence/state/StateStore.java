@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// An ordered, multi-version key-value store that is changed by batches, each with the *position*
@@ -54,6 +55,7 @@ public final class StateStore {
   private final JournalSummary summary = new JournalSummary();
   private final Journal journal = new Journal(summary);
   private final ShortLivedKeys shortLived;
+  private final Predicate<byte[]> buffered;
   private final Runnable settling = this::settle;
   private final DueKeys expiries = new DueKeys(StateKeys.EXPIRY);
   private final DueKeys garbage = new DueKeys(StateKeys.GARBAGE);
@@ -84,6 +86,7 @@ public final class StateStore {
     this.bytes = bytes;
     this.replacedBytesLimit = replacedBytesMax;
     this.shortLived = new ShortLivedKeys(defersWrites ? briefFrom : ShortLivedKeys.NONE);
+    this.buffered = shortLived::mayCover;
     this.defersWrites = defersWrites;
     reload();
   }
@@ -263,8 +266,7 @@ public final class StateStore {
 
   /// Returns a view of the current state, valid until the next batch. It need not be closed.
   public StateView latest() {
-    return new StateView(
-        bytes, meta, journal.meta(), summary.meta(), shortLived::mayCover, settling);
+    return new StateView(bytes, meta, journal.meta(), summary.meta(), buffered, settling);
   }
 
   /// Returns a snapshot that later batches do not affect. The caller must close it.
