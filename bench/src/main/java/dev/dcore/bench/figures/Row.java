@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param fields of the JSON object, in their order
 public record Row(Map<String, @Nullable Object> fields) {
+  /// The field that counts the turns in which nothing completed.
+  public static final String EMPTY_TURNS = "emptyTurns";
+
   private static final double PRECISION = 1_000;
 
   /// The value is the median.
@@ -57,6 +60,13 @@ public record Row(Map<String, @Nullable Object> fields) {
     return new Row(json);
   }
 
+  /// The median of the turns that have a result. The others are counted in [#EMPTY_TURNS].
+  public static Row ofTurns(Figure figure, Samples turns) {
+    Samples results = turns.withoutEmptyTurns();
+    int empty = turns.count() - results.count();
+    return empty == 0 ? of(figure, results) : of(figure, results).with(EMPTY_TURNS, empty);
+  }
+
   private static @Nullable Double ratio(double value, @Nullable Double beside) {
     return beside == null || beside == 0 ? null : rounded(value / beside);
   }
@@ -74,6 +84,10 @@ public record Row(Map<String, @Nullable Object> fields) {
       all = all.with(each.getKey(), each.getValue());
     }
     return all;
+  }
+
+  public String figure() {
+    return String.valueOf(fields.get("figure"));
   }
 
   public @Nullable String error() {

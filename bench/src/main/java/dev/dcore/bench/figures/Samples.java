@@ -14,6 +14,8 @@ public record Samples(List<Double> taken, @Nullable String error) {
   /// There were none to take.
   public static final Samples NONE = new Samples(List.of());
 
+  private static final String NO_RESULT = "no turn had a result";
+
   public Samples {
     taken = List.copyOf(taken);
   }
@@ -49,13 +51,23 @@ public record Samples(List<Double> taken, @Nullable String error) {
     return new Samples(values);
   }
 
-  /// Each of these by that of the same round.
+  /// Each of these by that of the same round. A round in which the divisor is zero has no ratio.
   public static Samples ratios(List<Double> these, List<Double> those) {
     List<Double> ratios = new ArrayList<>();
-    for (int round = 0; round < Math.min(these.size(), those.size()); round++) {
-      ratios.add(these.get(round) / those.get(round));
+    int rounds = Math.min(these.size(), those.size());
+    for (int round = 0; round < rounds; round++) {
+      if (those.get(round) != 0) {
+        ratios.add(these.get(round) / those.get(round));
+      }
     }
-    return new Samples(ratios);
+    return new Samples(ratios, ratios.isEmpty() && rounds > 0 ? NO_RESULT : null);
+  }
+
+  /// Without the zeros: a turn in which nothing completed has no result.
+  public Samples withoutEmptyTurns() {
+    List<Double> results = taken.stream().filter(each -> each != 0).toList();
+    return new Samples(results, error)
+        .withErrors(results.isEmpty() && !taken.isEmpty() ? NO_RESULT : null);
   }
 
   /// @param more null when it is none

@@ -1,0 +1,69 @@
+package dev.dcore.bench.figures;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Combines the rows of separate starts, each with fresh processes and directories. Starts differ
+/// more than the turns of one start do, so only their range shows the noise.
+public final class Starts {
+  /// The field that says how many starts there were; `runs` says how many had a value.
+  public static final String FIELD = "starts";
+
+  private Starts() {}
+
+  /// A row for each figure, with the median and the range of its values. A start that failed gives
+  /// a row with its error, and the figure keeps the values of the other starts.
+  public static List<Row> combined(List<List<Row>> starts) {
+    Map<String, List<Row>> byFigure = new LinkedHashMap<>();
+    List<Row> failures = new ArrayList<>();
+    for (int start = 0; start < starts.size(); start++) {
+      List<Row> rows = starts.get(start);
+      rows.forEach(row -> byFigure.computeIfAbsent(row.figure(), _ -> new ArrayList<>()).add(row));
+      Figure failure = Figure.atLeast("start " + (start + 1), "-", Figure.NONE);
+      rows.stream()
+          .map(Row::error)
+          .filter(Objects::nonNull)
+          .distinct()
+          .forEach(error -> failures.add(Row.of(failure, Samples.NONE.withErrors(error))));
+    }
+    List<Row> all = new ArrayList<>();
+    byFigure.values().forEach(rows -> all.add(figure(rows).with(FIELD, starts.size())));
+    all.addAll(failures);
+    return all;
+  }
+
+  private static Row figure(List<Row> rows) {
+    List<Row> valid = rows.stream().filter(row -> row.error() == null).toList();
+    if (valid.isEmpty()) {
+      return rows.getFirst();
+    }
+    Row row = valid.getFirst();
+    // Latencies and other figures that come with the value get their medians too.
+    for (String field : valid.getFirst().fields().keySet()) {
+      if (row.fields().get(field) instanceof Double) {
+        row = row.with(field, numbers(valid, field).median());
+      }
+    }
+    Samples values = numbers(valid, "value");
+    int emptyTurns =
+        numbers(valid, Row.EMPTY_TURNS).taken().stream().mapToInt(Double::intValue).sum();
+    return row.with("runs", values.count())
+        .with("min", values.min())
+        .with("max", values.max())
+        .with("values", values.taken())
+        .with(emptyTurns == 0 ? Map.of() : Map.of(Row.EMPTY_TURNS, emptyTurns));
+  }
+
+  private static Samples numbers(List<Row> rows, String field) {
+    List<Double> numbers = new ArrayList<>();
+    for (Row row : rows) {
+      if (row.fields().get(field) instanceof Number number) {
+        numbers.add(number.doubleValue());
+      }
+    }
+    return new Samples(numbers);
+  }
+}
