@@ -60,6 +60,7 @@
     <zookeeper.version>3.9.5</zookeeper.version>
 
     <!-- What tests, benchmarks and the compiler use. -->
+    <aeron.version>1.49.3</aeron.version>
     <curator.version>5.9.0</curator.version>
     <!-- The last release whose open-source edition has the CP subsystem. -->
     <hazelcast.version>5.4.0</hazelcast.version>

@@ -163,6 +163,14 @@
       </exclusions>
     </dependency>
 
+    <!-- It contains a newer Agrona than Pekko's, so it must come before Pekko. -->
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>${aeron.version}</version>
+      <scope>provided</scope>
+    </dependency>
+
     <!-- The client of a queue that ours is measured beside. -->
     <dependency>
       <groupId>io.nats</groupId>

@@ -38,12 +38,12 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the figures of docs/benchmarks.md, in about 50 minutes.",
+      "all: the figures of docs/benchmarks.md, in about an hour.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
-      "kv: the replicated store, against etcd, ZooKeeper, Ratis and SOFAJRaft; its etcd API,"
-          + " against etcd; its queues, against beanstalkd and NATS JetStream.",
+      "kv: the replicated store, against etcd, ZooKeeper, Ratis, SOFAJRaft and Aeron Cluster;"
+          + " its etcd API, against etcd; its queues, against beanstalkd and NATS JetStream.",
       "messaging: messages between two nodes, against Netty, gRPC, JGroups and Artery.",
       "coordination: locks, elections and watches, against etcd, ZooKeeper, Curator and Hazelcast.",
       "crdt: the replicated data types, against Pekko Distributed Data.",
@@ -94,7 +94,8 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measures only this part; repeatable. all: store, etcd, failover, membership, locks, "
-              + "queues, messaging, log, simulator, races, detection, redis, crdt. "
+              + "queues, messaging, crdt-puts, crdt-simulated, log, simulator, races, detection, redis, "
+              + "killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "
@@ -110,8 +111,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "STORE",
       description =
-          "kv: compares the part load only with this store: etcd, zookeeper, ratis or jraft;"
-              + " repeatable (default: all, and etcd with --quick).")
+          "kv: compares the part load only with this store: etcd, zookeeper, ratis, jraft or"
+              + " aeron; repeatable (default: all, and etcd with --quick).")
   private List<String> peers = new ArrayList<>();
 
   @Option(

@@ -7,6 +7,7 @@ import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.figures.Starts;
 import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.ground.Ground;
 import dev.dcore.bench.kv.Kv;
@@ -20,6 +21,7 @@ import dev.dcore.bench.redis.Redis;
 import dev.dcore.bench.wal.Wal;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -30,7 +32,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// `dcore bench all`: the figures of `docs/benchmarks.md`, taken from the other benchmarks with
-/// fewer loads and rounds. A part that fails or hangs gives a row with its error, and the next part
+/// fewer loads and rounds. A start that fails or hangs gives a row with its error, and the next one
 /// runs.
 final class Published {
   static final String NAME = "all";
@@ -40,8 +42,8 @@ final class Published {
   /// The page divides the medians that it prints, so it needs no rows of ratios.
   private static final Set<String> RATIOS = Set.of("ratio", "×");
 
-  /// A part that takes this many times as long as expected is taken to hang.
-  private static final int PATIENCE = 3;
+  /// A start that takes this many times as long as expected is taken to hang.
+  private static final int PATIENCE = 4;
 
   /// For an interrupted part to stop its processes, which would disturb the next part.
   private static final Duration STOP_MAX = Duration.ofSeconds(30);
@@ -52,25 +54,34 @@ final class Published {
         throws InterruptedException;
   }
 
-  /// @param seconds that it takes on two idle cores
-  private record Part(String name, int seconds, Measurement measurement) {}
+  /// The fewest whose median ignores an outlier.
+  private static final int STARTS = 3;
 
-  /// The most important first, since a run may be cut short.
+  /// @param starts how often it is measured, each time with fresh processes and directories
+  /// @param seconds that one start takes on two idle cores
+  private record Part(String name, int starts, int seconds, Measurement measurement) {}
+
+  /// The most important first, since a run may be cut short. A part has one start if it is
+  /// deterministic, slow, or starts a fresh process for each sample anyway.
   private static final List<Part> PARTS =
       List.of(
-          new Part("store", 400, Kv::store),
-          new Part("etcd", 220, Kv::etcdApi),
-          new Part("failover", 100, Kv::failover),
-          new Part("membership", 340, RealMembership::published),
-          new Part("locks", 590, Coordination::locks),
-          new Part("queues", 75, Kv::queues),
-          new Part("messaging", 165, Messaging::published),
-          new Part("log", 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
-          new Part("simulator", 150, Ground::published),
-          new Part("races", 150, Races::published),
-          new Part("detection", 70, (_, extent, _) -> Membership.detection(extent)),
-          new Part("redis", 90, Redis::published),
-          new Part("crdt", 720, Crdt::published));
+          new Part("store", STARTS, 180, Kv::store),
+          new Part("etcd", STARTS, 70, Kv::etcdApi),
+          new Part("failover", STARTS, 50, (dcore, _, progress) -> Kv.failover(dcore, progress)),
+          new Part("membership", 1, 340, RealMembership::published),
+          new Part("locks", STARTS, 150, Coordination::locks),
+          new Part("queues", STARTS, 50, Kv::queues),
+          new Part("messaging", STARTS, 50, Messaging::published),
+          new Part("crdt-puts", STARTS, 40, Crdt::puts),
+          new Part(
+              "crdt-simulated", 1, 120, (_, extent, progress) -> Crdt.simulated(extent, progress)),
+          new Part("log", STARTS, 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
+          new Part("simulator", 1, 150, Ground::published),
+          new Part("races", 1, 150, Races::published),
+          new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
+          new Part("redis", STARTS, 90, Redis::published),
+          new Part("killed-holders", STARTS, 80, Coordination::killedHolders),
+          new Part("crdt", 1, 680, Crdt::published));
 
   private Published() {}
 
@@ -85,13 +96,23 @@ final class Published {
 
   private static List<Row> rows(Part part, Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    progress.accept(
-        "part " + part.name + (extent == Extent.FULL ? ", about " + part.seconds + " s" : ""));
+    int count = extent.rounds(part.starts);
+    List<List<Row>> starts = new ArrayList<>();
+    for (int start = 1; start <= count; start++) {
+      String about = ", start %d of %d, about %d s".formatted(start, count, part.seconds);
+      progress.accept("part " + part.name + (extent == Extent.FULL ? about : ""));
+      Dcore own = dcore.in(dcore.scratch().resolve(part.name + "-" + start));
+      starts.add(start(part, own, extent, progress));
+    }
+    return part.starts == 1 ? starts.getFirst() : Starts.combined(starts);
+  }
+
+  private static List<Row> start(Part part, Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
     Callable<List<Row>> work =
         () -> {
-          try (Scratch own =
-              new Scratch(Files.createDirectories(dcore.scratch().resolve(part.name)))) {
-            return part.measurement.measure(dcore.in(own.directory()), extent, progress);
+          try (Scratch _ = new Scratch(Files.createDirectories(dcore.scratch()))) {
+            return part.measurement.measure(dcore, extent, progress);
           }
         };
     return guarded(part.name, Duration.ofSeconds((long) PATIENCE * part.seconds), work).stream()
@@ -132,7 +153,7 @@ final class Published {
   /// Without a target. The other benchmarks keep their older wording, since scripts find a row by
   /// the name of its figure.
   private static Row published(Row row) {
-    String name = String.valueOf(row.fields().get("figure")).replace("under way", "in flight");
+    String name = row.figure().replace("under way", "in flight");
     return row.with("figure", name).with("target", null).with("met", false);
   }
 }

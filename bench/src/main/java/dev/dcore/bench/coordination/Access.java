@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 enum Access {
   RAFT("embedded Raft", KvKind.DCORE),
   CLIENT("Raft by our client", KvKind.DCORE),
+  TMPFS_CLIENT("Raft on tmpfs by our client", KvKind.DCORE),
   ETCD("etcd by our adapter", KvKind.ETCD),
   JETCD("etcd by jetcd", KvKind.ETCD),
   ZOOKEEPER("ZooKeeper by our adapter", KvKind.ZOOKEEPER),
@@ -52,12 +53,17 @@ enum Access {
   /// Names the servers that it uses. An embedded node is a fourth replica, which would slow down a
   /// client of the same servers, so it has its own.
   String cluster() {
+    if (this == TMPFS_CLIENT) {
+      return "tmpfs";
+    }
     return this == RAFT ? "embedded" : servers.word();
   }
 
   /// What [#connect] needs to know to reach the leader.
   List<String> known(KvSystem system) throws TestbedFailed, InterruptedException {
-    return this == CLIENT ? List.of(system.home(system.leader()).toString()) : system.knownLeader();
+    return this == CLIENT || this == TMPFS_CLIENT
+        ? List.of(system.home(system.leader()).toString())
+        : system.knownLeader();
   }
 
   /// Connects this process.
@@ -68,7 +74,8 @@ enum Access {
           ours(
               dev.dcore.bench.kv.DcoreClient.node(known, NodeBuilder::voters)
                   .coordination(Coordinators.raft()));
-      case CLIENT -> locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
+      case CLIENT, TMPFS_CLIENT ->
+          locksOnly(() -> locks(DcoreClient.connect(Path.of(known.getFirst())).locks()));
       case ETCD, ZOOKEEPER -> {
         List<String> endpoints = known.stream().map(each -> each.replace("http://", "")).toList();
         KvServers all = KvServers.of(endpoints, "bench");

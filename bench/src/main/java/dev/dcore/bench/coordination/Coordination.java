@@ -7,6 +7,7 @@ import static dev.dcore.bench.coordination.Access.HAZELCAST_CLIENT;
 import static dev.dcore.bench.coordination.Access.HAZELCAST_MEMBER;
 import static dev.dcore.bench.coordination.Access.JETCD;
 import static dev.dcore.bench.coordination.Access.RAFT;
+import static dev.dcore.bench.coordination.Access.TMPFS_CLIENT;
 import static dev.dcore.bench.coordination.Access.ZOOKEEPER;
 
 import dev.dcore.bench.figures.Benchmark;
@@ -20,6 +21,7 @@ import dev.dcore.bench.kv.KvKind;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Scratch;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +83,10 @@ public final class Coordination {
   private static final Pace OF_LOCKS =
       new Pace(7, 0, Duration.ofMillis(500), Duration.ofSeconds(30), Duration.ofSeconds(1), 3);
 
+  /// Of one start. All its servers are JVMs, so the warm-ups are [#LONG_WARM_UPS] times as long.
+  private static final Pace PUBLISHED =
+      new Pace(3, 0, Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofMillis(400), 0);
+
   /// For servers that are JVMs as well, and for watches, which have few operations.
   private static final int LONG_WARM_UPS = 3;
 
@@ -112,6 +118,18 @@ public final class Coordination {
           new Comparison(Load.RELEASES, CLIENT, CURATOR, Figure.NONE),
           new Comparison(Load.RELEASES, CLIENT, HAZELCAST_CLIENT, Figure.NONE));
 
+  /// Hazelcast keeps nothing on disk, so it is also compared with ours on tmpfs.
+  private static final List<Comparison> PUBLISHED_COMPARISONS =
+      Stream.concat(
+              Stream.of(Load.LOCKS, Load.ONE_LOCK, Load.RIVALS, Load.RELEASES)
+                  .flatMap(
+                      load ->
+                          Stream.of(CURATOR, HAZELCAST_CLIENT)
+                              .map(peer -> new Comparison(load, CLIENT, peer, Figure.NONE))),
+              Stream.of(Load.LOCKS, Load.ONE_LOCK)
+                  .map(load -> new Comparison(load, TMPFS_CLIENT, HAZELCAST_CLIENT, Figure.NONE)))
+          .toList();
+
   /// The clients whose holders are killed.
   private static final List<Access> KILLED = List.of(CLIENT, CURATOR, HAZELCAST_CLIENT);
 
@@ -133,27 +151,39 @@ public final class Coordination {
         TABLE,
         List.of(
             new Benchmark.Part("load", () -> all.race(COMPARISONS, FULL)),
-            new Benchmark.Part("locks", () -> locks(dcore, Extent.FULL, progress)),
+            new Benchmark.Part("locks", all::allLocks),
             new Benchmark.Part("failover", all::failover),
             new Benchmark.Part("handovers", () -> List.of(Handovers.row()))),
         all::quick,
         SLOW);
   }
 
-  /// Published figures: our locks beside those of Curator, Hazelcast and etcd.
+  /// Published figures: our locks beside those of Curator and Hazelcast.
   public static List<Row> locks(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     Pace pace =
         new Pace(
-            extent.rounds(OF_LOCKS.rounds),
+            extent.rounds(PUBLISHED.rounds),
             0,
-            OF_LOCKS.turn,
-            extent.time(OF_LOCKS.firstWarmUp),
-            extent.time(OF_LOCKS.warmUp),
-            extent.rounds(OF_LOCKS.kills));
+            PUBLISHED.turn,
+            extent.time(PUBLISHED.firstWarmUp),
+            extent.time(PUBLISHED.warmUp),
+            0);
+    return new Coordination(dcore, progress).race(PUBLISHED_COMPARISONS, pace);
+  }
+
+  /// Published figures: how soon a waiter has the lock of a holder that is killed.
+  public static List<Row> killedHolders(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    Duration none = Duration.ZERO;
+    return new Coordination(dcore, progress)
+        .race(List.of(), new Pace(0, 0, none, none, none, extent.rounds(OF_LOCKS.kills)));
+  }
+
+  private List<Row> allLocks() throws InterruptedException {
     // Other parts leave the data of their servers behind.
     Dcore own = dcore.in(dcore.scratch().resolve("locks"));
-    return new Coordination(own, progress).race(LOCK_COMPARISONS, pace);
+    return new Coordination(own, progress).race(LOCK_COMPARISONS, OF_LOCKS);
   }
 
   private List<Row> failover() throws InterruptedException {
@@ -171,10 +201,14 @@ public final class Coordination {
   private List<Row> race(List<Comparison> comparisons, Pace pace) throws InterruptedException {
     Map<String, KvSystem> servers = new LinkedHashMap<>();
     Map<Access, Program> programs = new EnumMap<>(Access.class);
+    List<Scratch> inMemory = new ArrayList<>();
+    Stream<Access> killed = pace.kills > 0 ? KILLED.stream() : Stream.empty();
+    List<Access> accesses =
+        Stream.concat(comparisons.stream().flatMap(Coordination::both), killed).distinct().toList();
     try {
-      for (Access access : comparisons.stream().flatMap(Coordination::both).distinct().toList()) {
+      for (Access access : accesses) {
         progress.accept("three servers and a client: " + access.title());
-        programs.put(access, start(access, servers));
+        programs.put(access, start(access, servers, inMemory));
       }
       Map<Load, List<Program>> racing = new LinkedHashMap<>();
       for (Comparison each : comparisons) {
@@ -193,6 +227,7 @@ public final class Coordination {
     } finally {
       programs.values().forEach(Program::close);
       servers.values().forEach(KvSystem::close);
+      inMemory.forEach(Scratch::close);
     }
   }
 
@@ -231,12 +266,18 @@ public final class Coordination {
     return Stream.of(comparison.these(), comparison.those());
   }
 
-  private Program start(Access access, Map<String, KvSystem> servers) throws InterruptedException {
+  /// @param inMemory gets the directories on tmpfs, which the caller deletes
+  private Program start(Access access, Map<String, KvSystem> servers, List<Scratch> inMemory)
+      throws InterruptedException {
     Program program = new Program(access);
     try {
       KvSystem system = servers.get(access.cluster());
       if (system == null) {
         Dcore own = dcore.in(dcore.scratch().resolve(access.cluster()));
+        if (access == TMPFS_CLIENT) {
+          inMemory.add(Scratch.inMemory());
+          own = dcore.in(inMemory.getLast().directory());
+        }
         system = new KvSystem(new KvPlace(own, access.servers()));
         servers.put(access.cluster(), system);
       }

@@ -121,7 +121,7 @@ final class Program implements AutoCloseable {
   }
 
   Row row(Figure figure, List<Double> values) {
-    return Row.of(figure, new Samples(values).withErrors(error)).with("version", version);
+    return Row.ofTurns(figure, new Samples(values).withErrors(error)).with("version", version);
   }
 
   @Override

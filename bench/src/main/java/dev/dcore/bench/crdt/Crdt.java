@@ -32,12 +32,16 @@ public final class Crdt {
   private static final double GOAL = 5;
 
   private static final int TURNS = 5;
+  private static final int PUBLISHED_TURNS = 3;
   private static final Duration TURN = Duration.ofSeconds(1);
 
   /// For the compiler. The first load warms up most of the code that the others run.
   private static final Duration FIRST_WARM_UP = Duration.ofSeconds(8);
 
   private static final Duration WARM_UP = Duration.ofSeconds(2);
+
+  /// Of each load that ours runs alone.
+  private static final Duration PUBLISHED_WARM_UP = Duration.ofSeconds(7);
 
   /// The most top-level entries that Pekko's manual recommends.
   private static final int JOIN_ENTRIES = 100_000;
@@ -73,14 +77,43 @@ public final class Crdt {
             "the simulator"));
   }
 
-  /// Published figures: all parts.
+  /// Published figures that take long: all beside Pekko, and a large state.
   public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
+    Crdt crdt = new Crdt(dcore, extent, progress);
+    List<Row> rows =
+        new ArrayList<>(crdt.updates(List.of(Contender.values()), List.of(Load.values())));
+    rows.addAll(crdt.joins());
+    rows.addAll(LargeState.measure(dcore, extent, progress));
+    return rows;
+  }
+
+  /// Published figures: our puts alone, which is quick enough for several starts.
+  public static List<Row> puts(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    List<Load> loads = List.of(Load.PUTS, Load.SINGLE_PUTS);
+    Race.Course course =
+        (_, members, results) -> {
+          members.found(true);
+          var _ = members.fill(KvRecords.KEYS);
+          for (Load load : loads) {
+            Duration warmUp = extent.time(PUBLISHED_WARM_UP);
+            takeTurns(members, load, warmUp, extent.rounds(PUBLISHED_TURNS), results);
+          }
+        };
+    Race race = Race.run(dcore, List.of(Contender.OURS), _ -> progress.accept("puts"), course);
     List<Row> rows = new ArrayList<>();
-    for (Benchmark.Part part : new Crdt(dcore, extent, progress).parts()) {
-      rows.addAll(part.measurement().measure());
+    for (Load load : loads) {
+      Figure figure =
+          Figure.atLeast(load.inFlight() + " in flight, puts at ONE", "updates/s", Figure.NONE);
+      rows.add(Row.ofTurns(figure, race.ours(load.title())));
     }
     return rows;
+  }
+
+  /// Published figures: traffic in large clusters.
+  public static List<Row> simulated(Extent extent, Consumer<String> progress) {
+    return SimulatedSpread.measure(extent, progress);
   }
 
   private List<Benchmark.Part> parts() {
@@ -101,7 +134,8 @@ public final class Crdt {
           var _ = members.fill(KvRecords.KEYS);
           // Maps are the slower layout for updates, and one load is enough to show by how much.
           for (Load load : contender == Contender.PEKKO_MAPS ? List.of(Load.PUTS) : loads) {
-            takeTurns(members, load, results);
+            Duration warmUp = extent.time(load == Load.PUTS ? FIRST_WARM_UP : WARM_UP);
+            takeTurns(members, load, warmUp, extent.rounds(TURNS), results);
           }
         };
     Race race = Race.run(dcore, contenders, who -> progress.accept("updates: " + who), course);
@@ -115,10 +149,11 @@ public final class Crdt {
   }
 
   /// Ends with agreement, so that the next load does not pay for the replication of this one.
-  private void takeTurns(Members members, Load load, Race.Results results)
+  private static void takeTurns(
+      Members members, Load load, Duration warmUp, int turns, Race.Results results)
       throws TestbedFailed, InterruptedException {
-    var _ = members.first().turn(load, extent.time(load == Load.PUTS ? FIRST_WARM_UP : WARM_UP));
-    for (int turn = 0; turn < extent.rounds(TURNS); turn++) {
+    var _ = members.first().turn(load, warmUp);
+    for (int turn = 0; turn < turns; turn++) {
       results.add(load.title(), members.first().turn(load, TURN).perSecond());
     }
     members.awaitAgreement(KvRecords.KEYS);

@@ -84,7 +84,7 @@ final class Race {
               lowerIsBetter
                   ? Figure.atMost(name, unit, Figure.NONE)
                   : Figure.atLeast(name, unit, Figure.NONE);
-          rows.add(Row.of(named, samples).with("version", own.version));
+          rows.add(Row.ofTurns(named, samples).with("version", own.version));
           if (contender != Contender.OURS) {
             ratios.add(
                 Row.of(
@@ -98,7 +98,9 @@ final class Race {
 
   /// The ratio of the medians, or only the errors if there are any.
   static Samples ratio(Samples these, Samples those) {
-    Samples errors = Samples.NONE.withErrors(these.error(), those.error());
-    return errors.error() == null ? Samples.of(these.median() / those.median()) : errors;
+    Samples dividend = these.withoutEmptyTurns();
+    Samples divisor = those.withoutEmptyTurns();
+    Samples errors = Samples.NONE.withErrors(dividend.error(), divisor.error());
+    return errors.error() == null ? Samples.of(dividend.median() / divisor.median()) : errors;
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// What a program that is no member gets: keys beside etcd, and jobs beside other queues.
 ///
 /// @param progress told in a few words what is measured next
-record ClientRaces(int rounds, Duration turn, Consumer<String> progress) {
+record ClientRaces(Consumer<String> progress) {
   static final List<KvKind> KEYS = List.of(KvKind.DCORE, KvKind.CLIENT, KvKind.ETCD);
   static final List<KvKind> QUEUES = List.of(KvKind.QUEUE, KvKind.BEANSTALKD, KvKind.NATS);
 
@@ -19,19 +19,15 @@ record ClientRaces(int rounds, Duration turn, Consumer<String> progress) {
   private static final int ROUNDS = 7;
   private static final Duration TURN = Duration.ofSeconds(2);
 
-  ClientRaces(Consumer<String> progress) {
-    this(ROUNDS, TURN, progress);
-  }
-
   /// @param contenders as in [#KEYS]
   List<Row> keys(List<KvContender> contenders) throws InterruptedException {
     List<Row> rows = new ArrayList<>();
     for (int each : List.of(MANY, 1)) {
       double target = each == MANY ? MANY_RATIO : 1;
       String inFlight = ", " + each + " in flight";
-      rows.addAll(keys(contenders, "writes" + inFlight, target, load -> load.write(each, turn)));
+      rows.addAll(keys(contenders, "writes" + inFlight, target, load -> load.write(each, TURN)));
       String reads = "linearizable reads" + inFlight;
-      rows.addAll(keys(contenders, reads, target, load -> load.read(each, turn)));
+      rows.addAll(keys(contenders, reads, target, load -> load.read(each, TURN)));
     }
     return rows;
   }
@@ -54,7 +50,7 @@ record ClientRaces(int rounds, Duration turn, Consumer<String> progress) {
   /// @param contenders as in [#QUEUES]
   List<Row> queues(List<KvContender> contenders) throws InterruptedException {
     String load = "jobs, " + JobLoad.WORKERS + " workers";
-    race(contenders, load, loader -> loader.write(MANY, turn));
+    race(contenders, load, loader -> loader.write(MANY, TURN));
     List<Row> rows = new ArrayList<>();
     contenders.forEach(each -> rows.add(KvRows.own(each, each.kind().title(), load, "jobs/s")));
     for (KvContender peer : contenders.subList(1, contenders.size())) {
@@ -66,6 +62,6 @@ record ClientRaces(int rounds, Duration turn, Consumer<String> progress) {
   private void race(List<KvContender> contenders, String load, KvContender.Turn work)
       throws InterruptedException {
     progress.accept(load);
-    KvContender.race(contenders, load, KvContender.WARM_TURNS_MAX, rounds, work);
+    KvContender.race(contenders, load, KvContender.WARM_TURNS_MAX, ROUNDS, work);
   }
 }

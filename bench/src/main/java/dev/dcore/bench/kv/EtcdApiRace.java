@@ -1,6 +1,5 @@
 package dev.dcore.bench.kv;
 
-import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import java.time.Duration;
@@ -12,10 +11,10 @@ import java.util.function.Consumer;
 /// many watchers have a write.
 ///
 /// @param progress told in a few words what is measured next
-record EtcdApiRace(Extent extent, Consumer<String> progress) {
+record EtcdApiRace(Consumer<String> progress) {
   static final List<KvKind> KINDS = List.of(KvKind.ETCD_API, KvKind.ETCD);
 
-  private static final int WATCHERS = 1_000;
+  static final int WATCHERS = 1_000;
   private static final int WATCH_WARM_TURNS = 3;
   private static final int ROUNDS = 5;
   private static final Duration TURN = Duration.ofSeconds(2);
@@ -36,7 +35,6 @@ record EtcdApiRace(Extent extent, Consumer<String> progress) {
   List<Row> rows(List<KvContender> contenders) throws InterruptedException {
     KvContender ours = contenders.getFirst();
     KvContender etcd = contenders.getLast();
-    Duration time = extent.time(TURN);
     List<Row> rows = new ArrayList<>();
     for (Load load : LOADS) {
       String name =
@@ -46,14 +44,14 @@ record EtcdApiRace(Extent extent, Consumer<String> progress) {
           name,
           load.warmTurns,
           loader ->
-              load.writes ? loader.write(load.inFlight, time) : loader.read(load.inFlight, time));
+              load.writes ? loader.write(load.inFlight, TURN) : loader.read(load.inFlight, TURN));
       contenders.forEach(
           each -> rows.add(KvRows.own(each, each.kind().title(), name, "operations/s")));
       rows.add(KvRows.rates(ours, "ours", etcd, name, load.target));
     }
     // Last, since the watchers stay and would slow the other writes.
     String name = "jetcd, a write reaches " + WATCHERS + " watchers";
-    race(contenders, name, WATCH_WARM_TURNS, loader -> loader.writeWatched(WATCHERS, time));
+    race(contenders, name, WATCH_WARM_TURNS, loader -> loader.writeWatched(WATCHERS, TURN));
     contenders.forEach(each -> rows.add(KvRows.latency(each, name)));
     Figure ratio = Figure.atMost("p50 ÷ etcd: " + name, "ratio", 1);
     rows.add(KvRows.ratio(ratio, ours, etcd, name, KvMeasured::p50Nanos));
@@ -64,8 +62,8 @@ record EtcdApiRace(Extent extent, Consumer<String> progress) {
       throws InterruptedException {
     progress.accept(name);
     for (KvContender contender : contenders) {
-      contender.warmUp(turn, Long.MAX_VALUE, extent.rounds(warmTurns));
+      contender.warmUp(turn, Long.MAX_VALUE, warmTurns);
     }
-    KvContender.race(contenders, name, 0, extent.rounds(ROUNDS), turn);
+    KvContender.race(contenders, name, 0, ROUNDS, turn);
   }
 }

@@ -17,18 +17,12 @@ final class EtcdServers implements KvServers {
   private static final String COMMAND = "etcd";
 
   private final KvPlace place;
-  private final String version;
+
   private final List<String> clientUrls;
   private final List<String> peerUrls;
 
-  /// @throws TestbedFailed when there is no etcd on this machine
   EtcdServers(KvPlace place) throws TestbedFailed {
     this.place = place;
-    if (Machine.find(COMMAND).isEmpty()) {
-      throw new TestbedFailed("the command `etcd` is missing: install the package etcd-server");
-    }
-    String said = Child.run(ANSWER_MAX, List.of(COMMAND, "--version")).out();
-    this.version = said.lines().findFirst().orElse("").replace("etcd Version:", "etcd");
     List<String> urls =
         ThisHost.freePorts(2 * KvSystem.NODES).stream()
             .map(port -> "http://" + KvPlace.HOST + ":" + port)
@@ -37,8 +31,14 @@ final class EtcdServers implements KvServers {
     this.peerUrls = urls.subList(KvSystem.NODES, urls.size());
   }
 
+  /// @throws TestbedFailed when there is no etcd on this machine
   @Override
   public String version() throws TestbedFailed {
+    if (Machine.find(COMMAND).isEmpty()) {
+      throw new TestbedFailed("the command `etcd` is missing: install the package etcd-server");
+    }
+    String said = Child.run(ANSWER_MAX, List.of(COMMAND, "--version")).out();
+    String version = said.lines().findFirst().orElse("").replace("etcd Version:", "etcd");
     String client = ", jetcd " + place.dcore().versionOf("jetcd-core");
     return version + ", --snapshot-count " + SNAPSHOT_COUNT + client;
   }

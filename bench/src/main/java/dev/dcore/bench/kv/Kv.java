@@ -73,23 +73,13 @@ public final class Kv {
   private static final Duration QUICK_TURN = Duration.ofSeconds(1);
 
   private static final List<KvKind> PUBLISHED =
-      List.of(KvKind.DCORE, KvKind.CLIENT, KvKind.ETCD, KvKind.ZOOKEEPER, KvKind.JRAFT);
+      List.of(KvKind.DCORE, KvKind.ETCD, KvKind.ZOOKEEPER, KvKind.JRAFT, KvKind.AERON);
 
-  /// @param warmTurns that do not count, however fast a store is. A peer gets twice as many, since
-  ///   our servers are warmed by both the member and the client
-  private record PublishedLoad(boolean writes, int inFlight, int warmTurns) {}
+  /// Ours through a member and through jetcd, and etcd through jetcd.
+  private static final List<KvKind> PUBLISHED_FAILOVERS =
+      List.of(KvKind.DCORE, KvKind.ETCD_API, KvKind.ETCD);
 
-  /// The heaviest load comes first, since it compiles in seconds what one writer would in minutes.
-  private static final List<PublishedLoad> PUBLISHED_LOADS =
-      List.of(
-          new PublishedLoad(true, 256, 7),
-          new PublishedLoad(true, 1, 3),
-          new PublishedLoad(false, 256, 3),
-          new PublishedLoad(false, 1, 2));
-
-  private static final int PUBLISHED_ROUNDS = 5;
-  private static final int PUBLISHED_KILLS = 7;
-  private static final Duration PUBLISHED_TURN = Duration.ofSeconds(2);
+  private static final int PUBLISHED_KILLS = 2;
 
   private final Dcore dcore;
   private final Consumer<String> progress;
@@ -121,7 +111,8 @@ public final class Kv {
                 "load",
                 () -> kv.beside(all, each -> kv.load(each, OUTSTANDING, ROUNDS, TURN, 1_000))),
             new Benchmark.Part("client", () -> kv.among(ClientRaces.KEYS, clients::keys)),
-            new Benchmark.Part("etcd", () -> etcdApi(dcore, Extent.FULL, progress)),
+            new Benchmark.Part(
+                "etcd", () -> kv.among(EtcdApiRace.KINDS, new EtcdApiRace(progress)::rows)),
             new Benchmark.Part("queues", () -> kv.among(ClientRaces.QUEUES, clients::queues)),
             // A leader that is killed, and a restart with a large log, beside etcd alone.
             new Benchmark.Part("failures", () -> kv.beside(etcd, new KvFailures(progress)::rows)),
@@ -136,57 +127,44 @@ public final class Kv {
         SLOW);
   }
 
-  /// Published figures: writes and reads through a member and a client, and those of three peers.
+  /// Published figures: writes and reads through a member, and those of four peers.
   public static List<Row> store(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    Kv kv = new Kv(dcore, progress);
-    return kv.among(PUBLISHED, contenders -> kv.published(contenders, extent));
+    return new Kv(dcore, progress)
+        .among(
+            PUBLISHED,
+            KvContender.FEW_KEYS,
+            all -> new PublishedRaces(all, extent, progress).store());
   }
 
   /// Published figures: the same jetcd client against our etcd API and against etcd.
   public static List<Row> etcdApi(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    return new Kv(dcore.in(dcore.scratch().resolve("jetcd")), progress)
-        .among(EtcdApiRace.KINDS, new EtcdApiRace(extent, progress)::rows);
+    return new Kv(dcore, progress)
+        .among(
+            EtcdApiRace.KINDS,
+            KvContender.FEW_KEYS,
+            all -> new PublishedRaces(all, extent, progress).etcdApi());
   }
 
   /// Published figures: how soon a write succeeds after the leader is killed, here and in etcd.
-  public static List<Row> failover(Dcore dcore, Extent extent, Consumer<String> progress)
+  public static List<Row> failover(Dcore dcore, Consumer<String> progress)
       throws InterruptedException {
-    KvFailures failures = new KvFailures(progress);
     return new Kv(dcore, progress)
-        .beside(
-            EnumSet.of(KvKind.ETCD),
-            contenders -> failures.failovers(contenders, extent.rounds(PUBLISHED_KILLS)));
+        .among(
+            PUBLISHED_FAILOVERS,
+            0,
+            all -> new KvFailures(progress).failovers(all, PUBLISHED_KILLS));
   }
 
-  /// Published figures: jobs through our queue, beanstalkd and NATS JetStream.
+  /// Published figures: jobs through our queue and NATS JetStream.
   public static List<Row> queues(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    ClientRaces races =
-        new ClientRaces(extent.rounds(PUBLISHED_ROUNDS), extent.time(PUBLISHED_TURN), progress);
-    return new Kv(dcore, progress).among(ClientRaces.QUEUES, races::queues);
-  }
-
-  private List<Row> published(List<KvContender> contenders, Extent extent)
-      throws InterruptedException {
-    Duration time = extent.time(PUBLISHED_TURN);
-    List<Row> rows = new ArrayList<>();
-    for (PublishedLoad load : PUBLISHED_LOADS) {
-      String name = (load.writes ? "writes, " : "reads, ") + load.inFlight + " in flight";
-      KvContender.Turn turn =
-          loader ->
-              load.writes ? loader.write(load.inFlight, time) : loader.read(load.inFlight, time);
-      progress.accept(name);
-      for (KvContender contender : contenders) {
-        int times = contender.kind().served() == KvKind.DCORE ? 1 : 2;
-        contender.warmUp(turn, Long.MAX_VALUE, times * extent.rounds(load.warmTurns));
-      }
-      KvContender.race(contenders, name, 0, extent.rounds(PUBLISHED_ROUNDS), turn);
-      contenders.forEach(
-          each -> rows.add(KvRows.own(each, each.kind().title(), name, "operations/s")));
-    }
-    return rows;
+    return new Kv(dcore, progress)
+        .among(
+            List.of(KvKind.QUEUE, KvKind.NATS),
+            KvContender.FEW_KEYS,
+            all -> new PublishedRaces(all, extent, progress).queues());
   }
 
   /// @param words on the command line
@@ -217,6 +195,11 @@ public final class Kv {
   }
 
   private List<Row> among(List<KvKind> kinds, Race race) throws InterruptedException {
+    return among(kinds, KvRecords.KEYS, race);
+  }
+
+  /// @param keys that are written before the race; reads need all
+  private List<Row> among(List<KvKind> kinds, int keys, Race race) throws InterruptedException {
     List<KvContender> contenders = new ArrayList<>();
     // No race finds the data of the one before.
     Path directory = dcore.scratch().resolve("race-" + ++races);
@@ -232,7 +215,7 @@ public final class Kv {
         }
         KvContender contender = new KvContender(system, kind);
         contenders.add(contender);
-        contender.start();
+        contender.start(keys);
         progress.accept(contender.version());
       }
       return race.rows(contenders);

@@ -36,19 +36,28 @@ final class KvContender implements AutoCloseable {
 
   static final int WARM_TURNS_MAX = 10;
 
+  /// Enough writes to connect a client and load its classes.
+  static final int FEW_KEYS = 200;
+
+  private static final int ALL = -1;
+
   private final KvSystem system;
   private final KvKind kind;
+  private final DiskMeter disk;
   private final Map<String, List<KvMeasured>> turns = new LinkedHashMap<>();
   private final Map<String, Counted> counts = new LinkedHashMap<>();
   private @Nullable KvLoader loader;
   private @Nullable String error;
   private @Nullable String version;
-  private int led = -1;
+
+  /// The server that the loader talks to, or [#ALL].
+  private int led = ALL;
 
   /// @param system which it may share with a contender that has another client
   KvContender(KvSystem system, KvKind kind) {
     this.system = system;
     this.kind = kind;
+    this.disk = new DiskMeter(system.place().home());
   }
 
   /// Warms all up, then lets them take turns.
@@ -70,6 +79,10 @@ final class KvContender implements AutoCloseable {
     return system;
   }
 
+  DiskMeter disk() {
+    return disk;
+  }
+
   KvKind kind() {
     return kind;
   }
@@ -84,17 +97,18 @@ final class KvContender implements AutoCloseable {
     return error;
   }
 
-  /// Starts it and writes every key once.
-  void start() throws InterruptedException {
+  /// Starts it, and writes this many keys once. With none, it starts no client.
+  void start(int keys) throws InterruptedException {
     attempt(
         () -> {
           version = system.version();
           system.start();
           // A store whose JVMs are still cold may lose its leader under this load.
-          if (loader().writeAll().errors() > 0) {
+          if (keys > 0 && loader().writeFirst(keys).errors() > 0) {
             system.start();
-            loader().writeAll().requireAll();
+            loader().writeFirst(keys).requireAll();
           }
+          system.rest(true);
         });
   }
 
@@ -107,14 +121,14 @@ final class KvContender implements AutoCloseable {
         () -> {
           long done = 0;
           for (int taken = 0; taken < turnsMax && done < operations; taken++) {
-            done += turn.take(loader()).operations();
+            done += run(turn).operations();
           }
         });
   }
 
   /// @param load by which the turn is remembered
   void take(String load, Turn turn) throws InterruptedException {
-    attempt(() -> turns.computeIfAbsent(load, _ -> new ArrayList<>()).add(turn.take(loader())));
+    attempt(() -> turns.computeIfAbsent(load, _ -> new ArrayList<>()).add(run(turn)));
   }
 
   /// As [#take], but what is remembered is what the servers did; the rate is not, since some are
@@ -124,7 +138,7 @@ final class KvContender implements AutoCloseable {
         () -> {
           List<Long> before = system.syncs();
           long written = Machine.diskWrittenBytes(system.place().home());
-          double operations = turn.take(loader()).operations();
+          double operations = run(turn).operations();
           written = Machine.diskWrittenBytes(system.place().home()) - written;
           Thread.sleep(KvSystem.COUNTS_LATE);
           List<Double> perOperation = new ArrayList<>();
@@ -186,6 +200,24 @@ final class KvContender implements AutoCloseable {
       error = e.sentence();
       close();
     }
+  }
+
+  private KvMeasured run(Turn turn) throws TestbedFailed, InterruptedException {
+    system.rest(false);
+    KvMeasured measured = disk.take(turn, loader());
+    system.rest(true);
+    return measured;
+  }
+
+  /// A client that knows all servers, and stays while they are killed. It replaces the other one.
+  KvLoader loaderOfAll() throws TestbedFailed, InterruptedException {
+    if (loader == null || led != ALL) {
+      closeLoader();
+      loader = system.loaderOfAll();
+      led = ALL;
+      loader.writeFirst(FEW_KEYS).requireAll();
+    }
+    return loader;
   }
 
   /// Its client talks to the leader; when that changes it is started again.

@@ -27,11 +27,11 @@ record KvFailures(Consumer<String> progress) {
   /// With a cold and with a warm page cache each.
   private static final int RESTARTS = 5;
 
-  /// Of writes that go well before the leader is killed.
+  /// Of writes that go well before all servers are killed.
   private static final Duration QUIET = Duration.ofMillis(500);
 
-  /// Until one that came back has what it missed.
-  private static final Duration SETTLING = Duration.ofSeconds(2);
+  /// Of writes before each kill of a leader, so that the one that came back has what it missed.
+  private static final Duration SETTLING = Duration.ofMillis(1_500);
 
   private static final int LOG_VALUE_BYTES = 16 << 10;
   private static final int LOG_WRITES = (1 << 30) / LOG_VALUE_BYTES;
@@ -53,9 +53,9 @@ record KvFailures(Consumer<String> progress) {
       each.attempt(() -> fill(each.system()));
     }
     progress.accept("restart, " + RESTARTS + " times with a cold page cache");
-    rows.add(restart("cold", inTurns(contenders, RESTARTS, system -> restart(system, true))));
+    rows.add(restart("cold", inTurns(contenders, RESTARTS, each -> restart(each.system(), true))));
     progress.accept("restart, " + RESTARTS + " times with a warm page cache");
-    rows.add(restart("warm", inTurns(contenders, RESTARTS, system -> restart(system, false))));
+    rows.add(restart("warm", inTurns(contenders, RESTARTS, each -> restart(each.system(), false))));
     return rows;
   }
 
@@ -66,7 +66,8 @@ record KvFailures(Consumer<String> progress) {
     List<Row> rows = new ArrayList<>();
     for (int i = 0; i < contenders.size(); i++) {
       KvContender each = contenders.get(i);
-      Figure figure = Figure.atMost("failover: " + each.kind().title(), "s", Figure.NONE);
+      String load = each.kind() == KvKind.ETCD_API ? "jetcd, failover: " : "failover: ";
+      Figure figure = Figure.atMost(load + each.kind().title(), "s", Figure.NONE);
       rows.add(Row.of(figure, seconds.get(i)).with("version", each.version()));
     }
     return rows;
@@ -75,7 +76,7 @@ record KvFailures(Consumer<String> progress) {
   @FunctionalInterface
   private interface Failure {
     /// @return the seconds until writes went on
-    double seconds(KvSystem system) throws TestbedFailed, InterruptedException;
+    double seconds(KvContender contender) throws TestbedFailed, InterruptedException;
   }
 
   private static List<Samples> inTurns(List<KvContender> contenders, int times, Failure failure)
@@ -85,7 +86,7 @@ record KvFailures(Consumer<String> progress) {
     for (int i = 0; i < times * contenders.size(); i++) {
       List<Double> own = seconds.get(i % contenders.size());
       KvContender contender = contenders.get(i % contenders.size());
-      contender.attempt(() -> own.add(failure.seconds(contender.system())));
+      contender.attempt(() -> own.add(failure.seconds(contender)));
     }
     List<Samples> all = new ArrayList<>();
     for (int i = 0; i < contenders.size(); i++) {
@@ -106,18 +107,18 @@ record KvFailures(Consumer<String> progress) {
         etcd.isEmpty() ? null : statistic.of(etcd));
   }
 
-  private static double killLeader(KvSystem system) throws TestbedFailed, InterruptedException {
-    try (KvLoader loader = system.loaderOfAll()) {
-      loader.beginFailover();
-      Thread.sleep(QUIET);
-      int leader = system.leader();
-      long killed = System.nanoTime();
-      system.kill(leader);
-      double seconds = loader.endFailover(killed).toNanos() / 1e9;
-      system.start();
-      Thread.sleep(SETTLING);
-      return seconds;
-    }
+  /// First restarts the leader that was killed before.
+  private static double killLeader(KvContender contender)
+      throws TestbedFailed, InterruptedException {
+    KvSystem system = contender.system();
+    system.start();
+    KvLoader loader = contender.loaderOfAll();
+    loader.beginFailover();
+    Thread.sleep(SETTLING);
+    int leader = system.leader();
+    long killed = System.nanoTime();
+    system.kill(leader);
+    return loader.endFailover(killed).toNanos() / 1e9;
   }
 
   private static Row restart(String cache, List<Samples> seconds) {
@@ -136,6 +137,7 @@ record KvFailures(Consumer<String> progress) {
   }
 
   private static void fill(KvSystem system) throws TestbedFailed, InterruptedException {
+    system.start();
     try (KvLoader loader = system.loader()) {
       loader.fill(LOG_WRITES, LOG_KEYS, LOG_VALUE_BYTES).requireAll();
     }

@@ -12,6 +12,7 @@ public enum KvKind {
   ZOOKEEPER("ZooKeeper"),
   RATIS("Ratis"),
   JRAFT("SOFAJRaft"),
+  AERON("Aeron Cluster"),
   /// Our store through a program that is no member.
   CLIENT("our client"),
   /// Our store through etcd's API and jetcd.
@@ -31,7 +32,7 @@ public enum KvKind {
 
   /// The other stores of keys and values.
   static List<KvKind> peers() {
-    return List.of(ETCD, ZOOKEEPER, RATIS, JRAFT);
+    return List.of(ETCD, ZOOKEEPER, RATIS, JRAFT, AERON);
   }
 
   /// For people.
@@ -56,6 +57,7 @@ public enum KvKind {
       case ETCD -> new EtcdServers(place);
       case ZOOKEEPER -> new ZooKeeperServers(place);
       case RATIS, JRAFT -> new PeerServers(place);
+      case AERON -> new AeronServers(place);
       case BEANSTALKD -> new BeanstalkServer(place);
       case NATS -> new NatsServers(place);
       case HAZELCAST -> new HazelcastServers(place);
@@ -70,6 +72,7 @@ public enum KvKind {
       case ZOOKEEPER -> new ZooKeeperClient(servers);
       case RATIS -> new RatisClient(servers);
       case JRAFT -> new JraftClient(servers);
+      case AERON -> new AeronClient(servers);
       case CLIENT -> new RemoteClient(Path.of(servers.getFirst()));
       case QUEUE -> JobLoad.start(new DcoreQueue(Path.of(servers.getFirst())));
       case BEANSTALKD -> JobLoad.start(new BeanstalkQueue(Integer.parseInt(servers.getFirst())));

@@ -12,12 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A closed loop: so many operations are in flight until there is no more to do. The thread that
-/// completes one begins the next, so that the load costs no thread of its own.
+/// completes one begins the next, so that the load costs no thread of its own. Only [#paced] is an
+/// open loop.
 public final class KvLoad {
   /// After this what has not come back counts as an error: longer than any client's own limit.
   private static final Duration STRAGGLERS_MAX = Duration.ofSeconds(20);
@@ -93,6 +95,33 @@ public final class KvLoad {
     return load.measured(nanos);
   }
 
+  /// An open loop: writes start at a fixed rate, whether or not earlier ones have ended. A latency
+  /// runs from when the write was due, so a stall counts for every write that it delays.
+  static KvMeasured paced(KvClient client, KvRecords records, int perSecond, long nanos)
+      throws InterruptedException {
+    KvLoad load = new KvLoad(client, records, Kind.WRITE, KvRecords.VALUE_BYTES, nanos);
+    SplittableRandom random = new SplittableRandom(load.begun);
+    long periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
+    int writes = Math.toIntExact(nanos / periodNanos);
+    CountDownLatch running = new CountDownLatch(writes);
+    long first = System.nanoTime();
+    for (int i = 0; i < writes; i++) {
+      long due = first + i * periodNanos;
+      for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
+        LockSupport.parkNanos(left);
+      }
+      var _ =
+          load.begin(records.key(random.nextInt(KvRecords.KEYS)), random)
+              .whenComplete(
+                  (_, failure) -> {
+                    load.ended(due, failure);
+                    running.countDown();
+                  });
+    }
+    load.await(running, 0);
+    return load.measured(nanos);
+  }
+
   /// Writes one key after the other, so often.
   ///
   /// @param limitNanos then what is left is an error
@@ -126,6 +155,10 @@ public final class KvLoad {
     for (int i = 0; i < outstanding; i++) {
       new Slot(keys.get(), running, begun + i).go();
     }
+    await(running, nanos);
+  }
+
+  private void await(CountDownLatch running, long nanos) throws InterruptedException {
     if (!running.await(nanos + STRAGGLERS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
       failed(running.getCount(), "no answer for " + STRAGGLERS_MAX.toSeconds() + " s");
     }
@@ -140,6 +173,29 @@ public final class KvLoad {
         latencies.quantile(0.99),
         latencies.quantile(1),
         firstError.get());
+  }
+
+  private CompletableFuture<?> begin(String key, SplittableRandom random) {
+    try {
+      return switch (kind) {
+        case WRITE -> client.put(key, records.value(key, valueBytes, random));
+        case READ -> client.get(key).thenCompose(value -> checked(key, value));
+      };
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void ended(long since, @Nullable Throwable failure) {
+    if (failure != null) {
+      failed(1, failure.toString());
+      return;
+    }
+    long now = System.nanoTime();
+    latencies.add(now - since);
+    if (now < until) {
+      inTime.incrementAndGet();
+    }
   }
 
   private void failed(long count, String why) {
@@ -168,7 +224,7 @@ public final class KvLoad {
           return;
         }
         long now = System.nanoTime();
-        CompletableFuture<?> answer = begin(records.key(number));
+        CompletableFuture<?> answer = begin(records.key(number), random);
         if (!answer.isDone()) {
           var _ =
               answer.whenComplete(
@@ -185,30 +241,13 @@ public final class KvLoad {
       }
     }
 
-    private CompletableFuture<?> begin(String key) {
-      try {
-        return switch (kind) {
-          case WRITE -> client.put(key, records.value(key, valueBytes, random));
-          case READ -> client.get(key).thenCompose(value -> checked(key, value));
-        };
-      } catch (RuntimeException e) {
-        return CompletableFuture.failedFuture(e);
-      }
-    }
-
     /// After a failure this goes on later, by itself.
     private boolean wentWell(long since, @Nullable Throwable failure) {
-      if (failure == null) {
-        long now = System.nanoTime();
-        latencies.add(now - since);
-        if (now < until) {
-          inTime.incrementAndGet();
-        }
-        return true;
+      ended(since, failure);
+      if (failure != null) {
+        AFTER_ERROR.execute(this::go);
       }
-      failed(1, failure.toString());
-      AFTER_ERROR.execute(this::go);
-      return false;
+      return failure == null;
     }
   }
 

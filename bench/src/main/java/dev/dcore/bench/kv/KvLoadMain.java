@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// fill OUTSTANDING WRITES KEYS BYTES    writes the keys in turn
 /// write OUTSTANDING MILLIS              writes random keys
 /// read OUTSTANDING MILLIS               reads random keys
+/// paced PER_SECOND MILLIS               writes random keys at a fixed rate
 /// watched WATCHERS MILLIS               writes one key at a time, until all watchers have it
 /// failover                              begins to write every few milliseconds; answers at once
 /// killed NANOS                          when the first write begun after this moment had succeeded
@@ -59,6 +60,10 @@ public final class KvLoadMain {
                   Integer.parseInt(words[1]),
                   Duration.ofMillis(Long.parseLong(words[2])).toNanos())
               .line();
+      case "paced" -> {
+        long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
+        yield KvLoad.paced(client, records, Integer.parseInt(words[1]), nanos).line();
+      }
       case "watched" -> {
         if (watched == null) {
           watched = new WatchedWrites(client, Integer.parseInt(words[1]));

@@ -19,9 +19,9 @@ public final class KvLoader implements AutoCloseable {
     this.process = process;
   }
 
-  /// Writes every key once, so that reads find something.
-  public KvMeasured writeAll() throws TestbedFailed, InterruptedException {
-    return fill(KvRecords.KEYS, KvRecords.KEYS, KvRecords.VALUE_BYTES);
+  /// Writes this many keys once, so that reads find something.
+  KvMeasured writeFirst(int keys) throws TestbedFailed, InterruptedException {
+    return fill(keys, keys, KvRecords.VALUE_BYTES);
   }
 
   /// @param keys that are written in turns
@@ -34,6 +34,11 @@ public final class KvLoader implements AutoCloseable {
   public KvMeasured write(int outstanding, Duration turn)
       throws TestbedFailed, InterruptedException {
     return measured("write " + outstanding + " " + turn.toMillis(), turn.plus(MORE));
+  }
+
+  /// See [KvLoad#paced].
+  KvMeasured writePaced(int perSecond, Duration turn) throws TestbedFailed, InterruptedException {
+    return measured("paced " + perSecond + " " + turn.toMillis(), turn.plus(MORE));
   }
 
   public KvMeasured read(int outstanding, Duration turn)

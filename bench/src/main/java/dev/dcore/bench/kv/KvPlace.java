@@ -23,6 +23,7 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Dio.netty.tryReflectionSetAccessible=true",
+          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
           "--add-opens=java.base/java.nio=ALL-UNNAMED",
           "--add-opens=java.base/java.lang=ALL-UNNAMED",
           "--add-opens=java.base/java.util=ALL-UNNAMED");
@@ -33,14 +34,20 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
 
   /// A main beside a peer's libraries.
   List<String> peer(String main, List<String> arguments) throws TestbedFailed {
-    return dcore.jvm(JVM, dcore.peersClassPath(), main, arguments);
+    return dcore.jvm(JVM, classPath(), main, arguments);
   }
 
   List<String> loader(KvKind client, List<String> servers) throws TestbedFailed {
     List<String> arguments = new ArrayList<>(List.of(client.name()));
     arguments.addAll(servers);
-    String path = kind == KvKind.DCORE ? dcore.classPath() : dcore.peersClassPath();
-    return dcore.jvm(JVM, path, KvLoadMain.class.getName(), arguments);
+    return peer(KvLoadMain.class.getName(), arguments);
+  }
+
+  private String classPath() throws TestbedFailed {
+    if (kind == KvKind.DCORE) {
+      return dcore.classPath();
+    }
+    return kind == KvKind.AERON ? dcore.aeronClassPath() : dcore.peersClassPath();
   }
 
   /// All that a store has on disk.

@@ -90,7 +90,7 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
       case RATIS -> 2;
       case ZOOKEEPER -> 1.5;
       case JRAFT -> 1.2;
-      case DCORE, CLIENT, ETCD_API, QUEUE, BEANSTALKD, NATS, HAZELCAST -> NONE;
+      case AERON, DCORE, CLIENT, ETCD_API, QUEUE, BEANSTALKD, NATS, HAZELCAST -> NONE;
     };
   }
 
@@ -109,11 +109,25 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
     return own(contender, figure, load, turn -> turn.p50Nanos() / NANOS_PER_MILLI);
   }
 
+  /// Its value is the 99th percentile of a turn's latencies.
+  static Row tail(KvContender contender, String load) {
+    Figure figure = Figure.atMost(load + ", p99: " + contender.kind().title(), "ms", NONE);
+    return own(contender, figure, load, turn -> turn.p99Nanos() / NANOS_PER_MILLI);
+  }
+
+  /// See [DiskMeter#writtenPerPayload].
+  static Row written(KvContender contender) {
+    String name = "bytes on disk for each of payload: " + contender.kind().title();
+    Samples bytes = contender.disk().writtenPerPayload().withErrors(contender.error());
+    return Row.ofTurns(Figure.atMost(name, "bytes", NONE), bytes)
+        .with("version", contender.version());
+  }
+
   private static Row own(
       KvContender contender, Figure figure, String load, ToDoubleFunction<KvMeasured> value) {
     KvContender.Turns turns = contender.turns(load);
     Samples values = new Samples(turns.values(value)).withErrors(turns.error());
-    Row row = Row.of(figure, values).with("version", contender.version());
+    Row row = Row.ofTurns(figure, values).with("version", contender.version());
     if (!values.isEmpty()) {
       row =
           row.with("p50Micros", micros(turns, KvMeasured::p50Nanos))

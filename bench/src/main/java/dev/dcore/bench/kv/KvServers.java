@@ -50,6 +50,12 @@ interface KvServers {
     throw new TestbedFailed("the syncs of " + version() + " are not counted");
   }
 
+  /// Tells a server that polls whether another system has the turn, and needs the processors.
+  default void rest(Child server, boolean resting) throws TestbedFailed, InterruptedException {}
+
+  /// Deletes what the killed servers left outside their place.
+  default void cleanUp() {}
+
   /// What [KvKind#client] needs to know to reach these.
   List<String> known(List<Integer> nodes) throws TestbedFailed;
 

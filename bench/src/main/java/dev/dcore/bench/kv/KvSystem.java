@@ -21,8 +21,12 @@ public final class KvSystem implements AutoCloseable {
   /// So long after a sync all counters have it.
   static final Duration COUNTS_LATE = Duration.ofMillis(2_500);
 
+  /// Several times the election timeout of most systems.
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
+
   private final KvPlace place;
   private final KvServers servers;
+
   private final List<Integer> all;
   private final List<String> options;
   private final Map<Integer, Child> running = new TreeMap<>();
@@ -35,6 +39,7 @@ public final class KvSystem implements AutoCloseable {
   KvSystem(KvPlace place, List<String> options) throws TestbedFailed {
     this.place = place;
     this.options = options;
+
     this.servers = place.kind().servers(place);
     this.all = IntStream.range(0, servers.count()).boxed().toList();
   }
@@ -97,14 +102,27 @@ public final class KvSystem implements AutoCloseable {
     return place.home().resolve("n" + (node + 1));
   }
 
-  /// From 0 on.
+  /// From 0 on. Waits for an election, which the load of another system can cause.
   public int leader() throws TestbedFailed, InterruptedException {
-    for (int node : running.keySet()) {
-      if (role(node) == KvServers.Role.LEADER) {
-        return node;
-      }
+    return Child.await(
+        "a leader of " + place.kind().title(),
+        ELECTION_MAX,
+        running.values(),
+        () -> {
+          for (int node : running.keySet()) {
+            if (role(node) == KvServers.Role.LEADER) {
+              return Optional.of(node);
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
+  /// See [KvServers#rest].
+  void rest(boolean resting) throws TestbedFailed, InterruptedException {
+    for (Child server : running.values()) {
+      servers.rest(server, resting);
     }
-    throw new TestbedFailed(place.kind().title() + " has no leader");
   }
 
   /// With SIGKILL; returns when it is gone.
@@ -179,5 +197,6 @@ public final class KvSystem implements AutoCloseable {
   public void close() {
     running.values().forEach(Child::close);
     running.clear();
+    servers.cleanUp();
   }
 }

@@ -78,17 +78,14 @@ public final class Messaging {
           Comparison.ofRates(RELIABLE, OURS, 0, 0.3),
           Comparison.ofRates(STALLED, TOPIC, 0, 0.95));
 
-  private static final List<Comparison> PUBLISHED_REQUESTS =
+  private static final List<Comparison> PUBLISHED =
       List.of(
           Comparison.ofRates(OURS, NETTY, 64, Figure.NONE),
-          Comparison.ofRates(OURS, GRPC, 64, Figure.NONE));
+          Comparison.ofRates(OURS, NETTY, 0, Figure.NONE));
 
-  private static final List<Comparison> PUBLISHED_MESSAGES =
-      List.of(
-          Comparison.ofRates(OURS, NETTY, 0, Figure.NONE),
-          Comparison.ofRates(OURS, ARTERY, 0, Figure.NONE));
-
-  private static final int PUBLISHED_ROUNDS = 5;
+  private static final int PUBLISHED_ROUNDS = 3;
+  private static final Duration PUBLISHED_TURN = Duration.ofMillis(700);
+  private static final Duration PUBLISHED_WARM_UP = Duration.ofSeconds(6);
 
   private final Dcore dcore;
   private final Consumer<String> progress;
@@ -113,16 +110,16 @@ public final class Messaging {
         SLOW);
   }
 
-  /// Published figures: requests against Netty and gRPC, one-way messages against Netty and Pekko.
+  /// Published figures: requests and one-way messages against Netty, each in processes of its own.
   public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     List<Row> rows = new ArrayList<>();
-    for (List<Comparison> each : List.of(PUBLISHED_REQUESTS, PUBLISHED_MESSAGES)) {
-      Path own = dcore.scratch().resolve("load-" + each.getFirst().inFlight());
+    int rounds = extent.rounds(PUBLISHED_ROUNDS);
+    for (Comparison each : PUBLISHED) {
+      Path own = dcore.scratch().resolve("load-" + each.inFlight());
       rows.addAll(
           new Messaging(dcore.in(own), progress)
-              .race(
-                  each, extent.rounds(PUBLISHED_ROUNDS), extent.time(TURN), extent.time(WARM_UP)));
+              .race(List.of(each), rounds, PUBLISHED_TURN, extent.time(PUBLISHED_WARM_UP)));
     }
     return rows;
   }
@@ -172,7 +169,7 @@ public final class Messaging {
     String name = Comparison.load(load) + ": " + pair.system().title();
     Samples rates = new Samples(pair.values(load, Pair.Turn::perSecond)).withErrors(pair.error());
     Row row =
-        Row.of(Figure.atLeast(name, "messages/s", Figure.NONE), rates)
+        Row.ofTurns(Figure.atLeast(name, "messages/s", Figure.NONE), rates)
             .with("version", pair.version());
     return load == 0 || rates.isEmpty()
         ? row

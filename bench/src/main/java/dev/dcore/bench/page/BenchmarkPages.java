@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Generates the plots, the tables of `docs/benchmarks.md` and the table of the README from
@@ -28,7 +29,9 @@ public final class BenchmarkPages {
     Map<Path, String> files = new LinkedHashMap<>();
     Map<String, String> parts = new LinkedHashMap<>();
     for (Contents.Section each : Contents.SECTIONS) {
-      parts.put(each.name(), tables.comparisons(each.measurements(), true));
+      List<Measurement> all = each.measurements();
+      boolean wide = each.name().equals(Contents.STORE);
+      parts.put(each.name(), wide ? tables.bySystem(all) : tables.comparisons(all, true));
       if (each.plotted()) {
         Path image = root.resolve("docs/images/benchmark-" + each.name() + ".svg");
         files.put(image, Plot.of(each.measurements(), results));

@@ -8,22 +8,30 @@ import java.util.stream.Stream;
 final class Contents {
   static final String OURS = "distributed-core";
 
+  /// The section whose table has a column for each system.
+  static final String STORE = "store";
+
   /// A table of the page.
   ///
   /// @param name in its marks, and in the name of its plot
   record Section(String name, boolean plotted, List<Measurement> measurements) {}
 
-  private static final Measurement WRITES = store("Writes, 256 in flight", "writes, 256", "");
-
-  private static final Measurement FAILOVER =
-      seconds("Failover after the leader is killed", "failover", peer("etcd", ""));
-
+  private static final Subject ETCD = peer("etcd", "");
+  private static final Measurement JETCD_WRITES =
+      rate("Writes, 256 in flight", "ops/s", "jetcd, writes, 256 in flight", ETCD);
+  private static final Measurement JETCD_READS =
+      rate("Linearizable reads, 256 in flight", "ops/s", "jetcd, reads, 256 in flight", ETCD);
+  private static final Measurement JETCD_FAILOVER =
+      new Measurement(
+          "Failover, both through jetcd",
+          "s",
+          true,
+          ours("jetcd, failover"),
+          named("failover", ETCD));
   private static final Measurement DETECTION =
       serf("All agents detect a killed agent", "s", "a killed one is seen dead by all");
 
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");
-
-  private static final String ZOOKEEPER_READS = "`sync`, then a read: not strictly linearizable";
 
   private static final Subject NETTY = peer("Netty", "a bare connection");
 
@@ -40,17 +48,14 @@ final class Contents {
 
   static final List<Section> SECTIONS =
       List.of(
-          new Section(
-              "store",
-              true,
-              List.of(
-                  WRITES,
-                  store("Writes, 1 in flight", "writes, 1", ""),
-                  store("Linearizable reads, 256 in flight", "reads, 256", ZOOKEEPER_READS),
-                  store("Linearizable reads, 1 in flight", "reads, 1", ZOOKEEPER_READS))),
+          new Section(STORE, true, store()),
           new Section("etcd", false, jetcd()),
           new Section("crdt", false, crdt()),
-          new Section("failover", false, List.of(FAILOVER)),
+          new Section(
+              "failover",
+              false,
+              List.of(
+                  JETCD_FAILOVER, seconds("Failover, ours through a member", "failover", ETCD))),
           new Section("locks", true, locks()),
           new Section("takeover", false, takeovers()),
           new Section("queues", true, List.of(queues())),
@@ -61,12 +66,12 @@ final class Contents {
           new Section("redis", false, redis()),
           new Section("races", false, races()));
 
-  /// The README's table. The writes are those of a remote client, which is what etcd has too.
+  /// The README's table. Stores are compared like for like, through the same client.
   static final List<Measurement> HEADLINES =
       List.of(
-          headline("Replicated writes, 256 in flight, both through jetcd", jetcd().getFirst()),
-          headline("The same, each through its own client", WRITES),
-          headline(FAILOVER.label(), FAILOVER),
+          headline("Replicated writes, 256 in flight, both through jetcd", JETCD_WRITES),
+          headline("Linearizable reads, 256 in flight, both through jetcd", JETCD_READS),
+          headline("Failover after the leader is killed, both through jetcd", JETCD_FAILOVER),
           headline("A cluster of 16 agents detects a crash", DETECTION),
           headline(MEMORY.label(), MEMORY));
 
@@ -102,6 +107,10 @@ final class Contents {
   static final List<Scale> SCALES =
       List.of(
           new Scale(
+              "crdt-puts",
+              List.of("256 in flight", "1 in flight"),
+              List.of(new Line("Puts at `ONE` (updates/s)", "puts at ONE"))),
+          new Scale(
               "crdt-large",
               List.of("10,000 entries", "1,000,000 entries"),
               List.of(
@@ -131,41 +140,42 @@ final class Contents {
   }
 
   private static Measurement headline(String label, Measurement of) {
-    return new Measurement(
-        label,
-        of.unit(),
-        of.lowerIsBetter(),
-        List.of(of.ours().getLast()),
-        List.of(of.peers().getFirst()));
+    return new Measurement(label, of.unit(), of.lowerIsBetter(), of.ours(), of.peers());
   }
 
-  private static Measurement store(String label, String load, String zooKeeper) {
-    String figure = load + " in flight";
+  private static List<Measurement> store() {
+    return List.of(
+        store("Writes, 256 in flight", "ops/s", false, "writes, 256 in flight"),
+        store("Writes, 256 in flight: p99", "ms", true, "writes, 256 in flight, p99"),
+        store("Writes, 1 in flight", "ops/s", false, "writes, 1 in flight"),
+        store("Writes, 1 in flight: p99", "ms", true, "writes, 1 in flight, p99"),
+        store("Reads, 256 in flight", "ops/s", false, "reads, 256 in flight"),
+        store("1,000 writes a second: p99", "ms", true, "writes, 1000 a second, p99"),
+        store(
+            "Written to disk for a byte of payload",
+            "bytes",
+            true,
+            "bytes on disk for each of payload"));
+  }
+
+  private static Measurement store(
+      String label, String unit, boolean lowerIsBetter, String figure) {
     return new Measurement(
         label,
-        "ops/s",
-        false,
+        unit,
+        lowerIsBetter,
+        ours(figure),
         named(
-            figure,
-            new Subject("our member", "ours", ""),
-            new Subject("our client", "our client", "")),
-        named(
-            figure,
-            peer("etcd", ""),
-            peer("ZooKeeper", zooKeeper),
-            peer("SOFAJRaft", "a plain map: no revisions, sessions or watches")));
+            figure, ETCD, peer("ZooKeeper", ""), peer("SOFAJRaft", ""), peer("Aeron Cluster", "")));
   }
 
   private static List<Measurement> jetcd() {
-    Subject etcd = peer("etcd", "");
     String watchers = "jetcd, a write reaches 1000 watchers";
     return List.of(
-        rate("Writes, 256 in flight", "ops/s", "jetcd, writes, 256 in flight", etcd),
-        rate("Writes, 1 in flight", "ops/s", "jetcd, writes, 1 in flight", etcd),
-        rate("Linearizable reads, 256 in flight", "ops/s", "jetcd, reads, 256 in flight", etcd),
-        rate("Linearizable reads, 1 in flight", "ops/s", "jetcd, reads, 1 in flight", etcd),
+        JETCD_WRITES,
+        JETCD_READS,
         new Measurement(
-            "A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, etcd)));
+            "A write reaches 1,000 watchers", "ms", true, ours(watchers), named(watchers, ETCD)));
   }
 
   private static List<Measurement> crdt() {
@@ -176,7 +186,6 @@ final class Contents {
     String unit = "updates/s";
     return List.of(
         rate("Puts at `ONE`, 256 in flight", unit, "puts at ONE, 256 in flight", registers, maps),
-        rate("Puts at `ONE`, 1 in flight", unit, "puts at ONE, 1 in flight", registers),
         rate(
             "Puts at `MAJORITY`, 256 in flight",
             unit,
@@ -197,33 +206,22 @@ final class Contents {
   private static List<Measurement> locks() {
     String one = "1 lock at a time, taken and released";
     String many = "16 locks at a time, taken and released";
-    String crowd = "one lock, 16 threads of one session";
-    Subject etcd = new Subject("etcd", "etcd by jetcd", "etcd's own lock service, through jetcd");
     return List.of(
-        ofClients("No contention, 1 thread, client", one, CURATOR, HAZELCAST),
-        ofMembers("No contention, 1 thread, member", one),
-        ofClients("No contention, 16 threads, client", many, CURATOR, HAZELCAST, etcd),
-        ofMembers("No contention, 16 threads, member", many),
-        ofClients(
-            "One lock, 2 clients", "one lock, 2 sessions with a thread each", CURATOR, HAZELCAST),
-        ofClients("One lock, 16 threads of a client", crowd, CURATOR, HAZELCAST),
-        ofMembers("One lock, 16 threads of a member", crowd));
+        onDisk("No contention, 1 thread", one),
+        onDisk("No contention, 16 threads", many),
+        onDisk("One lock, 2 clients", "one lock, 2 sessions with a thread each"),
+        onTmpfs("No contention, 1 thread, ours on tmpfs", one),
+        onTmpfs("No contention, 16 threads, ours on tmpfs", many));
   }
 
-  private static Measurement ofClients(String label, String figure, Subject... peers) {
+  private static Measurement onDisk(String label, String figure) {
     return new Measurement(
-        label, "locks/s", false, named(figure, LOCK_CLIENT), named(figure, peers));
+        label, "locks/s", false, named(figure, LOCK_CLIENT), named(figure, CURATOR, HAZELCAST));
   }
 
-  private static Measurement ofMembers(String label, String figure) {
-    Subject lite =
-        new Subject("Hazelcast", "Hazelcast (nothing on disk) by a lite member", HAZELCAST.note());
-    return new Measurement(
-        label,
-        "locks/s",
-        false,
-        named(figure, new Subject(OURS, "embedded Raft", "")),
-        named(figure, lite));
+  private static Measurement onTmpfs(String label, String figure) {
+    Subject ours = new Subject(OURS, "Raft on tmpfs by our client", "");
+    return new Measurement(label, "locks/s", false, named(figure, ours), named(figure, HAZELCAST));
   }
 
   private static List<Measurement> takeovers() {
@@ -245,7 +243,6 @@ final class Contents {
         "Put, take and acknowledge, 16 workers",
         "jobs/s",
         "jobs, 16 workers",
-        peer("beanstalkd", "syncs each put and delete, but has no replica"),
         peer(
             "NATS JetStream",
             "has three replicas but replies without a sync: a power failure can lose jobs"));
@@ -253,18 +250,8 @@ final class Contents {
 
   private static List<Measurement> messaging() {
     return List.of(
-        rate(
-            "Requests, 64 in flight",
-            "requests/s",
-            "requests, 64 in flight",
-            NETTY,
-            peer("gRPC", "")),
-        rate(
-            "One-way messages",
-            "messages/s",
-            "messages without an answer",
-            NETTY,
-            peer("Pekko Artery", "over TCP, with a longer send queue")));
+        rate("Requests, 64 in flight", "requests/s", "requests, 64 in flight", NETTY),
+        rate("One-way messages", "messages/s", "messages without an answer", NETTY));
   }
 
   private static List<Measurement> log() {

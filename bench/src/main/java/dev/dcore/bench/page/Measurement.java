@@ -5,7 +5,7 @@ import java.util.List;
 /// One load, and the systems that the page compares under it.
 ///
 /// @param label for the reader
-/// @param ours the first is compared with all peers, any other with the first peer only
+/// @param ours the first is compared with the peers
 record Measurement(
     String label, String unit, boolean lowerIsBetter, List<Subject> ours, List<Subject> peers) {
   /// One system under that load.

@@ -1,7 +1,10 @@
 package dev.dcore.bench.page;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.bench.figures.Row;
+import dev.dcore.bench.figures.Starts;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,7 +23,29 @@ record Results(Map<String, Object> parts) {
   Optional<Value> value(String figure) {
     return row(figure)
         .filter(row -> row.get("error") == null)
-        .map(row -> Value.of(number(row, "value"), number(row, "min"), number(row, "max")));
+        .map(
+            row ->
+                Value.of(number(row, "value"), number(row, "min"), number(row, "max"))
+                    .with(gaps(row)));
+  }
+
+  private static List<String> gaps(Map<?, ?> row) {
+    List<String> gaps = new ArrayList<>();
+    if (row.get(Starts.FIELD) instanceof Integer starts && number(row, "runs") < starts) {
+      gaps.add(row.get("runs") + " of " + starts + " starts");
+    }
+    if (row.get(Row.EMPTY_TURNS) instanceof Integer turns) {
+      gaps.add(turns + (turns == 1 ? " empty turn" : " empty turns"));
+    }
+    return gaps;
+  }
+
+  /// The number of separate starts that the part's figures come from.
+  int starts(String part) {
+    return rows(required(parts, part))
+        .mapToInt(row -> row.get(Starts.FIELD) instanceof Integer starts ? starts : 1)
+        .max()
+        .orElse(1);
   }
 
   private static double number(Map<?, ?> row, String field) {
@@ -70,8 +95,10 @@ record Results(Map<String, Object> parts) {
   }
 
   private Stream<Map<?, ?>> rows() {
-    return parts.values().stream()
-        .flatMap(part -> ((List<?>) required((Map<?, ?>) part, "rows")).stream())
-        .map(row -> (Map<?, ?>) row);
+    return parts.values().stream().flatMap(Results::rows);
+  }
+
+  private static Stream<Map<?, ?>> rows(Object part) {
+    return ((List<?>) required((Map<?, ?>) part, "rows")).stream().map(row -> (Map<?, ?>) row);
   }
 }

@@ -13,34 +13,59 @@ import java.util.stream.Stream;
 record Tables(Results results) {
   private static final String MISSING = "not measured";
 
-  /// One row for each pair of ours and a peer.
+  /// One row for each peer of each measurement.
   String comparisons(List<Measurement> measurements, boolean withNotes) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("Measurement", Contents.OURS, "Peer", "Peer's result", "Ratio", "Note"));
     for (Measurement each : measurements) {
-      for (Subject ours : each.ours()) {
-        boolean first = ours.equals(each.ours().getFirst());
-        for (Subject peer : first ? each.peers() : each.peers().subList(0, 1)) {
-          rows.add(row(each, ours, peer));
-        }
-      }
+      each.peers().forEach(peer -> rows.add(row(each, each.ours().getFirst(), peer)));
     }
     boolean notes = withNotes && rows.stream().skip(1).anyMatch(row -> !row.getLast().isEmpty());
     return table(rows.stream().map(row -> notes ? row : row.subList(0, row.size() - 1)).toList());
   }
 
   private List<String> row(Measurement measurement, Subject ours, Subject peer) {
-    Optional<Value> own = results.value(ours.figure());
-    Optional<Value> other = results.value(peer.figure());
-    String through = measurement.ours().size() > 1 ? ", " + ours.title() : "";
     return List.of(
-        measurement.label() + through + " (" + measurement.unit() + ")",
-        own.map(Value::withRange).orElse(MISSING),
-        results.version(peer.figure()).orElse(peer.title()),
-        other.map(Value::withRange).orElse(MISSING),
-        own.flatMap(one -> other.map(two -> one.against(two, measurement.lowerIsBetter())))
-            .orElse("-"),
+        measurement.label() + " (" + measurement.unit() + ")",
+        result(ours),
+        title(peer),
+        result(peer),
+        ratio(measurement, ours, peer).orElse("-"),
         peer.note());
+  }
+
+  /// A column for each system, which all measurements must share. A peer's cell also has the ratio
+  /// of the first of ours to that peer.
+  String bySystem(List<Measurement> measurements) {
+    List<String> titles = new ArrayList<>(List.of("Measurement"));
+    measurements.getFirst().ours().forEach(each -> titles.add(each.title()));
+    measurements.getFirst().peers().forEach(each -> titles.add(title(each)));
+    List<List<String>> rows = new ArrayList<>(List.of(titles));
+    for (Measurement each : measurements) {
+      List<String> cells = new ArrayList<>(List.of(each.label() + " (" + each.unit() + ")"));
+      each.ours().forEach(ours -> cells.add(result(ours)));
+      for (Subject peer : each.peers()) {
+        Optional<String> ratio = ratio(each, each.ours().getFirst(), peer);
+        cells.add(result(peer) + ratio.map(it -> "<br>**" + it + "**").orElse(""));
+      }
+      rows.add(cells);
+    }
+    return table(rows);
+  }
+
+  private String title(Subject peer) {
+    return results.version(peer.figure()).orElse(peer.title());
+  }
+
+  private String result(Subject subject) {
+    return results.value(subject.figure()).map(Value::withRange).orElse(MISSING);
+  }
+
+  private Optional<String> ratio(Measurement measurement, Subject ours, Subject peer) {
+    Optional<Value> other = results.value(peer.figure());
+    return results
+        .value(ours.figure())
+        .flatMap(one -> other.map(two -> one.against(two, measurement.lowerIsBetter())));
   }
 
   String headlines() {
@@ -73,28 +98,28 @@ record Tables(Results results) {
     return table(rows);
   }
 
-  /// When, where and on what the parts ran: one line, unless they differ.
+  /// How often, when, where and on what the parts ran: a row for those that agree in all of it.
   String runs() {
-    Map<String, List<String>> partsByRun = new LinkedHashMap<>();
+    Map<List<String>, List<String>> partsByRun = new LinkedHashMap<>();
     for (String part : results.parts().keySet()) {
-      String run =
-          "commit `%s` on %s, with %s, %s."
-              .formatted(
-                  results.of(part, "commit"),
-                  results.of(part, "date"),
-                  results.of(part, "machine").replaceFirst(", load .* begins", ""),
-                  results.of(part, "hardware"));
+      String machine = results.of(part, "machine").replaceFirst(", load .* begins", "");
+      List<String> run =
+          List.of(
+              String.valueOf(results.starts(part)),
+              "`" + results.of(part, "commit") + "`",
+              results.of(part, "date"),
+              machine + ", " + results.of(part, "hardware"));
       partsByRun.computeIfAbsent(run, _ -> new ArrayList<>()).add("`" + part + "`");
     }
-    StringBuilder text = new StringBuilder();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("Parts", "Starts", "Commit", "Date", "Machine"));
     partsByRun.forEach(
         (run, parts) ->
-            text.append(
-                partsByRun.size() == 1
-                    ? "Measured at " + run + "\n"
-                    : "- " + String.join(", ", parts) + ": measured at " + run + "\n"));
+            rows.add(Stream.concat(Stream.of(String.join(", ", parts)), run.stream()).toList()));
+    StringBuilder text = new StringBuilder(table(rows));
     if (!results.errors().isEmpty()) {
-      text.append("\nThese errors left figures unmeasured:\n\n").append(list(results.errors()));
+      text.append("\nThese errors left figures unmeasured, or with fewer starts:\n\n")
+          .append(list(results.errors()));
     }
     return text.toString();
   }

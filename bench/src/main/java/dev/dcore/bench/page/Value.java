@@ -2,15 +2,22 @@ package dev.dcore.bench.page;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.List;
 import java.util.Locale;
 
 /// A median and its range, rounded as they are printed.
-record Value(BigDecimal median, BigDecimal min, BigDecimal max) {
+///
+/// @param gaps starts and turns that had no result, in words
+record Value(BigDecimal median, BigDecimal min, BigDecimal max, List<String> gaps) {
   private static final MathContext DIGITS = new MathContext(3);
   private static final MathContext RATIO_DIGITS = new MathContext(2);
 
   static Value of(double median, double min, double max) {
-    return new Value(rounded(median), rounded(min), rounded(max));
+    return new Value(rounded(median), rounded(min), rounded(max), List.of());
+  }
+
+  Value with(List<String> missing) {
+    return new Value(median, min, max, missing);
   }
 
   private static BigDecimal rounded(double number) {
@@ -28,7 +35,8 @@ record Value(BigDecimal median, BigDecimal min, BigDecimal max) {
 
   /// As in `23,100 (16,400–37,400)`.
   String withRange() {
-    return text(median) + (hasRange() ? " (" + text(min) + "–" + text(max) + ")" : "");
+    String range = hasRange() ? " (" + text(min) + "–" + text(max) + ")" : "";
+    return text(median) + range + (gaps.isEmpty() ? "" : ", " + String.join(", ", gaps));
   }
 
   /// The quotient of the printed medians, and what it means for this one.
@@ -37,7 +45,7 @@ record Value(BigDecimal median, BigDecimal min, BigDecimal max) {
       return "-";
     }
     String ratio = median.divide(peer.median, RATIO_DIGITS).toPlainString();
-    if (!hasRange() || !peer.hasRange()) {
+    if (!hasRange() || !peer.hasRange() || !gaps.isEmpty() || !peer.gaps.isEmpty()) {
       return ratio;
     }
     if (min.compareTo(peer.max) <= 0 && peer.min.compareTo(max) <= 0) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The built product, as `./dcore` runs it for a user.
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 /// @param classPath of what is shipped
 /// @param scratch a directory of the benchmark's own, for all files
 public record Dcore(Path root, String java, String classPath, Path scratch) {
+  private static final String AERON = "aeron-all";
+
   /// The launcher that started this process.
   public static Dcore ofThisProcess(Path scratch) throws CommandFailed {
     String home = System.getProperty("dcore.home");
@@ -54,6 +57,17 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
   /// Of the systems that the product is measured beside. What is only in target/lib is used by them
   /// as well.
   public String peersClassPath() throws TestbedFailed {
+    // Its Agrona would replace the older one that Pekko needs.
+    String aeron = "/" + AERON + "-";
+    return jars().stream().filter(jar -> !jar.contains(aeron)).collect(Collectors.joining(":"));
+  }
+
+  /// The same for Aeron, whose jar comes first.
+  public String aeronClassPath() throws TestbedFailed {
+    return jarOf(AERON).group() + ":" + peersClassPath();
+  }
+
+  private List<String> jars() throws TestbedFailed {
     List<String> all = new ArrayList<>(List.of(benchClasses()));
     for (String folder : List.of("peers", "lib")) {
       Path jars = root.resolve("bench/target").resolve(folder);
@@ -63,16 +77,19 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
         throw new TestbedFailed(jars + " cannot be read: build the benchmarks again", e);
       }
     }
-    return String.join(":", all);
+    return all;
   }
 
   /// The version of a peer's library, from the name of its jar.
   public String versionOf(String library) throws TestbedFailed {
+    return jarOf(library).group(1);
+  }
+
+  private Matcher jarOf(String library) throws TestbedFailed {
     Pattern jar = Pattern.compile(".*/" + Pattern.quote(library) + "-(\\d[^/]*)\\.jar");
-    return Stream.of(peersClassPath().split(":", -1))
+    return jars().stream()
         .map(jar::matcher)
         .filter(Matcher::matches)
-        .map(matcher -> matcher.group(1))
         .findFirst()
         .orElseThrow(() -> new TestbedFailed("there is no " + library + " in bench/target/peers"));
   }

@@ -1,6 +1,7 @@
 package dev.dcore.bench.process;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,24 @@ public record Scratch(Path directory) implements AutoCloseable {
     }
   }
 
+  /// A directory on tmpfs, where a sync costs nothing.
+  public static Scratch inMemory() throws TestbedFailed {
+    Path memory = Path.of("/dev/shm");
+    try {
+      if (!Files.getFileStore(memory).type().equals("tmpfs")) {
+        throw new TestbedFailed(memory + " is not a tmpfs");
+      }
+      return new Scratch(Files.createTempDirectory(memory, "dcore-bench"));
+    } catch (IOException e) {
+      throw new TestbedFailed("no directory can be made in " + memory + ": " + e, e);
+    }
+  }
+
   @Override
   public void close() {
+    if (Files.notExists(directory)) {
+      return;
+    }
     try (var files = Files.walk(directory)) {
       List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
       for (Path file : deepestFirst) {

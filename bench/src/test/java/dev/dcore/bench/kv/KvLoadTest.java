@@ -68,6 +68,16 @@ class KvLoadTest {
   }
 
   @Test
+  void anOpenLoopStartsWritesThoughNoneHasEnded() throws InterruptedException {
+    // The store answers only once the last write has begun, four periods after the first was due.
+    KvMeasured measured = KvLoad.paced(store, records, 5 * OUTSTANDING, TURN);
+
+    assertEquals(OUTSTANDING, store.mostUnderWay.get());
+    assertEquals(0, measured.errors());
+    assertTrue(measured.longestNanos() >= TURN / OUTSTANDING * (OUTSTANDING - 1));
+  }
+
+  @Test
   void everyKeyIsWrittenOnceAndReadBack() throws InterruptedException {
     KvMeasured filled = KvLoad.fill(store, records, 64, 2 * 100, 100, 300, 100 * TURN);
 

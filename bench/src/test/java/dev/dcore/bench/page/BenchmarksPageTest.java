@@ -46,12 +46,32 @@ class BenchmarksPageTest {
   }
 
   @Test
+  void aResultWithAnEmptyTurnOrALostStartGetsNoMark() throws IOException {
+    assertTrue(beside("\"runs\": 3").endsWith("| 5 (4–6) | 0.1, better |\n"));
+    assertTrue(beside("\"runs\": 2").endsWith("| 5 (4–6), 2 of 3 starts | 0.1 |\n"));
+    assertTrue(
+        beside("\"runs\": 3, \"emptyTurns\": 1").endsWith("| 5 (4–6), 1 empty turn | 0.1 |\n"));
+  }
+
+  /// The table of a failover beside a peer whose row has these fields.
+  private static String beside(String fields) throws IOException {
+    String json =
+        """
+        {"failover": {"rows": [
+          {"figure": "jetcd, failover: ours", "value": 0.5, "min": 0.4, "max": 0.9},
+          {"figure": "failover: etcd", "value": 5, "min": 4, "max": 6, "starts": 3, %s}]}}
+        """
+            .formatted(fields);
+    return new Tables(Results.parse(json)).comparisons(List.of(Contents.HEADLINES.get(2)), false);
+  }
+
+  @Test
   void aFigureWithAnErrorIsNotPublished() throws IOException {
     Results results =
         Results.parse(
             """
             {"failover": {"rows": [
-              {"figure": "failover: ours", "value": 0.5, "min": 0.4, "max": 0.9},
+              {"figure": "jetcd, failover: ours", "value": 0.5, "min": 0.4, "max": 0.9},
               {"figure": "failover: etcd", "value": 9, "min": 9, "max": 9, "error": "it crashed"}]}}
             """);
     Tables tables = new Tables(results);

@@ -1,0 +1,98 @@
+package dev.dcore.bench.kv;
+
+import dev.dcore.bench.process.Scratch;
+import dev.dcore.testbed.cluster.ThisHost;
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.TestbedFailed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/// Three processes of `AeronServer`.
+final class AeronServers implements KvServers {
+  /// Of a member: for ingress, consensus, the log, catch-up and the archive, in Aeron's order.
+  private static final int PORTS = 5;
+
+  /// A server answers only when it has started.
+  private static final Duration STARTED_MAX = Duration.ofSeconds(30);
+
+  private final KvPlace place;
+  private final List<String> endpoints;
+  private final FileSyncs syncs = new FileSyncs();
+
+  /// For the buffers of the media drivers, which Aeron keeps in shared memory.
+  private final Scratch memory;
+
+  AeronServers(KvPlace place) throws TestbedFailed {
+    this.place = place;
+    this.endpoints =
+        ThisHost.freePorts(PORTS * KvSystem.NODES).stream()
+            .map(port -> KvPlace.HOST + ":" + port)
+            .toList();
+    this.memory = Scratch.inMemory();
+  }
+
+  @Override
+  public String version() throws TestbedFailed {
+    return "Aeron Cluster "
+        + place.dcore().versionOf("aeron-all")
+        + " with sync level 1 for the log, the catalog and the cluster's files, a map as its state";
+  }
+
+  @Override
+  public String syncsCountedBy() {
+    return FileSyncs.HOW;
+  }
+
+  @Override
+  public List<String> command(int node) throws TestbedFailed {
+    StringJoiner members = new StringJoiner("|");
+    for (int each = 0; each < KvSystem.NODES; each++) {
+      members.add(each + "," + String.join(",", endpointsOf(each)));
+    }
+    // Named in words, since this class needs the library.
+    return place.peer(
+        AeronServers.class.getPackageName() + ".AeronServer",
+        List.of(
+            place.data(node).toString(),
+            memory.directory().resolve("n" + node).toString(),
+            String.valueOf(node),
+            members.toString(),
+            endpointsOf(node).getLast()));
+  }
+
+  private List<String> endpointsOf(int node) {
+    return endpoints.subList(node * PORTS, (node + 1) * PORTS);
+  }
+
+  @Override
+  public Role role(int node, Child server) throws TestbedFailed, InterruptedException {
+    return Role.of(server.ask("leader", STARTED_MAX).equals("true"));
+  }
+
+  @Override
+  public long syncs(int node, Child server) throws TestbedFailed {
+    return syncs.count(server.pid(), place.dcore().java(), place.home());
+  }
+
+  @Override
+  public void rest(Child server, boolean resting) throws TestbedFailed, InterruptedException {
+    String _ = server.ask(resting ? "rest" : "work", STARTED_MAX);
+  }
+
+  @Override
+  public void cleanUp() {
+    memory.close();
+  }
+
+  /// A directory for the client's media driver, then all members; the client finds the leader.
+  @Override
+  public List<String> known(List<Integer> nodes) {
+    List<String> known = new ArrayList<>(List.of(memory.directory().toString()));
+    for (int each = 0; each < KvSystem.NODES; each++) {
+      known.add(each + "=" + endpointsOf(each).getFirst());
+    }
+    return known;
+  }
+}
