@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,13 @@ public final class StateHistory implements StateReader {
   /// Returns a view of the same keys and their history after all entries applied since.
   StateHistory latest() {
     return new StateHistory(latest, space, heldBytesOffset, abilities);
+  }
+
+  /// Returns a reader of the logical time of the newest applied entry. It does not retain this
+  /// view.
+  LongSupplier clock() {
+    Supplier<StateView> state = latest;
+    return () -> state.get().nowNanos();
   }
 
   KeySpace space() {

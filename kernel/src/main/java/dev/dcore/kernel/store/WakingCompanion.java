@@ -9,13 +9,15 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /// The unreplicated part ([Companion]) of the queue and topic state machines. It wakes consumers
 /// that wait at this replica when there may be work for them, so that they need not poll.
 ///
 /// A watch request is the name of a queue or topic. Its notice is eight bytes: the earliest logical
 /// time (the time that log entries carry) at which anything written since the last notice becomes
-/// available. Installing a snapshot wakes every watch, so no write goes unnoticed.
+/// available, or 0 if it already is. Installing a snapshot wakes every watch, so no write goes
+/// unnoticed.
 @Internal
 public abstract class WakingCompanion implements Companion {
   /// Bounds the cost of a write, whose keys are compared with every watch. A node watches each name
@@ -40,6 +42,9 @@ public abstract class WakingCompanion implements Companion {
 
   private final Map<Long, Watched> watches = new LinkedHashMap<>();
 
+  /// The logical time, once there is a watch.
+  private LongSupplier clock = () -> 0;
+
   /// Returns the prefix of the keys that a watch with this name observes.
   protected abstract byte[] watched(String name);
 
@@ -53,7 +58,9 @@ public abstract class WakingCompanion implements Companion {
       for (Entry entry : executed.written()) {
         for (Watched each : watches.values()) {
           if (each.has(entry)) {
-            each.dueNanos = Math.min(each.dueNanos, dueNanos(entry));
+            // A caller can only estimate when a logical time comes, and so would ask late.
+            long due = dueNanos(entry);
+            each.dueNanos = due <= clock.getAsLong() ? 0 : Math.min(each.dueNanos, due);
           }
         }
       }
@@ -62,6 +69,7 @@ public abstract class WakingCompanion implements Companion {
 
   @Override
   public void restored(StateHistory state) {
+    clock = state.clock();
     watches.values().forEach(each -> each.dueNanos = 0);
   }
 
@@ -78,6 +86,7 @@ public abstract class WakingCompanion implements Companion {
           + WATCHES_MAX
           + " queues or topics, which is its limit";
     }
+    clock = state.clock();
     watches.put(watch, new Watched(watched(new String(question, StandardCharsets.UTF_8))));
     return "";
   }

@@ -1,14 +1,19 @@
 package dev.dcore.kernel.queue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.AppliedMachine;
+import dev.dcore.kernel.store.Companion;
+import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Queues in a state of its own.
@@ -67,6 +72,22 @@ final class Jobs {
     var _ = machine.state().apply(machine.state().position() + 1, entry);
     return new QueueMachine()
         .codedRefusal(QueueMessages.CANCELLATIONS.encode(command), machine.state().reader());
+  }
+
+  /// @return the time in the notice that a waiting worker gets
+  long noticeOfPut(long nowNanos, long delayNanos) throws Exception {
+    Companion companion =
+        new NamedMachines(
+                new KvMachine(StoreLimits.DEFAULT),
+                new TreeMap<>(Map.of(QueueMachine.NAME, new QueueMachine())))
+            .companion();
+    byte[] watch = NamedMachines.request(QueueMachine.NAME, Bytes.utf8("q"));
+    var _ = companion.watch(1, watch, machine.state().reader());
+    byte[] put = QueueMessages.COMMANDS.encode(new QueueCommand.Put("q", "", watch, delayNanos, 1));
+    Operation execute = Operation.Execute.once(NamedMachines.request(QueueMachine.NAME, put));
+    byte[] entry = new ReplicatedEntry(nowNanos, execute).encode();
+    companion.applied(0, machine.state().apply(machine.state().position() + 1, entry));
+    return Bytes.getLong(companion.take(1).getFirst(), 0);
   }
 
   void beginEra(long position) {

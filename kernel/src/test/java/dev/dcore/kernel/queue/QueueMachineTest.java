@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QueueMachineTest {
   private static final long SECOND = 1_000_000_000;
@@ -36,6 +38,12 @@ class QueueMachineTest {
     assertEquals(List.of("c"), texts(jobs.take(3, 2, 20)));
     assertEquals(List.of(), jobs.take(11.9, 5, 10));
     assertEquals(List.of("a", "b"), texts(jobs.take(12, 5, 10)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "2, 7"})
+  void aNoticeGivesATimeOnlyForAJobThatIsNotDueYet(long delay, long noticed) throws Exception {
+    assertEquals(noticed * SECOND, jobs.noticeOfPut(5 * SECOND, delay * SECOND));
   }
 
   /// With the separator in it, the name would match the keys of another queue's jobs.
