@@ -57,6 +57,11 @@ public final class LegacyJobs implements JobPort {
   }
 
   @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    return call(port -> port.poll(queue, visibility));
+  }
+
+  @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
     return call(port -> port.ack(queue, receipt));
   }

@@ -80,6 +80,12 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
         job.body());
   }
 
+  /// Requests on separate connections can overtake each other.
+  @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
   @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
     return agents.submit(QueueApi.ACK, attempt(queue, receipt)).thenApply(QueueApi.Acked::acked);

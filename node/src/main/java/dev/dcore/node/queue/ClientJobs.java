@@ -40,6 +40,11 @@ public final class ClientJobs implements JobPort {
   }
 
   @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    return store.poll(queue, visibility);
+  }
+
+  @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
     return store.ack(queue, receipt);
   }

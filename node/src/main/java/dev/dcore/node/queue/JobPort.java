@@ -23,6 +23,10 @@ public interface JobPort {
   List<TakenJob> take(String queue, int max, Duration visibility, Duration wait)
       throws DcoreException;
 
+  /// Takes a job if one is due. It takes effect after the calls that this thread has in flight, and
+  /// can share their commit. A port that cannot keep that order takes none.
+  CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility);
+
   CompletableFuture<Boolean> ack(String queue, Receipt receipt);
 
   /// Gives a job back, for its next attempt.

@@ -75,7 +75,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
         take.waitTime().isPositive(),
         () -> {
           if (!wanted.complete(List.of())) {
-            var _ = wanted.thenCompose(jobs -> queues.giveBack(take.queue(), jobs));
+            var _ = wanted.thenCompose(jobs -> Queues.giveBack(queues.port(), take.queue(), jobs));
           }
         });
     List<Given> jobs = await(wanted).stream().map(QueueRoutes::given).toList();

@@ -84,7 +84,7 @@ public final class Queues {
             List<TakenJob> jobs = port.take(queue, max, visibility, wait);
             withdrawn.cancel(false); // From here on the caller's own code may run on this thread.
             if (!wanted.complete(jobs.stream().map(wrap).toList())) {
-              giveBack(queue, jobs).join();
+              giveBack(port, queue, jobs).join();
             }
           } catch (DcoreException | RuntimeException e) {
             withdrawn.cancel(false);
@@ -95,7 +95,7 @@ public final class Queues {
   }
 
   /// For jobs that no worker has seen. If this fails, they return after their visibility timeout.
-  CompletableFuture<Void> giveBack(String queue, List<TakenJob> jobs) {
+  static CompletableFuture<Void> giveBack(JobPort port, String queue, List<TakenJob> jobs) {
     return CompletableFuture.allOf(
         jobs.stream()
             .map(job -> port.giveBack(queue, job.receipt(), Duration.ZERO))

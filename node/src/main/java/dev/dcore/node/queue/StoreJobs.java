@@ -135,6 +135,12 @@ final class StoreJobs implements JobPort {
   }
 
   @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    QueueCommand.Take take = new QueueCommand.Take(queue, 1, NANOSECONDS.convert(visibility));
+    return ask(calls, take).thenApply(StoreWaiter.Answer::answer);
+  }
+
+  @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
     return held(calls.change(new QueueCommand.Ack(queue, receipt.job(), receipt.taken())));
   }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// the work on it runs, and stops that work when it cannot ([JobLease]). A job costs an attempt
 /// only when its work fails. Thread-safe.
 ///
+/// The request for the next job follows an acknowledgement at once, so a busy worker waits for one
+/// commit per job. That job begins only after the store has answered the acknowledgement.
+///
 /// @param <X> the failure that ends the worker
 public final class Worker<X extends Exception> {
   /// An idle worker asks seldom, and an agent waits for twice as long at most.
@@ -56,6 +59,12 @@ public final class Worker<X extends Exception> {
     }
   }
 
+  /// The request for a job that followed an acknowledgement.
+  ///
+  /// @param askedNanos before it was sent
+  /// @param jobs none if it failed, since an ordinary take then follows
+  private record Poll(long askedNanos, CompletableFuture<List<TakenJob>> jobs) {}
+
   private final JobPort port;
   private final String queue;
   private final Duration visibility;
@@ -65,6 +74,9 @@ public final class Worker<X extends Exception> {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable TakenJob running;
   private volatile @Nullable TakenJob unsettled;
+
+  /// Confined to the worker's thread.
+  private @Nullable Poll next;
 
   // Guarded by this.
   private boolean closed;
@@ -101,13 +113,13 @@ public final class Worker<X extends Exception> {
           return;
         }
         for (TakenJob job : taken) {
-          unsettled = job;
           work(job, asked);
-          unsettled = null;
+          workOnPolled();
           last = scheduler.nanoTime();
         }
       }
     } finally {
+      giveBackPolled();
       ended.countDown();
     }
   }
@@ -180,6 +192,7 @@ public final class Worker<X extends Exception> {
 
   /// @param askedNanos before the take was sent
   private void work(TakenJob job, long askedNanos) throws X, DcoreException, InterruptedException {
+    unsettled = job;
     Receipt receipt = job.receipt();
     Outcome outcome = Outcome.CUT_SHORT;
     try (JobLease lease =
@@ -197,10 +210,39 @@ public final class Worker<X extends Exception> {
     } finally {
       running = null;
       switch (outcome) {
-        case DONE -> end(() -> port.ack(queue, receipt));
+        case DONE -> end(() -> ackAndPoll(receipt));
         case FAILED -> end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt())));
         case CUT_SHORT -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
       }
+    }
+    unsettled = null;
+  }
+
+  /// A retry of the acknowledgement does not poll again: a worker holds one further job at most.
+  private CompletableFuture<Boolean> ackAndPoll(Receipt receipt) {
+    CompletableFuture<Boolean> acked = port.ack(queue, receipt);
+    if (next == null && !acked.isCompletedExceptionally() && !isClosed()) {
+      long asked = scheduler.nanoTime();
+      next = new Poll(asked, port.poll(queue, visibility).exceptionally(_ -> List.of()));
+    }
+    return acked;
+  }
+
+  /// Continues after [#close], so that [#work] gives back a job that was already requested.
+  private void workOnPolled() throws X, DcoreException, InterruptedException {
+    for (Poll poll = next; poll != null; poll = next) {
+      next = null;
+      for (TakenJob job : poll.jobs().join()) {
+        work(job, poll.askedNanos());
+      }
+    }
+  }
+
+  /// For a worker that has given up on an acknowledgement, and so cannot wait for the store. If
+  /// this fails too, the job returns after its visibility timeout.
+  private void giveBackPolled() {
+    if (next != null) {
+      var _ = next.jobs().thenCompose(jobs -> Queues.giveBack(port, queue, jobs));
     }
   }
 

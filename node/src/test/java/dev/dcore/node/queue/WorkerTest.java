@@ -121,6 +121,11 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    throw new AssertionError("a closed worker asks for no job");
+  }
+
+  @Override
   public Worker.Outcome run(TakenJob job) {
     said.add("runs");
     return outcome.join();

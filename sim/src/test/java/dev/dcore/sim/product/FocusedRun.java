@@ -14,6 +14,10 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new Jobs(runState), new PulledJobs(runState)));
   }
 
+  public static ScenarioResult ofBusyWorkers(long seed, RunChoices log) {
+    return run(seed, log, runState -> List.of(new JobBursts(runState)));
+  }
+
   public static ScenarioResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,

@@ -1,6 +1,7 @@
 package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.JobHandler;
 import dev.dcore.node.JobOptions;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Workers whose node is cut off or halted.
 @ExtendWith(InSimulator.class)
 final class JobQueueTest {
+  private static final int JOBS = 50;
 
   @Test
   void aWorkerThatIsCutOffStopsItsAttemptWhichDoesNotCount() throws Exception {
@@ -93,6 +95,25 @@ final class JobQueueTest {
     assertEquals(conflict, queue.delete(number).get());
 
     assertEquals(conflict ? "interrupted" : null, said.poll(1, TimeUnit.MINUTES));
+  }
+
+  @Test
+  void aBusyWorkerWaitsForOneCommitPerJob() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    JobQueue<String> queue = cluster.node(cluster.leader()).queue("jobs", String.class);
+    Semaphore done = new Semaphore(0);
+    var _ = queue.put("opens the session").get();
+    long begun = Simulated.nanos();
+    for (int i = 0; i < JOBS; i++) {
+      var _ = queue.put("short").get();
+    }
+    long commits = Simulated.nanos() - begun;
+
+    var _ = queue.work((_, _) -> done.release());
+    done.acquire(JOBS);
+
+    double commitsPerJob = (double) (Simulated.nanos() - begun - commits) / commits;
+    assertTrue(commitsPerJob < 1.5, commitsPerJob + " commits per job");
   }
 
   @Test

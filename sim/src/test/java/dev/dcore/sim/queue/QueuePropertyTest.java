@@ -15,10 +15,22 @@ class QueuePropertyTest {
     assertEquals(List.of(), FocusedRun.ofQueues(run.seed(), run.log()).violations());
   }
 
-  /// Its short form is the test above.
+  @Seeds(2)
+  void aBusyWorkerSettlesEachJobAndStrandsNone(Run run) {
+    assertEquals(List.of(), FocusedRun.ofBusyWorkers(run.seed(), run.log()).violations());
+  }
+
+  /// Its short form is `eachJobIsDoneAndNoneTwiceAtOnce`.
   @Seeds(value = 16, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {
     eachJobIsDoneAndNoneTwiceAtOnce(run);
+  }
+
+  /// Its short form is `aBusyWorkerSettlesEachJobAndStrandsNone`.
+  @Seeds(value = 16, first = 1_001)
+  @Tag("soak-only")
+  void andBusyWorkersForManyMoreSeeds(Run run) {
+    aBusyWorkerSettlesEachJobAndStrandsNone(run);
   }
 }

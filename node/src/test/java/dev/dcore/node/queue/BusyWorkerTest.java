@@ -1,0 +1,143 @@
+package dev.dcore.node.queue;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.node.JobOptions;
+import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.store.Retry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/// The calls of a worker whose queue has two jobs. It is closed while it runs the second.
+class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
+  private final List<String> calls = new ArrayList<>();
+  private final Worker<RuntimeException> worker =
+      new Worker<>(
+          this,
+          "queue",
+          Duration.ofDays(1),
+          this,
+          new Retry(Scheduler.SYSTEM, _ -> calls.add("report"), null));
+
+  /// Answered only by the poll that follows it.
+  private final CompletableFuture<Boolean> firstAck = new CompletableFuture<>();
+
+  private Runnable onPoll = () -> firstAck.complete(true);
+  private boolean pollFails;
+  private int taken;
+
+  @Test
+  void theNextJobIsRequestedBeforeTheAcknowledgementIsAnsweredUnlessTheWorkerIsClosed()
+      throws Exception {
+    assertEquals("take, run 1, ack 1, poll, run 2, ack 2", run());
+  }
+
+  @Test
+  void aFailedAcknowledgementIsReportedAndRetriedBeforeTheNextJobBegins() throws Exception {
+    onPoll = () -> firstAck.completeExceptionally(failure(ErrorCode.INDETERMINATE));
+
+    assertEquals("take, run 1, ack 1, poll, report, ack 1, run 2, ack 2", run());
+  }
+
+  @Test
+  void aTakeFollowsAFailedPoll() throws Exception {
+    pollFails = true;
+
+    assertEquals("take, run 1, ack 1, poll, take, run 2, ack 2", run());
+  }
+
+  @Test
+  void aWorkerThatIsClosedMeanwhileGivesTheNextJobBack() throws Exception {
+    onPoll =
+        () -> {
+          worker.close();
+          firstAck.complete(true);
+        };
+
+    assertEquals("take, run 1, ack 1, poll, give back 2", run());
+  }
+
+  @Test
+  void aWorkerThatARefusedAcknowledgementEndsGivesTheNextJobBack() {
+    onPoll = () -> firstAck.completeExceptionally(failure(ErrorCode.INVALID_ARGUMENT));
+
+    assertThrows(DcoreException.class, this::run);
+
+    assertEquals("take, run 1, ack 1, poll, give back 2", String.join(", ", calls));
+  }
+
+  private String run() throws DcoreException, InterruptedException {
+    worker.run(null);
+    return String.join(", ", calls);
+  }
+
+  private static DcoreException failure(ErrorCode code) {
+    return new DcoreException(code, "it fails on purpose");
+  }
+
+  private List<TakenJob> nextJob() {
+    return List.of(new TakenJob(new Receipt(++taken, 9), "", 1, 5, new byte[0]));
+  }
+
+  @Override
+  public Worker.Outcome run(TakenJob job) {
+    calls.add("run " + job.receipt().job());
+    if (job.receipt().job() == 2) {
+      worker.close();
+    }
+    return Worker.Outcome.DONE;
+  }
+
+  @Override
+  public boolean stop(TakenJob job, String why) {
+    return false;
+  }
+
+  @Override
+  public List<TakenJob> take(String queue, int max, Duration visibility, Duration wait) {
+    calls.add("take");
+    return nextJob();
+  }
+
+  @Override
+  public CompletableFuture<List<TakenJob>> poll(String queue, Duration visibility) {
+    calls.add("poll");
+    onPoll.run();
+    return pollFails
+        ? CompletableFuture.failedFuture(failure(ErrorCode.UNAVAILABLE))
+        : CompletableFuture.completedFuture(nextJob());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
+    calls.add("ack " + receipt.job());
+    return firstAck.isDone() ? CompletableFuture.completedFuture(true) : firstAck;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
+    return CompletableFuture.completedFuture(calls.add("give back " + receipt.job()));
+  }
+
+  @Override
+  public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
+    throw new AssertionError("a worker puts nothing");
+  }
+
+  @Override
+  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+    throw new AssertionError("no job fails");
+  }
+
+  @Override
+  public CompletableFuture<Boolean> extend(String queue, Receipt receipt, Duration visibility) {
+    throw new AssertionError("no job takes long");
+  }
+}

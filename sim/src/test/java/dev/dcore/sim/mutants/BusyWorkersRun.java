@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.FocusedRun;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// One run of workers with a backlog, for [Zoo] to load anew.
+public final class BusyWorkersRun extends ScenarioRun {
+  public BusyWorkersRun() {
+    super(false);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return FocusedRun.ofBusyWorkers(seed, log);
+  }
+}

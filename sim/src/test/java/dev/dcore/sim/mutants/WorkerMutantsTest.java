@@ -1,0 +1,27 @@
+package dev.dcore.sim.mutants;
+
+import java.util.List;
+
+/// Mistakes of a worker that asks for its next job before its acknowledgement is answered.
+class WorkerMutantsTest extends SoakedMutantsTest {
+  private static final String WORKER = "node/src/main/java/dev/dcore/node/queue/Worker.java";
+
+  static final List<Mutant> MUTANTS =
+      List.of(
+          new Mutant(
+              "begins-the-next-job-after-a-failed-acknowledgement",
+              WORKER,
+              "case DONE -> end(() -> ackAndPoll(receipt));",
+              "case DONE -> end(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
+              1),
+          new Mutant(
+              "strands-the-next-job-of-a-closed-worker",
+              WORKER,
+              "work(job, poll.askedNanos());",
+              "if (!isClosed()) { work(job, poll.askedNanos()); }",
+              1));
+
+  WorkerMutantsTest() {
+    super(MUTANTS, BusyWorkersRun.class);
+  }
+}
