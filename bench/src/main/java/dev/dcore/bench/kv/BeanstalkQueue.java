@@ -107,13 +107,13 @@ final class BeanstalkQueue implements QueueClient {
   }
 
   private static void work(Connection server, Consumer<byte[]> handler) throws IOException {
+    server.send("reserve");
     while (true) {
-      server.send("reserve");
       String[] reserved = server.expect("RESERVED");
       byte[] job = server.in().readNBytes(Integer.parseInt(reserved[2]));
       server.in().skipNBytes(2);
       handler.accept(job);
-      server.send("delete " + reserved[1]);
+      server.send("delete " + reserved[1] + "\r\nreserve");
       var _ = server.expect("DELETED");
     }
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// A queue with its workers, as [KvLoad] loads it: a write puts a job, and is done when the queue
-/// has confirmed the job and a worker has it. A worker acknowledges each job before it takes the
+/// has confirmed the job and a worker has it. A worker acknowledges each job before it handles the
 /// next, so all that are done but one for each worker are acknowledged. Thread-safe.
 final class JobLoad implements KvClient {
   static final int WORKERS = 16;

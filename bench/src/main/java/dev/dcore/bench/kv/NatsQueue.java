@@ -14,10 +14,10 @@ import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// A work queue of NATS JetStream in files, with three replicas, through jnats. All share one
@@ -27,6 +27,9 @@ final class NatsQueue implements QueueClient {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
   private static final int ATTEMPTS = 30;
   private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /// Acknowledges a job and asks for the next, which is the only reply.
+  private static final byte[] ACK_AND_NEXT = "+NXT".getBytes(StandardCharsets.US_ASCII);
 
   private final Connection connection;
   private final JetStream stream;
@@ -87,7 +90,6 @@ final class NatsQueue implements QueueClient {
                 work(stream.subscribe(null, PullSubscribeOptions.bind(NAME, NAME)), handler);
               } catch (IOException
                   | JetStreamApiException
-                  | TimeoutException
                   | InterruptedException
                   | RuntimeException e) {
                 failed.accept(e);
@@ -95,16 +97,17 @@ final class NatsQueue implements QueueClient {
             });
   }
 
-  private static void work(JetStreamSubscription jobs, Consumer<byte[]> handler)
-      throws TimeoutException, InterruptedException {
+  private void work(JetStreamSubscription jobs, Consumer<byte[]> handler)
+      throws InterruptedException {
+    String inbox = jobs.getSubject().replace("*", "next");
+    jobs.pull(1);
     while (true) {
-      jobs.pull(1);
       Message job = null;
       while (job == null) {
         job = jobs.nextMessage(ANSWER_MAX);
       }
       handler.accept(job.getData());
-      job.ackSync(ANSWER_MAX);
+      connection.publish(job.getReplyTo(), inbox, ACK_AND_NEXT);
     }
   }
 

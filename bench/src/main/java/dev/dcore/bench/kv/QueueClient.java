@@ -8,8 +8,8 @@ interface QueueClient extends AutoCloseable {
   /// Returns at once; done when the queue has confirmed the job.
   CompletableFuture<?> put(byte[] job);
 
-  /// Starts a worker. It takes one job, calls the handler, acknowledges the job, and waits for the
-  /// queue's answer before it takes the next.
+  /// Starts a worker. It takes one job and calls the handler. Then it acknowledges the job and asks
+  /// for the next in one round trip.
   ///
   /// @param failed told why, if the worker ends
   void work(Consumer<byte[]> handler, Consumer<Exception> failed);
