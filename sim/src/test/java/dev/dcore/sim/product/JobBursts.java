@@ -10,15 +10,19 @@ import dev.dcore.node.JobHandler;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.Subscription;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.scenario.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Workers with a backlog, whose next job comes with their acknowledgement. They are closed while
-/// both are in flight.
+/// both are in flight, and one is cut off for so long that both fail.
 ///
 /// - A worker begins a job only when it no longer holds the previous one.
 /// - A closed worker strands no job: without a fault, no job needs a second attempt.
@@ -34,8 +38,12 @@ final class JobBursts implements FeatureWorkload {
   /// For so long after a fault, a take whose caller has given up may still take a job.
   private static final Duration AFTERMATH = Duration.ofSeconds(20);
 
+  /// Outlasts the timeout of a call.
+  private static final Duration OUTAGE = Duration.ofSeconds(12);
+
   private final RunState runState;
   private final List<Write> puts = new ArrayList<>();
+  private boolean hadOutage;
 
   JobBursts(RunState runState) {
     this.runState = runState;
@@ -68,6 +76,22 @@ final class JobBursts implements FeatureWorkload {
     }
   }
 
+  private void cutOff(Incarnation node) {
+    hadOutage = true;
+    Simulation simulation = World.current().simulation();
+    BitSet side =
+        Cluster.side(
+            simulation.processes().stream().filter(each -> each.name().equals(node.name)).toList());
+    Runnable rejoin =
+        () -> {
+          simulation.network().rejoin(side);
+          runState.disturb();
+        };
+    simulation.network().split(side);
+    runState.disturb();
+    simulation.queue().in(OUTAGE.toNanos(), rejoin);
+  }
+
   /// The handler of one worker.
   private final class Handler implements JobHandler<Integer> {
     final Semaphore handled = new Semaphore(0);
@@ -89,7 +113,11 @@ final class JobBursts implements FeatureWorkload {
       check(before == null || !isHeld(before), "%s begins while its worker holds %s", put, before);
       Thread.sleep(load.millis(0, 800));
       previous = job;
-      handled.release();
+      if (!hadOutage && load.sometimes(0.1)) {
+        cutOff(load.incarnation);
+      } else {
+        handled.release();
+      }
     }
 
     private static boolean isHeld(Job<Integer> job) {
