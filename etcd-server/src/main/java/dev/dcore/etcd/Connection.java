@@ -104,6 +104,9 @@ final class Connection extends ByteToMessageDecoder {
   private void speakHttp2(ChannelHandlerContext ctx) {
     Http2Calls calls = new Http2Calls(this);
     http2 = calls;
+    if (encryption == null) { // TLS gathers small writes into its records.
+      ctx.pipeline().addFirst(new WriteCoalescer());
+    }
     ctx.pipeline().addAfter(ctx.name(), null, calls.handler());
     if (retired) {
       calls.goAway();

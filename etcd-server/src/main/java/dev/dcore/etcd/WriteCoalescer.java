@@ -1,0 +1,73 @@
+package dev.dcore.etcd;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Copies consecutive small writes into one buffer. HTTP/2 writes each frame as two buffers, and
+/// the socket's bookkeeping for a buffer costs more than copying a small one.
+final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
+  /// A larger write is not worth copying.
+  static final int SMALL_BYTES_MAX = 4 << 10;
+
+  /// Far below the socket's water marks, which do not count the bytes that wait here.
+  static final int WAITING_BYTES_MAX = 32 << 10;
+
+  private final List<ByteBuf> parts = new ArrayList<>();
+  private final List<ChannelPromise> promises = new ArrayList<>();
+  private int bytes;
+
+  @Override
+  public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    if (message instanceof ByteBuf part && part.readableBytes() <= SMALL_BYTES_MAX) {
+      parts.add(part);
+      promises.add(promise);
+      bytes += part.readableBytes();
+      if (bytes >= WAITING_BYTES_MAX) {
+        writeWaiting(ctx);
+      }
+    } else {
+      writeWaiting(ctx);
+      var _ = ctx.write(message, promise);
+    }
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext ctx) {
+    writeWaiting(ctx);
+    ctx.flush();
+  }
+
+  /// The connection is closed, so the writes fail.
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    writeWaiting(ctx);
+  }
+
+  private void writeWaiting(ChannelHandlerContext ctx) {
+    if (parts.isEmpty()) {
+      return;
+    }
+    ByteBuf all = ctx.alloc().ioBuffer(bytes);
+    for (ByteBuf part : parts) {
+      all.writeBytes(part, part.readerIndex(), part.readableBytes());
+      part.release();
+    }
+    List<ChannelPromise> included = List.copyOf(promises);
+    parts.clear();
+    promises.clear();
+    bytes = 0;
+    var _ =
+        ctx.write(all)
+            .addListener(
+                written -> {
+                  for (ChannelPromise each : included) {
+                    boolean _ =
+                        written.isSuccess() ? each.trySuccess() : each.tryFailure(written.cause());
+                  }
+                });
+  }
+}
