@@ -38,11 +38,35 @@ final class GrpcEncoding implements Encoding {
   private static final AsciiString STATUS = AsciiString.cached("grpc-status");
   private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
 
+  /// Frames the responses of all calls, and only once a message that several send in a row.
+  /// Confined to the port's loop.
+  static final class Frames {
+    /// The budget does not count the last frame, so a larger one is not kept.
+    private static final int KEPT_BYTES_MAX = 64 << 10;
+
+    private @Nullable Message lastMessage;
+    private byte[] lastFrame = {};
+
+    @SuppressWarnings("ReferenceEquality") // Comparing messages would cost as much as framing.
+    private byte[] of(Message response) {
+      if (response.getSerializedSize() > KEPT_BYTES_MAX) {
+        return frame(response);
+      }
+      if (response != lastMessage) {
+        lastFrame = frame(response);
+        lastMessage = response;
+      }
+      return lastFrame;
+    }
+  }
+
   private final Http2Exchange exchange;
   private final Message prototype;
+  private final Frames frames;
   private boolean begun;
 
-  GrpcEncoding(Http2Exchange exchange, Message prototype) {
+  GrpcEncoding(Http2Exchange exchange, Message prototype, Frames frames) {
+    this.frames = frames;
     this.exchange = exchange;
     this.prototype = prototype;
   }
@@ -90,6 +114,15 @@ final class GrpcEncoding implements Encoding {
 
   @Override
   public ChannelFuture write(Message response) {
+    byte[] frame = frames.of(response);
+    if (!begun) {
+      begun = true;
+      exchange.begin(CONTENT_TYPE);
+    }
+    return exchange.write(frame);
+  }
+
+  private static byte[] frame(Message response) {
     int length = response.getSerializedSize();
     byte[] frame = new byte[FRAME_BYTES + length];
     ByteBuffer.wrap(frame).putInt(1, length);
@@ -98,11 +131,7 @@ final class GrpcEncoding implements Encoding {
     } catch (IOException e) {
       throw new UncheckedIOException("a message is larger than its own size", e);
     }
-    if (!begun) {
-      begun = true;
-      exchange.begin(CONTENT_TYPE);
-    }
-    return exchange.write(frame);
+    return frame;
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.dcore.node.etcd.EtcdLocks;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the service's records to responses for the wire, which refer to the keys and values
 /// without copying them. [#watch] is confined to the port's loop.
@@ -21,6 +22,10 @@ final class Responses {
   // Watches that get the same events share one list, so it is converted once.
   private List<WatchEvent> lastEvents = List.of();
   private List<Wire.Event> lastConverted = List.of();
+
+  // Streams with one watch each get equal responses, and share the message.
+  private @Nullable WatchResponse lastResponse;
+  private Wire.WatchResponse lastMessage = Wire.WatchResponse.getDefaultInstance();
 
   Responses(EtcdService service) {
     this.service = service;
@@ -205,6 +210,22 @@ final class Responses {
   }
 
   Wire.WatchResponse watch(WatchResponse in) {
+    if (!repeatsLast(in)) {
+      lastMessage = convert(in);
+      lastResponse = in;
+    }
+    return lastMessage;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // As in events().
+  private boolean repeatsLast(WatchResponse in) {
+    return !in.events().isEmpty()
+        && in.events() == lastEvents
+        && in.equals(lastResponse)
+        && lastMessage.getHeader().getRaftTerm() == service.header(in.revision()).raftTerm();
+  }
+
+  private Wire.WatchResponse convert(WatchResponse in) {
     return Wire.WatchResponse.newBuilder()
         .setHeader(header(in.revision()))
         .setWatchId(in.watchId())

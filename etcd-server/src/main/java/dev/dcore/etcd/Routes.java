@@ -24,6 +24,7 @@ final class Routes {
   private final Readiness readiness;
   private final EtcdMetrics metrics;
   private final Methods methods;
+  private final GrpcEncoding.Frames frames = new GrpcEncoding.Frames();
 
   Routes(EtcdService service, Readiness readiness, EtcdMetrics metrics) {
     this.service = service;
@@ -52,7 +53,7 @@ final class Routes {
     if (exchange instanceof Http2Exchange stream
         && exchange.header("content-type").startsWith(GrpcEncoding.CONTENT_TYPE)) {
       Method method = methods.ofGrpc(exchange.path());
-      Encoding encoding = new GrpcEncoding(stream, method.request());
+      Encoding encoding = new GrpcEncoding(stream, method.request(), frames);
       return refusal == null
           ? start(port, exchange, encoding, method)
           : Call.start(port, exchange, encoding, method.failing(refusal), CallOptions.NONE);

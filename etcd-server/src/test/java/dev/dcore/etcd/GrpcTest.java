@@ -168,6 +168,44 @@ class GrpcTest {
     assertEquals("OK ", stream.end());
   }
 
+  /// Neighbouring streams differ in their options, or not at all.
+  @Test
+  void streamsThatShareAnEventGetItAsEachHasAsked() throws Exception {
+    List<Open<Wire.WatchResponse>> streams = new ArrayList<>();
+    for (int i = 0; i < 32; i++) {
+      Wire.WatchRequest.Create.Builder create =
+          Wire.WatchRequest.Create.newBuilder()
+              .setKey(utf8("fanned"))
+              .setWatchId(1 + i / 2 % 2)
+              .setPrevKv(i / 4 % 2 == 1);
+      if (i / 8 % 2 == 1) {
+        create.addFilters(Wire.WatchRequest.Create.Filter.NOPUT);
+      }
+      streams.add(
+          client
+              .open("etcdserverpb.Watch/Watch", Wire.WatchResponse.getDefaultInstance(), false)
+              .send(Wire.WatchRequest.newBuilder().setCreateRequest(create)));
+    }
+    for (Open<Wire.WatchResponse> each : streams) {
+      assertTrue(each.next().getCreated());
+    }
+
+    long written = client.put("fanned", utf8("value"));
+    for (int i = 0; i < streams.size(); i++) {
+      if (i / 8 % 2 == 0) {
+        assertEquals(written, streams.get(i).next().getEvents(0).getKv().getModRevision());
+      }
+    }
+    etcd.cluster().node(1).keyValues().delete("fanned");
+
+    for (int i = 0; i < streams.size(); i++) {
+      Wire.WatchResponse response = streams.get(i).next();
+      assertEquals(1 + i / 2 % 2, response.getWatchId());
+      assertEquals(Wire.Event.Type.DELETE, response.getEvents(0).getType());
+      assertEquals(i / 4 % 2 == 1, response.getEvents(0).hasPrevKv());
+    }
+  }
+
   @Test
   void aWatcherThatDoesNotReadMissesNothingAndHoldsUpNobody() throws Exception {
     Open<Wire.WatchResponse> slow = client.watch("slow", false).halfClose();

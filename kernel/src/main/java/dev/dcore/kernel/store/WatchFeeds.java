@@ -175,7 +175,8 @@ final class WatchFeeds {
     if (!feed.owner.ready().isEmpty()) {
       takeChanges(feed, notices);
     }
-    List<Long> behind = feed.owner.ready().stream().map(each -> each.id).toList();
+    List<Long> behind = new ArrayList<>();
+    feed.owner.ready().forEach(each -> behind.add(each.id));
     Notice reached = new FeedMessages.Reached(revision(feed), feed.serial, behind);
     notices.add(FeedMessages.NOTICES.encode(reached));
     return notices;
@@ -183,7 +184,7 @@ final class WatchFeeds {
 
   private void takeChanges(Feed feed, List<byte[]> notices) {
     HistoryPages pages = watches.pages();
-    Map<List<SharedChanges>, List<Long>> receivers = new LinkedHashMap<>();
+    Map<List<SharedChanges>, List<Long>> receivers = new LinkedHashMap<>(2);
     long bytes = 0;
     for (Watcher watcher : List.copyOf(feed.owner.ready())) {
       if (bytes > TAKEN_BYTES_MAX) {
@@ -199,7 +200,9 @@ final class WatchFeeds {
       if (!taken.revisions().isEmpty()) {
         List<Long> same = receivers.computeIfAbsent(taken.revisions(), _ -> new ArrayList<>());
         if (same.isEmpty()) {
-          bytes += taken.revisions().stream().mapToLong(SharedChanges::heapBytes).sum();
+          for (SharedChanges each : taken.revisions()) {
+            bytes += each.heapBytes();
+          }
         }
         same.add(watcher.id);
       }

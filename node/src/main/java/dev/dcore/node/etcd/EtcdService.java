@@ -30,6 +30,7 @@ public final class EtcdService implements AutoCloseable {
   private final EtcdLocks locks;
   private final EtcdElections elections;
   private final LongAdder watches = new LongAdder();
+  private final WatchEvents.Shared events = new WatchEvents.Shared();
 
   /// The header of a response.
   ///
@@ -145,7 +146,8 @@ public final class EtcdService implements AutoCloseable {
 
   /// The same, with another interval of progress notifications.
   public EtcdWatchStream watch(EtcdWatchStream.Sink sink, Duration progressInterval) {
-    return EtcdWatchStream.open(store.homeReplica(), calls, watches, progressInterval, sink);
+    return EtcdWatchStream.open(
+        store.homeReplica(), calls, events, watches, progressInterval, sink);
   }
 
   /// Returns the number of watches in all streams.

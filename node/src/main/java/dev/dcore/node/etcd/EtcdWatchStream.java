@@ -80,23 +80,25 @@ public final class EtcdWatchStream implements AutoCloseable {
   private EtcdWatchStream(
       ReplicaClient replica,
       LongSupplier answered,
+      WatchEvents.Shared events,
       LongAdder census,
       Duration progressInterval,
       Sink sink) {
     this.census = census;
     this.sink = sink;
     this.afterInterval = replica.context().scheduler().after(progressInterval);
-    this.watches = new StreamWatches(memory, answered, responses::add);
+    this.watches = new StreamWatches(memory, answered, events, responses::add);
   }
 
   static EtcdWatchStream open(
       ReplicaClient replica,
       EtcdCalls calls,
+      WatchEvents.Shared events,
       LongAdder census,
       Duration progressInterval,
       Sink sink) {
     EtcdWatchStream stream =
-        new EtcdWatchStream(replica, calls::revision, census, progressInterval, sink);
+        new EtcdWatchStream(replica, calls::revision, events, census, progressInterval, sink);
     stream.when(calls.supported().thenCompose(_ -> ChangeFeed.open(replica)), stream::onOpened);
     return stream;
   }

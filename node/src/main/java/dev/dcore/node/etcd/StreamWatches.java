@@ -45,6 +45,7 @@ final class StreamWatches {
 
   private final ClientMemory.Claim memory;
   private final LongSupplier answered;
+  private final WatchEvents.Shared events;
   private final Consumer<WatchResponse> out;
 
   /// By the id that the client knows.
@@ -107,7 +108,12 @@ final class StreamWatches {
 
   /// @param answered the highest revision that the service has put into a response. A follower
   ///   answers a write before it applies it, and no watch may seem to be earlier than that answer.
-  StreamWatches(ClientMemory.Claim memory, LongSupplier answered, Consumer<WatchResponse> out) {
+  StreamWatches(
+      ClientMemory.Claim memory,
+      LongSupplier answered,
+      WatchEvents.Shared events,
+      Consumer<WatchResponse> out) {
+    this.events = events;
     this.memory = memory;
     this.answered = answered;
     this.out = out;
@@ -273,7 +279,7 @@ final class StreamWatches {
     }
     for (; next < notices.size() - 1; next++) {
       if (notices.get(next) instanceof FeedMessages.Receivers(List<Long> watchers, int count)) {
-        onChanges(watchers, new WatchEvents(notices.subList(next + 1, next + 1 + count)));
+        onChanges(watchers, events.of(notices.subList(next + 1, next + 1 + count)));
         next += count;
       } else {
         onMissed((FeedMessages.Missed) notices.get(next));

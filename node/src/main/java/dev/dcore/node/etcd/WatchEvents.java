@@ -8,12 +8,13 @@ import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The changes of some whole revisions as etcd's events, without those of the product's own keys.
 /// Watches with the same options share the lists, so the work does not depend on their number.
+/// Thread-safe.
 final class WatchEvents {
   /// The size of a fragment: etcd's limit for a request, which clients accept in a response too.
   private static final long FRAGMENT_BYTES_MAX = 1_536 << 10;
@@ -21,13 +22,29 @@ final class WatchEvents {
   /// What the numbers and the framing of a key take on the wire, at most.
   private static final int KEY_OVERHEAD_BYTES = 64;
 
+  /// Gives the same events to all streams that take the same notices in a row. Thread-safe.
+  static final class Shared {
+    private volatile WatchEvents last = new WatchEvents(List.of());
+
+    /// @param revisions all are [FeedMessages.Changed]
+    WatchEvents of(List<FeedMessages.Notice> revisions) {
+      WatchEvents events = last;
+      if (!events.isOf(revisions)) {
+        events = new WatchEvents(revisions);
+        last = events;
+      }
+      return events;
+    }
+  }
+
+  private final List<FeedMessages.Notice> revisions;
   private final List<WatchEvent> all = new ArrayList<>();
-  private final Map<Options, List<List<WatchEvent>>> byOptions = new LinkedHashMap<>(2);
+  private final Map<Options, List<List<WatchEvent>>> byOptions = new ConcurrentHashMap<>(2);
 
   private record Options(boolean noPut, boolean noDelete, boolean fragment) {}
 
-  /// @param revisions all are [FeedMessages.Changed]
-  WatchEvents(List<FeedMessages.Notice> revisions) {
+  private WatchEvents(List<FeedMessages.Notice> revisions) {
+    this.revisions = List.copyOf(revisions);
     for (FeedMessages.Notice revision : revisions) {
       for (KvChange change : ((FeedMessages.Changed) revision).changes().changes()) {
         if (!EtcdKeys.isReserved(change.item().key())) {
@@ -36,6 +53,15 @@ final class WatchEvents {
         }
       }
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the changes would cost as much as converting.
+  private boolean isOf(List<FeedMessages.Notice> others) {
+    boolean same = others.size() == revisions.size();
+    for (int i = 0; same && i < others.size(); i++) {
+      same = others.get(i) == revisions.get(i);
+    }
+    return same;
   }
 
   /// Returns the events of each response for a watch: none if all are filtered out, and several

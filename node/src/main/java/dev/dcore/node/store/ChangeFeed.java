@@ -6,7 +6,6 @@ import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.FeedMessages.Join;
 import dev.dcore.kernel.store.FeedMessages.Notice;
 import dev.dcore.kernel.transport.MalformedFrame;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,11 +67,6 @@ public final class ChangeFeed {
   }
 
   private List<Notice> notices(GroupAnswer answer) throws MalformedFrame {
-    List<byte[]> encoded = ((GroupAnswer.Noticed) answer).notices();
-    List<Notice> notices = new ArrayList<>(encoded.size());
-    for (byte[] each : encoded) {
-      notices.add(replica.feedNotices.decode(each));
-    }
-    return notices;
+    return replica.feedNotices.decodeAll(((GroupAnswer.Noticed) answer).notices());
   }
 }

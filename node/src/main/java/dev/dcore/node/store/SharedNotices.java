@@ -2,6 +2,9 @@ package dev.dcore.node.store;
 
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 
@@ -11,14 +14,41 @@ final class SharedNotices<T> {
   /// A smaller notice is decoded faster than it is looked up under a lock.
   private static final int SHARED_BYTES_MIN = 1 << 10;
 
+  /// No budget counts the previous take, so a larger one is not kept.
+  private static final int KEPT_BYTES_MAX = 64 << 10;
+
   private final MessageTable.Typed<T> table;
 
   /// An entry lasts as long as any watcher may still get its key.
   @SuppressWarnings("UndefinedEquals") // Identity is what it needs.
   private final Map<byte[], T> decoded = new WeakHashMap<>();
 
+  private volatile Take<T> last = new Take<>(List.of(), List.of());
+
+  private record Take<T>(List<byte[]> encoded, List<T> notices) {}
+
   SharedNotices(MessageTable.Typed<T> table) {
     this.table = table;
+  }
+
+  /// Decodes the notices of one take, except those that the previous take had in the same place.
+  /// One write gives equal takes to all feeds that watch its key.
+  List<T> decodeAll(List<byte[]> encoded) throws MalformedFrame {
+    Take<T> previous = last;
+    List<T> notices = new ArrayList<>(encoded.size());
+    long bytes = 0;
+    boolean differs = false;
+    for (byte[] each : encoded) {
+      int i = notices.size();
+      boolean known = i < previous.encoded.size() && Arrays.equals(each, previous.encoded.get(i));
+      notices.add(known ? previous.notices.get(i) : decode(each));
+      differs |= !known;
+      bytes += each.length;
+    }
+    if (differs && bytes <= KEPT_BYTES_MAX) {
+      last = new Take<>(encoded, List.copyOf(notices));
+    }
+    return notices;
   }
 
   T decode(byte[] encoded) throws MalformedFrame {
