@@ -19,7 +19,7 @@ public record Letter(String name, boolean topic, byte[] body, long timeoutNanos,
   /// It fits into a request with its name.
   public static final int BODY_BYTES_MAX = RequestMessage.BODY_BYTES_MAX - (4 << 10);
 
-  /// Of those that wait for an answer; the others are in a [Parcel].
+  /// Of a single request; the others are in a [RequestBatch] or a [Parcel].
   static final RecordCodec<Letter> CODEC =
       RecordCodec.<Letter>of("letter")
           .text(1, Letter::name)

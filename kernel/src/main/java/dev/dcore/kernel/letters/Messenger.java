@@ -7,7 +7,6 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
@@ -27,11 +26,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Carries messages between the applications of nodes. A message goes to one member, and is
-/// answered or not, or to all that live. Those without an answer that gathered while the node's
-/// loop was busy travel together.
+/// answered or not, or to all that live. Messages, requests and answers that gathered while the
+/// node's loop was busy travel together.
 @Internal
 public final class Messenger implements Service {
-  private static final String SUBJECT = "letter";
   private static final String PARCEL_SUBJECT = "letters";
   private static final String HANDLED_SUBJECT = "letters-handled";
 
@@ -88,7 +86,7 @@ public final class Messenger implements Service {
   /// @param to a name or an id, or [#ALL]
   /// @param sent told once: when the message is on its way, which takes until the member's
   ///   application has handled some of those that wait there
-  public record Outgoing(String to, Letter letter, Sent sent) {
+  public record Outgoing(String to, Letter letter, Sent sent) implements Posted {
     /// All members that live, this one too.
     public static final String ALL = "";
   }
@@ -118,50 +116,23 @@ public final class Messenger implements Service {
   public record Ask(String to, Letter letter, boolean inTurn) implements Question<Outcome> {}
 
   /// Answers a message that was received; says whether the sender still waits.
-  public record Answer(long answerTo, Outcome outcome) implements Question<Boolean> {}
+  public record Answer(long answerTo, Outcome outcome) implements Question<Boolean>, Posted {}
 
-  /// An [Outcome] on the wire.
+  /// What an application sends.
+  public sealed interface Posted {}
+
+  /// @param answer called once, on the loop
+  public record Request(Ask ask, Consumer<Outcome> answer) implements Posted {}
+
+  /// As [Tell], for requests and answers too.
   ///
-  /// @param done whether the handler ran, or may have
-  private record Reply(boolean ok, byte[] body, Refusal refusal, boolean done) {
-    static final RecordCodec<Reply> CODEC =
-        RecordCodec.<Reply>of("reply")
-            .flag(1, Reply::ok)
-            .bytes(2, Reply::body)
-            .text(3, reply -> reply.refusal.sentence())
-            .flag(4, Reply::done)
-            .number(5, reply -> reply.refusal.number())
-            .build(
-                in ->
-                    new Reply(
-                        in.flag(1),
-                        in.bytes(2),
-                        Refusal.received(in.number(5), in.text(3)),
-                        in.flag(4)));
-
-    static Reply of(Outcome outcome) {
-      return switch (outcome) {
-        case Outcome.Ok(byte[] body) -> new Reply(true, body, Refusal.NONE, true);
-        case Outcome.Rejected rejected -> new Reply(false, new byte[0], rejected.refusal(), false);
-        case Outcome.Indeterminate(String reason) ->
-            new Reply(false, new byte[0], new Refusal(ErrorCode.INDETERMINATE, reason), true);
-      };
-    }
-
-    Outcome outcome() {
-      return ok
-          ? new Outcome.Ok(body)
-          : done ? new Outcome.Indeterminate(refusal.sentence()) : Outcome.failed(refusal);
-    }
-  }
+  /// @param posted in their order; called on the loop
+  public record Post(Supplier<List<Posted>> posted) implements Question<Boolean> {}
 
   private final Host host;
   private final Application application;
-  private final Timers<Long> timers;
-
-  /// Senders that wait for the application's answer.
-  private final Map<Long, Consumer<Outcome>> waiting = new LinkedHashMap<>();
-
+  private final Requester requester;
+  private final Responder responder;
   private final Map<Lane, SendWindow> windows = new LinkedHashMap<>();
 
   /// Members by what the application calls them, since the last one changed.
@@ -182,15 +153,19 @@ public final class Messenger implements Service {
 
   private final Timers<NodeId> earlyUntil;
   private long earlyBytes;
-  private long lastAnswerTo;
+  private long lastQueued;
 
   public Messenger(Host host, Application application) {
     this.host = host;
     this.application = application;
-    this.timers = host.timers(waiting::remove);
+    this.requester = new Requester(host);
+    this.responder = new Responder(host);
     host.serve(
-        SUBJECT,
-        (from, body, answer) -> take(from, body.length, () -> receive(from, body, answer)));
+        Requester.SUBJECT,
+        (from, body, answer) -> take(from, body.length, () -> onCall(from, body, false, answer)));
+    host.serve(
+        RequestBatch.SUBJECT,
+        (from, body, answer) -> take(from, body.length, () -> onCall(from, body, true, answer)));
     this.watched = host.timers(this::settle);
     this.queuedUntil = host.timers(this::onLate);
     this.earlyUntil = host.timers(this::onKnown);
@@ -198,8 +173,9 @@ public final class Messenger implements Service {
         PARCEL_SUBJECT, (from, body, _) -> take(from, body.length, () -> receive(from, body)));
     host.serve(HANDLED_SUBJECT, (from, body, _) -> onHandled(from, body));
     host.answer(Handled.class, (handled, answer) -> answer.accept(tellHandled(handled)));
-    host.answer(Tell.class, (tell, answer) -> answer.accept(tell(tell.messages().get())));
-    host.answer(Ask.class, this::onAsk);
+    host.answer(Tell.class, (tell, answer) -> answer.accept(post(tell.messages().get())));
+    host.answer(Post.class, (post, answer) -> answer.accept(post(post.posted().get())));
+    host.answer(Ask.class, (ask, answer) -> post(List.of(new Request(ask, answer))));
     host.answer(
         Answer.class, (given, answer) -> answer.accept(answer(given.answerTo(), given.outcome())));
   }
@@ -208,6 +184,7 @@ public final class Messenger implements Service {
   public void onMember(MemberEvent event) {
     Member member = event.member();
     named.clear();
+    requester.onChanged(member.id());
     application.onChange(event);
     earlyUntil.cancel(member.id());
     onKnown(member.id());
@@ -221,17 +198,40 @@ public final class Messenger implements Service {
     }
   }
 
-  private boolean tell(List<Outgoing> messages) {
+  /// Messages and requests gather separately, so each kind leaves before the other begins.
+  private boolean post(List<? extends Posted> posted) {
     Set<Lane> lanes = new LinkedHashSet<>();
-    for (Outgoing next : messages) {
-      if (next.to().equals(Outgoing.ALL)) {
-        tellAll(next, lanes);
-      } else {
-        tell(next, lanes);
+    for (Posted next : posted) {
+      switch (next) {
+        case Outgoing message -> {
+          requester.flush(); // Else the message could overtake earlier requests.
+          if (message.to().equals(Outgoing.ALL)) {
+            tellAll(message, lanes);
+          } else {
+            tell(message, lanes);
+          }
+        }
+        case Request request -> {
+          send(lanes);
+          onAsk(request.ask(), request.answer());
+        }
+        case Answer answer -> {
+          boolean _ = responder.answer(answer.answerTo(), answer.outcome());
+        }
       }
     }
-    lanes.forEach(lane -> send(lane, Objects.requireNonNull(windows.get(lane))));
+    send(lanes);
+    requester.flush();
+    responder.flush();
     return stalled.isEmpty();
+  }
+
+  /// Sends what may be sent on these lanes, and empties the set.
+  private void send(Set<Lane> lanes) {
+    if (!lanes.isEmpty()) {
+      lanes.forEach(lane -> send(lane, Objects.requireNonNull(windows.get(lane))));
+      lanes.clear();
+    }
   }
 
   private void tell(Outgoing message, Set<Lane> lanes) {
@@ -288,14 +288,9 @@ public final class Messenger implements Service {
   }
 
   private String tell(Lane lane, long position, List<Outgoing> letters) {
-    List<Parcel.Item> items = new ArrayList<>(letters.size());
-    String last = "";
-    for (Outgoing each : letters) {
-      String name = each.letter().name();
-      items.add(new Parcel.Item(name.equals(last) ? "" : name, each.letter().body()));
-      last = name;
-    }
-    Parcel parcel = new Parcel(lane.topic(), position, items);
+    List<Letter> all = new ArrayList<>(letters.size());
+    letters.forEach(each -> all.add(each.letter()));
+    Parcel parcel = new Parcel(lane.topic(), position, Parcel.items(all));
     return host.tell(lane.peer(), PARCEL_SUBJECT, Parcel.CODEC.encode(parcel));
   }
 
@@ -343,7 +338,7 @@ public final class Messenger implements Service {
     if (ask.inTurn() && window != null && window.stalls()) {
       queue(ask, window, to.id(), answer);
     } else {
-      call(to.id(), ask.letter(), ask.letter().timeoutNanos(), answer);
+      requester.add(to.id(), ask.letter(), answer);
     }
   }
 
@@ -351,17 +346,15 @@ public final class Messenger implements Service {
   private void queue(Ask ask, SendWindow window, NodeId to, Consumer<Outcome> answer) {
     Letter letter = ask.letter();
     Outgoing settle =
-        new Outgoing(
-            ask.to(), new Letter(SETTLE, false, new byte[0], 0), callQueued(++lastAnswerTo));
+        new Outgoing(ask.to(), new Letter(SETTLE, false, new byte[0], 0), callQueued(++lastQueued));
     if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(settle)) {
       answer.accept(
           new Outcome.Rejected(ErrorCode.OVERLOADED, "too many messages wait for " + ask.to()));
       return;
     }
     queuedBytes += letter.body().length;
-    queued.put(
-        lastAnswerTo, new Queued(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
-    queuedUntil.set(lastAnswerTo, letter.timeoutNanos());
+    queued.put(lastQueued, new Queued(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
+    queuedUntil.set(lastQueued, letter.timeoutNanos());
   }
 
   private Sent callQueued(long number) {
@@ -371,7 +364,7 @@ public final class Messenger implements Service {
         queuedUntil.cancel(number);
         if (refusal.isEmpty()) {
           long left = Math.max(1, asked.untilNanos() - host.nowNanos());
-          call(asked.to(), asked.letter(), left, asked.answer());
+          requester.send(asked.to(), asked.letter(), left, asked.answer());
         } else {
           asked.answer().accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, refusal));
         }
@@ -395,26 +388,6 @@ public final class Messenger implements Service {
       queuedBytes -= asked.letter().body().length;
     }
     return asked;
-  }
-
-  private void call(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
-    host.call(
-        to,
-        SUBJECT,
-        Letter.CODEC.encode(letter),
-        timeoutNanos,
-        outcome -> answer.accept(opened(outcome)));
-  }
-
-  private static Outcome opened(Outcome outcome) {
-    if (!(outcome instanceof Outcome.Ok(byte[] reply))) {
-      return outcome;
-    }
-    try {
-      return Reply.CODEC.decode(reply).outcome();
-    } catch (MalformedFrame e) {
-      return new Outcome.Indeterminate("the answer cannot be read: " + e.reason());
-    }
   }
 
   private @Nullable Member member(String nameOrId) {
@@ -463,39 +436,39 @@ public final class Messenger implements Service {
     }
   }
 
-  private void receive(NodeId from, byte[] body, Consumer<Outcome> answer) {
-    Member sender = host.member(from);
-    Letter letter;
+  /// @param batched whether the body is a [RequestBatch], and not a [Letter]
+  private void onCall(NodeId from, byte[] body, boolean batched, Consumer<Outcome> answer) {
+    RequestBatch batch;
+    List<Letter> letters;
     try {
-      letter = Letter.CODEC.decode(body);
+      batch = batched ? RequestBatch.CODEC.decode(body) : null;
+      letters = batch == null ? List.of(Letter.CODEC.decode(body)) : batch.letters();
     } catch (MalformedFrame e) {
-      answer.accept(
-          new Outcome.Rejected(
-              ErrorCode.INVALID_ARGUMENT, "the message cannot be read: " + e.reason()));
+      answer.accept(unreadable(e.reason()));
+      return;
+    } catch (IllegalArgumentException e) {
+      answer.accept(unreadable(String.valueOf(e.getMessage())));
       return;
     }
+    Member sender = host.member(from);
     if (sender == null) {
       answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a member here"));
       return;
     }
-    long answerTo = ++lastAnswerTo;
-    waiting.put(answerTo, answer);
-    timers.set(answerTo, letter.timeoutNanos());
-    application.receive(sender, letter, answerTo);
+    long answerTo = responder.begin(from, batch == null ? null : batch.id(), letters, answer);
+    for (Letter letter : letters) {
+      application.receive(sender, letter, answerTo++);
+    }
+  }
+
+  private static Outcome unreadable(String why) {
+    return new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, "the message cannot be read: " + why);
   }
 
   /// As [Answer], for an application on the node's loop.
   public boolean answer(long answerTo, Outcome outcome) {
-    Consumer<Outcome> sender = waiting.remove(answerTo);
-    if (sender == null) {
-      return false;
-    }
-    timers.cancel(answerTo);
-    byte[] reply = Reply.CODEC.encode(Reply.of(outcome));
-    sender.accept(
-        reply.length <= RequestMessage.BODY_BYTES_MAX
-            ? new Outcome.Ok(reply)
-            : new Outcome.Indeterminate("the answer is larger than nodes can send each other"));
-    return true;
+    boolean awaited = responder.answer(answerTo, outcome);
+    responder.flush();
+    return awaited;
   }
 }

@@ -25,6 +25,16 @@ record Parcel(boolean topic, long position, List<Item> items) {
           .list(3, Item.CODEC, Parcel::items)
           .build(in -> new Parcel(in.flag(1), in.number(2), in.list(3, Item.CODEC)));
 
+  static List<Item> items(List<Letter> letters) {
+    List<Item> items = new ArrayList<>(letters.size());
+    String last = "";
+    for (Letter each : letters) {
+      items.add(new Item(each.name().equals(last) ? "" : each.name(), each.body()));
+      last = each.name();
+    }
+    return items;
+  }
+
   /// @throws IllegalArgumentException when one of them is none
   List<Letter> letters() {
     List<Letter> letters = new ArrayList<>(Math.max(1, items.size()));

@@ -24,7 +24,7 @@ final class SendWindow {
 
   /// Of letters that travel together, unless there is only one: a larger parcel costs no less for
   /// each of them.
-  private static final long PARCEL_COST_MAX = 256 << 10;
+  static final long PARCEL_COST_MAX = 256 << 10;
 
   private final Deque<Messenger.Outgoing> waiting = new ArrayDeque<>();
   private long waitingCost;

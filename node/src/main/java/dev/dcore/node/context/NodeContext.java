@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -269,6 +270,23 @@ public final class NodeContext {
               }
               return reader.apply((A) answer.get());
             },
+            failure));
+  }
+
+  /// As [#ask(Question, Function, UnaryOperator)], for an outcome that the caller requests from the
+  /// loop in its own way, such as in a batch.
+  ///
+  /// @param request gets what the loop must call with the outcome; false if the node is stopped
+  public <A> CompletableFuture<A> expect(
+      Predicate<Consumer<Outcome>> request,
+      Function<Outcome, A> reader,
+      UnaryOperator<Throwable> failure) {
+    return router.ask(
+        request,
+        ticket -> outcome -> router.deliver(new Delivery.Completed(ticket, outcome)),
+        new LoopFuture<>(
+            scheduler(),
+            delivery -> reader.apply(((Delivery.Completed) delivery).outcome()),
             failure));
   }
 

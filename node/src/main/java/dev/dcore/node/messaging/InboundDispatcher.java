@@ -273,17 +273,21 @@ public final class InboundDispatcher implements Messenger.Application {
   }
 
   private void answer(long answerTo, Outcome outcome) {
-    answer(answerTo, outcome, false);
+    bus.answer(answerTo, outcome);
   }
 
   /// @param many whether the outcome begins a stream of answers
   private void answer(long answerTo, Outcome outcome, boolean many) {
+    if (!many || !(outcome instanceof Outcome.Ok(byte[] first))) {
+      answer(answerTo, outcome);
+      return;
+    }
     boolean _ =
         bus.context()
             .tell(
                 new Messenger.Answer(answerTo, outcome),
                 waits -> {
-                  if (!waits && many && outcome instanceof Outcome.Ok(byte[] first)) {
+                  if (!waits) {
                     sources.withdraw(first);
                   }
                 });

@@ -39,23 +39,28 @@ final class Mailboxes {
 
   /// @param bounded whether the sender sees to it that not too many wait
   /// @return whether there was room
-  synchronized boolean add(NodeId from, int bytes, boolean bounded, Runnable task) {
-    if (ended) {
-      return false;
+  boolean add(NodeId from, int bytes, boolean bounded, Runnable task) {
+    Mailbox box;
+    boolean idle;
+    synchronized (this) {
+      if (ended) {
+        return false;
+      }
+      Mailbox known = busy.get(from);
+      idle = known == null;
+      box = known == null ? new Mailbox() : known;
+      if (!bounded && (box.waiting.size() >= MESSAGES_MAX || box.bytes + bytes > BYTES_MAX)) {
+        return false;
+      }
+      box.waiting.add(new Work(task, bytes));
+      box.bytes += bytes;
+      if (idle) {
+        busy.put(from, box);
+      }
     }
-    Mailbox box = busy.get(from);
-    if (box == null) {
-      Mailbox fresh = new Mailbox();
-      busy.put(from, fresh);
-      threads.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, fresh)));
-      box = fresh;
+    if (idle) { // Outside the lock, which is the first thing that the new thread needs.
+      threads.execute(() -> ScopedValue.where(sender, from).run(() -> drain(from, box)));
     }
-    boolean full = box.waiting.size() >= MESSAGES_MAX || box.bytes + bytes > BYTES_MAX;
-    if (full && !bounded) {
-      return false;
-    }
-    box.waiting.add(new Work(task, bytes));
-    box.bytes += bytes;
     return true;
   }
 

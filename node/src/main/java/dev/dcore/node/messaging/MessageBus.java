@@ -158,18 +158,21 @@ public final class MessageBus {
     }
     // Else a large message that is being handled would wait for those after it.
     boolean inTurn = !name.equals(AnswerBatch.Next.NAME) && !inbound.isUnordered(name);
-    if (inTurn) {
-      sendQueue.endBatch();
-    }
+    Messenger.Ask ask = new Messenger.Ask(member, letter, inTurn);
     CompletableFuture<A> answered =
-        context.ask(
-            new Messenger.Ask(member, letter, inTurn),
+        context.expect(
+            done -> sendQueue.post(new Messenger.Request(ask, done)),
             outcome -> read(outcome, answer),
             MessageBus::ofWrite);
     if (LargeMessage.is(letter)) {
       var _ = answered.whenComplete((_, _) -> inbound.sources().withdraw(letter.body()));
     }
     return answered;
+  }
+
+  /// Answers a request that was received.
+  void answer(long answerTo, Outcome outcome) {
+    boolean _ = sendQueue.post(new Messenger.Answer(answerTo, outcome));
   }
 
   private <A> A read(Outcome outcome, Class<A> type) {

@@ -7,6 +7,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.letters.Messenger.Outgoing;
+import dev.dcore.kernel.letters.Messenger.Posted;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.TooManyRequests;
 import java.time.Duration;
@@ -19,11 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Messages without an answer on their way to the node's loop. Those that come while it is busy
-/// wait here, and go together. Thread-safe.
+/// Messages, requests and answers on their way to the node's loop. Those that come while it is busy
+/// wait here in their order, and go together. Thread-safe.
 ///
-/// While nothing has to wait for a receiver, a message to a known member counts as on its way at
-/// once: its future is done, and costs nothing.
+/// While nothing has to wait for a receiver, a one-way message to a known member counts as on its
+/// way at once: its future is done, and costs nothing.
 final class SendQueue {
   /// Above this, senders learn when the loop has taken their messages.
   private static final long PROMPT_BYTES_MAX = 4 << 20;
@@ -37,11 +38,6 @@ final class SendQueue {
   private static final Duration BACKOFF_MAX = Duration.ofMillis(50);
   private static final Messenger.Sent SILENT = (_, _) -> {};
 
-  private static final class Batch {
-    final List<Outgoing> messages = new ArrayList<>();
-    long bytes;
-  }
-
   private final MessageBus bus;
 
   /// The number of members that get what is sent under a name, for the names in use.
@@ -50,7 +46,9 @@ final class SendQueue {
   private final Set<Open<?>> open = new OrderedSet<>();
 
   private volatile boolean prompt;
-  private @Nullable Batch batch;
+
+  // Guarded by this. While it is not empty, the loop has been called, or is about to be.
+  private List<Posted> waiting = new ArrayList<>();
   private long waitingBytes;
   private @Nullable String stopped;
 
@@ -88,8 +86,17 @@ final class SendQueue {
   }
 
   private @Nullable Exception add(Outgoing message) {
-    int bytes = message.letter().body().length + MESSAGE_BYTES;
-    Batch added;
+    return add(message, message.letter().body().length + MESSAGE_BYTES);
+  }
+
+  /// Sends a request or an answer. The number of open requests bounds these.
+  ///
+  /// @return false if the node is stopped
+  boolean post(Posted next) {
+    return !bus.context().isStopped() && add(next, 0) == null;
+  }
+
+  private @Nullable Exception add(Posted next, int bytes) {
     boolean first;
     synchronized (this) {
       if (stopped != null) {
@@ -98,54 +105,52 @@ final class SendQueue {
       if (waitingBytes + bytes > BYTES_MAX) {
         return new TooManyRequests();
       }
-      Batch open = batch;
-      first = open == null;
-      added = open == null ? new Batch() : open;
-      batch = added;
-      added.messages.add(message);
-      added.bytes += bytes;
+      first = waiting.isEmpty();
+      waiting.add(next);
       waitingBytes += bytes;
       if (waitingBytes > PROMPT_BYTES_MAX) {
         prompt = false;
       }
     }
     if (first) {
-      callLoop(added, null);
+      callLoop(null);
     }
     return null;
   }
 
-  /// What is posted from now on goes after what the caller asks of the loop next.
-  synchronized void endBatch() {
-    batch = null;
-  }
-
   /// @param backoff null at the first attempt
-  private void callLoop(Batch next, @Nullable Backoff backoff) {
-    boolean taken =
-        bus.context().tell(new Messenger.Tell(() -> take(next)), atOnce -> onTold(next, atOnce));
-    if (!taken && !bus.isDown()) {
+  private void callLoop(@Nullable Backoff backoff) {
+    Batch batch = new Batch();
+    if (!bus.context().tell(new Messenger.Post(batch::take), batch::onPosted) && !bus.isDown()) {
       // The loop has no room for another question.
       Backoff pauses =
           backoff != null ? backoff : bus.scheduler().backoff(BACKOFF_FIRST, BACKOFF_MAX);
-      bus.scheduler().after(pauses.next()).execute(() -> callLoop(next, pauses));
+      bus.scheduler().after(pauses.next()).execute(() -> callLoop(pauses));
     }
   }
 
-  /// On the loop, which has sent, queued or refused each message.
-  private void onTold(Batch told, boolean atOnce) {
-    prompt = atOnce;
-    for (Outgoing each : told.messages) {
-      if (each.sent() instanceof Open<?> sending) {
-        sending.onTaken();
+  /// All that waits when the loop comes for it. Confined to the loop.
+  private final class Batch {
+    private List<Posted> posted = List.of();
+
+    List<Posted> take() {
+      synchronized (SendQueue.this) {
+        posted = waiting;
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+      }
+      return posted;
+    }
+
+    /// The loop has sent, queued or refused each message.
+    void onPosted(boolean atOnce) {
+      prompt = atOnce;
+      for (Posted each : posted) {
+        if (each instanceof Outgoing message && message.sent() instanceof Open<?> sending) {
+          sending.onTaken();
+        }
       }
     }
-  }
-
-  private synchronized List<Outgoing> take(Batch taken) {
-    batch = batch == taken ? null : batch;
-    waitingBytes -= taken.bytes;
-    return taken.messages;
   }
 
   /// The set of living members has changed.

@@ -92,6 +92,11 @@ class MessengerPropertyTest {
     assertTrue(answered > 20, answered + " of 60 were answered");
   }
 
+  @Seeds(4)
+  void burstsOfRequestsKeepTheInvariants(long seed) {
+    assertEquals(List.of(), new RequestsRun().apply(seed));
+  }
+
   @Seeds(16)
   void messagesArriveOnceAndInTheirOrder(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 3, Echo::new);

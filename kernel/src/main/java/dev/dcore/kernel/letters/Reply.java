@@ -1,0 +1,69 @@
+package dev.dcore.kernel.letters;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.transport.RecordCodec;
+
+/// An [Outcome] on the wire.
+///
+/// @param done whether the handler ran, or may have
+/// @param index the request's place in its [RequestBatch]; 0 for a single request
+/// @param takesBatches set in the reply to a single request by a node that knows [RequestBatch],
+///   which releases 0.2 and 0.3 do not
+record Reply(
+    boolean ok, byte[] body, Refusal refusal, boolean done, int index, boolean takesBatches) {
+  static final Outcome TOO_LARGE =
+      new Outcome.Indeterminate("the answer is larger than nodes can send each other");
+
+  static final RecordCodec<Reply> CODEC =
+      RecordCodec.<Reply>of("reply")
+          .flag(1, Reply::ok)
+          .bytes(2, Reply::body)
+          .text(3, reply -> reply.refusal.sentence())
+          .flag(4, Reply::done)
+          .number(5, reply -> reply.refusal.number())
+          .number(6, Reply::index)
+          .flag(7, Reply::takesBatches)
+          .build(
+              in ->
+                  new Reply(
+                      in.flag(1),
+                      in.bytes(2),
+                      Refusal.received(in.number(5), in.text(3)),
+                      in.flag(4),
+                      in.integer(6),
+                      in.flag(7)));
+
+  static Reply single(Outcome outcome) {
+    return of(outcome, 0, true);
+  }
+
+  static Reply inBatch(int index, Outcome outcome) {
+    return of(outcome, index, false);
+  }
+
+  private static Reply of(Outcome outcome, int index, boolean takesBatches) {
+    return switch (outcome) {
+      case Outcome.Ok(byte[] body) ->
+          new Reply(true, body, Refusal.NONE, true, index, takesBatches);
+      case Outcome.Rejected rejected ->
+          new Reply(false, new byte[0], rejected.refusal(), false, index, takesBatches);
+      case Outcome.Indeterminate(String reason) -> {
+        Refusal why = new Refusal(ErrorCode.INDETERMINATE, reason);
+        yield new Reply(false, new byte[0], why, true, index, takesBatches);
+      }
+    };
+  }
+
+  Outcome outcome() {
+    return ok
+        ? new Outcome.Ok(body)
+        : done ? new Outcome.Indeterminate(refusal.sentence()) : Outcome.failed(refusal);
+  }
+
+  /// As [SendWindow#cost]. A character takes at most three bytes.
+  long cost() {
+    return SendWindow.cost(body) + 3L * refusal.sentence().length();
+  }
+}

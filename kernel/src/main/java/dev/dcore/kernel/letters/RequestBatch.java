@@ -1,0 +1,55 @@
+package dev.dcore.kernel.letters;
+
+import dev.dcore.kernel.transport.RecordCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Requests to one member that travel as one call, and share its timeout.
+///
+/// No answer waits for another. The call's reply has the last answers, and earlier ones go ahead of
+/// it as one-way messages on the same stream:
+///
+/// ```text
+///   requester                       server
+///       | --- call: batch 7 [a b c] --> |
+///       | <-- tell: answers 7 [a] ----- |
+///       | <-- reply: answers 7 [b c] -- |
+/// ```
+///
+/// @param id tells the batch from the requester's others, also those of its earlier starts
+record RequestBatch(long id, long timeoutNanos, List<Parcel.Item> items) {
+  static final String SUBJECT = "letters-asked";
+  static final String ANSWERS_SUBJECT = "letters-answered";
+
+  static final RecordCodec<RequestBatch> CODEC =
+      RecordCodec.<RequestBatch>of("requests")
+          .fixed(1, RequestBatch::id)
+          .number(2, RequestBatch::timeoutNanos)
+          .list(3, Parcel.Item.CODEC, RequestBatch::items)
+          .build(in -> new RequestBatch(in.number(1), in.number(2), in.list(3, Parcel.Item.CODEC)));
+
+  record Answers(long batch, List<Reply> replies) {
+    static final RecordCodec<Answers> CODEC =
+        RecordCodec.<Answers>of("answers")
+            .fixed(1, Answers::batch)
+            .list(2, Reply.CODEC, Answers::replies)
+            .build(in -> new Answers(in.number(1), in.list(2, Reply.CODEC)));
+  }
+
+  RequestBatch {
+    if (items.isEmpty()) {
+      throw new IllegalArgumentException("a batch has at least one request");
+    }
+  }
+
+  /// @throws IllegalArgumentException when one of them is invalid
+  List<Letter> letters() {
+    List<Letter> letters = new ArrayList<>(items.size());
+    String name = items.getFirst().name();
+    for (Parcel.Item item : items) {
+      name = item.name().isEmpty() ? name : item.name();
+      letters.add(new Letter(name, false, item.body(), timeoutNanos));
+    }
+    return letters;
+  }
+}

@@ -1,0 +1,193 @@
+package dev.dcore.kernel.letters;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a [Messenger]'s requests, and matches the answers to them. Consecutive requests with the
+/// same member and timeout travel as a [RequestBatch], once that member has said that it takes
+/// them.
+///
+/// Invariant: requests to a member leave in the order of the calls, each at most once, and each
+/// gets exactly one outcome.
+final class Requester {
+  static final String SUBJECT = "letter";
+
+  /// Limits the requests in flight, so that a member that hangs cannot fill the heap.
+  static final int PENDING_MAX = 10_000;
+
+  private static final Outcome LOST = new Outcome.Indeterminate("the answer was lost");
+
+  /// Requests that wait for [#flush].
+  private static final class Gathered {
+    final List<Letter> letters = new ArrayList<>();
+    final List<Consumer<Outcome>> answers = new ArrayList<>();
+    long cost;
+
+    boolean admits(Letter next) {
+      return next.timeoutNanos() == letters.getFirst().timeoutNanos()
+          && cost + SendWindow.cost(next.body()) <= SendWindow.PARCEL_COST_MAX;
+    }
+  }
+
+  /// @param answers null where the request has its outcome
+  private record InFlight(NodeId to, List<@Nullable Consumer<Outcome>> answers) {}
+
+  private final Host host;
+
+  /// The members that have said that they take batches, since they last changed.
+  private final Set<NodeId> takingBatches = new LinkedHashSet<>();
+
+  private final Map<NodeId, Gathered> gathered = new LinkedHashMap<>();
+  private final Map<Long, InFlight> batches = new LinkedHashMap<>();
+  private int pending;
+
+  /// The id of the last batch, or 0 before the first.
+  private long lastBatch;
+
+  Requester(Host host) {
+    this.host = host;
+    host.serve(RequestBatch.ANSWERS_SUBJECT, (from, body, _) -> onAnswers(from, body));
+  }
+
+  /// The member may run another release now.
+  void onChanged(NodeId member) {
+    takingBatches.remove(member);
+  }
+
+  /// Sends a request by the next [#flush] at the latest.
+  void add(NodeId to, Letter letter, Consumer<Outcome> answer) {
+    if (!takingBatches.contains(to)) {
+      send(to, letter, letter.timeoutNanos(), answer);
+    } else if (admit(answer)) {
+      Gathered before = gathered.get(to);
+      if (before != null && !before.admits(letter)) {
+        flush();
+      }
+      Gathered next = gathered.computeIfAbsent(to, _ -> new Gathered());
+      next.letters.add(letter);
+      next.answers.add(answer);
+      next.cost += SendWindow.cost(letter.body());
+    }
+  }
+
+  /// Sends a request now, and alone.
+  void send(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
+    if (gathered.containsKey(to)) {
+      flush();
+    }
+    if (admit(answer)) {
+      call(to, letter, timeoutNanos, answer);
+    }
+  }
+
+  void flush() {
+    if (!gathered.isEmpty()) {
+      gathered.forEach(this::call);
+      gathered.clear();
+    }
+  }
+
+  private boolean admit(Consumer<Outcome> answer) {
+    if (pending >= PENDING_MAX) {
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.OVERLOADED, PENDING_MAX + " requests are pending"));
+      return false;
+    }
+    pending++;
+    return true;
+  }
+
+  private void call(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
+    byte[] body = Letter.CODEC.encode(letter);
+    host.call(to, SUBJECT, body, timeoutNanos, outcome -> end(answer, opened(to, outcome)));
+  }
+
+  private Outcome opened(NodeId from, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Ok(byte[] body))) {
+      return outcome;
+    }
+    try {
+      Reply reply = Reply.CODEC.decode(body);
+      if (reply.takesBatches()) {
+        takingBatches.add(from);
+      }
+      return reply.outcome();
+    } catch (MalformedFrame e) {
+      return new Outcome.Indeterminate("the answer cannot be read: " + e.reason());
+    }
+  }
+
+  private void call(NodeId to, Gathered requests) {
+    Letter first = requests.letters.getFirst();
+    if (requests.letters.size() == 1) {
+      call(to, first, first.timeoutNanos(), requests.answers.getFirst());
+      return;
+    }
+    // Answers to an earlier start of this node may still arrive, and must match no batch.
+    long id = lastBatch == 0 ? host.choices().choice("first-batch").bits() : lastBatch + 1;
+    lastBatch = id;
+    InFlight batch = new InFlight(to, new ArrayList<>(requests.answers));
+    batches.put(id, batch);
+    RequestBatch all = new RequestBatch(id, first.timeoutNanos(), Parcel.items(requests.letters));
+    host.call(
+        to,
+        RequestBatch.SUBJECT,
+        RequestBatch.CODEC.encode(all),
+        first.timeoutNanos(),
+        outcome -> onEnded(id, batch, outcome));
+  }
+
+  private void onAnswers(NodeId from, byte[] body) {
+    try {
+      RequestBatch.Answers answers = RequestBatch.Answers.CODEC.decode(body);
+      InFlight batch = batches.get(answers.batch());
+      // Only the node that was asked may answer.
+      if (batch != null && batch.to().equals(from)) {
+        answers.replies().forEach(reply -> end(batch, reply.index(), reply.outcome()));
+      }
+    } catch (MalformedFrame _) {
+      // As if lost on the way.
+    }
+  }
+
+  private void onEnded(long id, InFlight batch, Outcome outcome) {
+    Outcome ofOthers = outcome;
+    if (outcome instanceof Outcome.Ok(byte[] last)) {
+      onAnswers(batch.to(), last);
+      ofOthers = LOST;
+    } else if (outcome instanceof Outcome.Rejected why && why.code() == ErrorCode.UNSUPPORTED) {
+      onChanged(batch.to());
+      ofOthers =
+          new Outcome.Rejected(
+              ErrorCode.UNAVAILABLE, "the member has restarted with an earlier release");
+    }
+    batches.remove(id);
+    for (int i = 0; i < batch.answers().size(); i++) {
+      end(batch, i, ofOthers);
+    }
+  }
+
+  private void end(InFlight batch, int index, Outcome outcome) {
+    boolean exists = index >= 0 && index < batch.answers().size();
+    Consumer<Outcome> answer = exists ? batch.answers().set(index, null) : null;
+    if (answer != null) {
+      end(answer, outcome);
+    }
+  }
+
+  private void end(Consumer<Outcome> answer, Outcome outcome) {
+    pending--;
+    answer.accept(outcome);
+  }
+}
