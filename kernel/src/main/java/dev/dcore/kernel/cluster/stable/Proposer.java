@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// proposer accepts its cut last, when its vote completes a majority.
 final class Proposer {
   /// The retransmission interval.
-  static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+  static final long RETRANSMIT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// The extra delay for each healthy member that precedes this one.
   private static final long TAKEOVER_NANOS = Duration.ofSeconds(4).toNanos();
@@ -248,7 +248,7 @@ final class Proposer {
         step.send(view.members().get(index).id(), message);
       }
     }
-    step.timerIn(StableTimer.PROPOSAL, RETRY_NANOS);
+    step.timerIn(StableTimer.PROPOSAL, RETRANSMIT_NANOS);
   }
 
   private void abandon(Step step, Proposal current, String reason) {
@@ -257,7 +257,7 @@ final class Proposer {
     step.cancel(StableTimer.PROPOSAL);
     proposal = null;
     // A random backoff keeps duelling proposers from preempting each other forever.
-    notBefore = step.nowNanos() + backOff.between(RETRY_NANOS, 4 * RETRY_NANOS);
+    notBefore = step.nowNanos() + backOff.between(RETRANSMIT_NANOS, 4 * RETRANSMIT_NANOS);
   }
 
   private long highest() {

@@ -21,7 +21,7 @@ final class ViewDissemination {
   /// The number of new members that one node notifies. Each pulls the whole view from that node.
   static final int FANOUT = 8;
 
-  private static final long PULL_TIMEOUT_NANOS = 2 * Proposer.RETRY_NANOS;
+  private static final long PULL_TIMEOUT_NANOS = 2 * Proposer.RETRANSMIT_NANOS;
 
   private final HeldView heldView;
   private final ViewFactory views;

@@ -99,7 +99,7 @@ final class ProposerTest {
 
   private void run(int seconds) {
     for (int second = 0; second < seconds; second++) {
-      nowNanos += Proposer.RETRY_NANOS;
+      nowNanos += Proposer.RETRANSMIT_NANOS;
       for (Node node : nodes) {
         node.step(new StableInput.TimerFired(StableTimer.PROPOSAL));
         node.step(new StableInput.TimerFired(StableTimer.CONSIDER));
