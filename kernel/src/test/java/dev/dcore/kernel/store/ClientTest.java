@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
@@ -99,6 +100,30 @@ class ClientTest {
     reply(new ClientReply.Answered(1, new byte[0]));
 
     assertEquals(50 + 1 + 2_000, calls().size() - before);
+  }
+
+  @Test
+  void pausesBetweenAttemptsGrowAndBeginAgainAfterAnAnswer() {
+    long first = pauseAfterARefusal();
+    long last = 0;
+    for (int i = 0; i < 10; i++) {
+      last = pauseAfterARefusal();
+    }
+    reply(new ClientReply.Answered(1, new byte[0]));
+    step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
+
+    assertTrue(first <= SECOND / 250 && last >= SECOND / 40, first + " and " + last);
+    assertTrue(pauseAfterARefusal() <= SECOND / 250);
+  }
+
+  private long pauseAfterARefusal() {
+    reply(new ClientReply.NotLeader("an election", NodeId.NONE));
+    long before = nowNanos;
+    for (int sent = calls().size(); sent == calls().size(); ) {
+      nowNanos += SECOND / 1_000;
+      step(new ClientInput.Wake());
+    }
+    return nowNanos - before;
   }
 
   @Test

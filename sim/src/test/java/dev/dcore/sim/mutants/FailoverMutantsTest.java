@@ -30,7 +30,7 @@ class FailoverMutantsTest {
 
   /// Only timeouts and membership start elections.
   private static final Mutant WITHOUT_DETECTION =
-      new Mutant("refused-connections-are-ignored", DETECTOR, "leader = followed;", ";", 1);
+      new Mutant("refused-connections-are-ignored", DETECTOR, "leader = followed;", ";", 2);
 
   private static final List<Mutant> MUTANTS =
       List.of(
@@ -52,7 +52,7 @@ class FailoverMutantsTest {
               ELECTION,
               "return others.contains(node) ? others.indexOf(node) : others.size() + 1;",
               "return 0;",
-              1),
+              2),
           new Mutant(
               "leader-that-answers-counts-as-exited", DETECTOR, "if (heard) {", "if (false) {", 1),
           new Mutant("every-refusal-starts-a-pre-vote", DETECTOR, "reported = true;", ";", 1));
