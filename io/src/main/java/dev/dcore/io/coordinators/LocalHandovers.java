@@ -69,7 +69,7 @@ final class LocalHandovers {
     String key = Names.text(place.key());
     Predecessor own = new Predecessor(claim);
     byKey.put(key, own);
-    var _ = runner.ended.thenRun(() -> onEnded(key, own));
+    runner.onEnd(() -> onEnded(key, own));
     var _ =
         runner.released.thenRun(
             () -> {

@@ -10,6 +10,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// The runner turns the protocol's effects into store calls, feeds the results back, and exposes
 /// the protocol's progress as futures.
 ///
-/// Invariant: the protocol is stepped only on the [SessionLoop]'s thread. Other threads may read
-/// the futures and the volatile fields.
+/// Invariant: the protocol is stepped only on the [SessionLoop]. Other threads may read the futures
+/// and the volatile fields.
 final class ProtocolRunner {
   private final SessionLoop loop;
   private final Protocol<HolderInput, HolderEffect> protocol;
@@ -41,6 +42,9 @@ final class ProtocolRunner {
   /// Cancels the wait for a predecessor in the same program ([LocalHandovers]). A claim has one
   /// watch at a time.
   private Runnable endLocalWait = () -> {};
+
+  /// The actions of [#onEnd].
+  private final List<Runnable> endActions = new ArrayList<>();
 
   /// The last request. Confined to the loop.
   CompletableFuture<?> lastRequest = CompletableFuture.completedFuture(null);
@@ -85,6 +89,12 @@ final class ProtocolRunner {
   void step(HolderInput input) {
     protocol.step(System.nanoTime(), input, effects);
     effects.handleAll();
+  }
+
+  /// Runs an action on the loop when the protocol ends. A dependent of [#ended] would not do: a
+  /// thread that waits for a future may run its dependents.
+  void onEnd(Runnable action) {
+    endActions.add(action);
   }
 
   /// Releases what is held, or stops waiting for it.
@@ -138,7 +148,7 @@ final class ProtocolRunner {
       return;
     }
     KvAnswer nothingAhead = new KvAnswer.Found(watch.from(), List.of(), false);
-    endLocalWait = local.await(claim, () -> loop.run(() -> onAnswer(request, nothingAhead, null)));
+    endLocalWait = local.await(claim, () -> onResult(() -> onAnswer(request, nothingAhead, null)));
     loop.runAfter(LocalHandovers.WATCH_DELAY, () -> watchStore(request, watch));
   }
 
@@ -147,7 +157,7 @@ final class ProtocolRunner {
       var _ =
           (protocol instanceof Claim ? loop.watches().watch(watch) : loop.store().watch(watch))
               .whenComplete(
-                  (begun, failure) -> loop.run(() -> onWatchOpened(request, begun, failure)));
+                  (begun, failure) -> onResult(() -> onWatchOpened(request, begun, failure)));
     }
   }
 
@@ -155,11 +165,19 @@ final class ProtocolRunner {
     ended.complete(reason.isEmpty() ? Optional.empty() : Optional.of(reason));
     held.completeExceptionally(new KvStoreFailed(ErrorCode.UNAVAILABLE, reason));
     grantedAtOnce.complete(false);
+    while (!endActions.isEmpty()) {
+      endActions.removeLast().run();
+    }
+  }
+
+  /// A caller waits for each result of a claim, so that skips the loop's thread if it can.
+  private void onResult(Runnable step) {
+    boolean _ = protocol instanceof Claim ? loop.runHere(step) : loop.run(step);
   }
 
   private void await(int request, CompletableFuture<KvAnswer> answer) {
     lastRequest =
-        answer.whenComplete((given, failure) -> loop.run(() -> onAnswer(request, given, failure)));
+        answer.whenComplete((given, failure) -> onResult(() -> onAnswer(request, given, failure)));
   }
 
   private void onAnswer(int request, KvAnswer given, @Nullable Throwable failure) {
@@ -191,7 +209,7 @@ final class ProtocolRunner {
         from.next()
             .whenComplete(
                 (notices, failure) ->
-                    loop.run(
+                    onResult(
                         () -> {
                           if (!watching.contains(request)) {
                             return;

@@ -2,6 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.coordinators.Session;
@@ -18,18 +19,24 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The event loop behind a client's locks and elections. One thread runs three kinds of protocol,
-/// each in a [ProtocolRunner]:
+/// The event loop behind a client's locks and elections. It runs three kinds of protocol, each in a
+/// [ProtocolRunner]:
 ///
 /// - the [Session], a lease that the client renews; a lost one is replaced on demand
 /// - each [Claim], a place in the queue of a lock or an election, bound to that lease
 /// - each [dev.dcore.kernel.coordinators.Controller], a list-and-watch loop
 ///
-/// Invariants: at most one session is current, and when a session ends, all its claims end with it.
-/// Methods are thread-safe unless they say that they run on the loop.
+/// The loop has a thread, but while that is idle, a claim's step runs on the thread that asks for
+/// it ([#runHere]). Code *on the loop* is code inside a step, on whichever thread.
+///
+/// Invariants: steps run one at a time, and never nest. At most one session is current, and when a
+/// session ends, all its claims end with it. Methods are thread-safe unless they say that they run
+/// on the loop.
 final class SessionLoop implements AutoCloseable {
   static final long NEVER = Long.MAX_VALUE;
 
@@ -62,7 +69,16 @@ final class SessionLoop implements AutoCloseable {
         }
       };
 
-  // The next three fields are confined to the loop.
+  /// Held by the thread that runs steps.
+  private final ReentrantLock stepping = new ReentrantLock();
+
+  /// The number of steps that wait for the loop's thread. No later step may overtake them.
+  private final AtomicInteger queued = new AtomicInteger();
+
+  // The next four fields are confined to the loop.
+  /// The steps that wait for the current one to end.
+  private final EffectQueue<Runnable> steps = new EffectQueue<>(this::runReporting);
+
   /// The protocols that are running.
   private final Set<ProtocolRunner> runners = new LinkedHashSet<>();
 
@@ -170,13 +186,13 @@ final class SessionLoop implements AutoCloseable {
     }
     ClientSession begun = new ClientSession(new ProtocolRunner(this, new Session(leaseNanos)));
     open = begun;
-    var _ =
-        begun.runner.ended.thenAccept(
-            loss -> {
-              for (ProtocolRunner claim : List.copyOf(begun.claims)) {
-                claim.step(new HolderInput.Lost(loss.orElse(CLOSED)));
-              }
-            });
+    begun.runner.onEnd(
+        () -> {
+          String reason = begun.runner.ended.join().orElse(CLOSED);
+          for (ProtocolRunner claim : List.copyOf(begun.claims)) {
+            claim.step(new HolderInput.Lost(reason));
+          }
+        });
     begin(begun.runner);
     return begun;
   }
@@ -188,7 +204,7 @@ final class SessionLoop implements AutoCloseable {
     Claim claim = new Claim(place, in.claims.size());
     ProtocolRunner runner = new ProtocolRunner(this, claim, waits);
     boolean runs =
-        run(
+        runHere(
             () -> {
               if (in.runner.ended.isDone()) {
                 runner.step(new HolderInput.Lost(in.runner.ended.join().orElse(CLOSED)));
@@ -196,7 +212,7 @@ final class SessionLoop implements AutoCloseable {
               }
               in.claims.add(runner);
               handovers.add(place, claim, runner);
-              var _ = runner.ended.thenAccept(_ -> in.claims.remove(runner));
+              runner.onEnd(() -> in.claims.remove(runner));
               // Ends the session: its holders are notified at once, and contenders retry in a new
               // one.
               var _ =
@@ -220,7 +236,7 @@ final class SessionLoop implements AutoCloseable {
   ///
   /// @return false if the loop is closed
   boolean beginToLeave(ProtocolRunner claim) {
-    return run(claim::leave);
+    return runHere(claim::leave);
   }
 
   /// Starts a protocol. Runs on the loop.
@@ -234,14 +250,66 @@ final class SessionLoop implements AutoCloseable {
     runners.remove(runner);
   }
 
-  /// Runs a step on the loop.
+  /// Runs a step on the loop's thread.
   ///
   /// @return false if the loop is closed
   boolean run(Runnable step) {
+    queued.incrementAndGet();
+    return execute(
+        () ->
+            runInTurn(
+                () -> {
+                  queued.decrementAndGet();
+                  step.run();
+                }));
+  }
+
+  /// Like [#run], but on the calling thread if the loop is idle, which saves waking its thread.
+  /// Never waits for another step. A caller in another simulated process always takes [#run], so
+  /// that a paused process does nothing.
+  boolean runHere(Runnable step) {
+    if (queued.get() > 0
+        || isClosed()
+        || !platform.equals(Platform.current())
+        || !stepping.tryLock()) {
+      return run(step);
+    }
+    try {
+      steps.handle(step);
+      return true;
+    } finally {
+      stepping.unlock();
+    }
+  }
+
+  private void runInTurn(Runnable step) {
+    stepping.lock();
+    try {
+      steps.handle(step);
+    } finally {
+      stepping.unlock();
+    }
+  }
+
+  /// The loop's thread reports a step's exception. Another thread might be completing a future,
+  /// which would swallow it.
+  private void runReporting(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      boolean _ =
+          execute(
+              () -> {
+                throw e;
+              });
+    }
+  }
+
+  private boolean execute(Runnable task) {
     try {
       return platform.within(
           () -> {
-            loop.execute(step);
+            loop.execute(task);
             return true;
           });
     } catch (RejectedExecutionException _) {
@@ -252,7 +320,9 @@ final class SessionLoop implements AutoCloseable {
   /// Runs a step later, unless this closes first.
   void runAfter(Duration delay, Runnable step) {
     try {
-      var _ = platform.within(() -> loop.schedule(step, delay.toNanos(), TimeUnit.NANOSECONDS));
+      var _ =
+          platform.within(
+              () -> loop.schedule(() -> runInTurn(step), delay.toNanos(), TimeUnit.NANOSECONDS));
     } catch (RejectedExecutionException _) {
       // It is closed.
     }
@@ -264,7 +334,7 @@ final class SessionLoop implements AutoCloseable {
     runner.wakeNanos = nanos;
     if (nanos < tickNanos) {
       tickNanos = nanos;
-      var _ = loop.schedule(this::tick, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      runAfter(Duration.ofNanos(nanos - System.nanoTime()), this::tick);
     }
   }
 

@@ -313,10 +313,12 @@ final class StoreLock extends Lock {
     turn.entered();
     boolean granted = false;
     try {
-      if (!loop.awaitDone(own.grantedAtOnce, responseDeadline)) {
+      // Only a caller whose time is over wakes up to learn that it has to wait.
+      if (!loop.awaitDone(own.held, deadline)
+          && !loop.awaitDone(own.grantedAtOnce, responseDeadline)) {
         throw storeUnavailable(own.lastError);
       }
-      if (!loop.awaitDone(own.held, deadline)) {
+      if (!own.held.isDone()) {
         throw taken();
       }
       SessionGrant grant =

@@ -1,0 +1,75 @@
+package dev.dcore.io.coordinators;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.coordinators.HolderEffect;
+import dev.dcore.kernel.coordinators.HolderInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Which thread runs a step, and when.
+class SessionLoopTest {
+  private final MemoryStore store = new MemoryStore();
+  private final SessionLoop loop = new SessionLoop(store, Duration.ofMinutes(2));
+  private final List<String> steps = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    loop.close();
+    store.close();
+  }
+
+  @Test
+  void anIdleLoopRunsAStepOnItsCallerAndNeverNestsTheNext() {
+    assertTrue(
+        loop.runHere(
+            () -> {
+              boolean _ = loop.runHere(() -> steps.add("second"));
+              steps.add("first");
+            }));
+
+    assertEquals(List.of("first", "second"), steps);
+  }
+
+  @Test
+  void aCallerNeitherWaitsForAnotherStepNorOvertakesIt() {
+    CompletableFuture<Boolean> open = new CompletableFuture<>();
+    CompletableFuture<Boolean> last = new CompletableFuture<>();
+    assertTrue(loop.run(open::join));
+
+    assertTrue(loop.runHere(() -> last.complete(open.isDone())));
+
+    assertFalse(last.isDone());
+    open.complete(true);
+    assertTrue(last.join());
+  }
+
+  /// The thread that waits for `ended` would take over the dependents that the loop has not run.
+  @Test
+  void aThreadThatWaitsForTheEndRunsNoActionOfTheLoop() throws InterruptedException {
+    var runner =
+        new ProtocolRunner(loop, (_, _, effects) -> effects.add(new HolderEffect.Ended("")));
+    CompletableFuture<Thread> ranOn = new CompletableFuture<>();
+    runner.onEnd(() -> ranOn.complete(Thread.currentThread()));
+    CompletableFuture<Boolean> woken = new CompletableFuture<>();
+    Thread stepper = Thread.currentThread();
+    var _ = runner.ended.thenApply(_ -> stepper.equals(Thread.currentThread()) && woken.join());
+    Thread waiter = Thread.ofPlatform().start(() -> woken.complete(runner.ended.join().isEmpty()));
+    while (waiter.getState() != Thread.State.WAITING) {
+      LockSupport.parkNanos(50_000);
+    }
+
+    assertTrue(loop.runHere(() -> runner.step(new HolderInput.End())));
+
+    waiter.join();
+    assertSame(stepper, ranOn.join());
+  }
+}
