@@ -1,8 +1,6 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.coordinators.Claim;
-import dev.dcore.kernel.persistence.state.KeyRange;
-import dev.dcore.kernel.store.KvOp;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -89,9 +87,9 @@ final class LocalHandovers {
     }
   }
 
-  /// If the range is the single key of an exclusive contender of this program, returns that
-  /// contender.
-  @Nullable Predecessor find(KeyRange awaited) {
-    return KvOp.isOnly(awaited) ? byKey.get(Names.text(awaited.from())) : null;
+  /// Returns the waiter's predecessor, if that is an exclusive contender of this program.
+  @Nullable Predecessor find(Claim waiter) {
+    byte[] key = waiter.predecessorKey();
+    return key == null ? null : byKey.get(Names.text(key));
   }
 }

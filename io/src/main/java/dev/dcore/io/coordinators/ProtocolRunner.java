@@ -142,8 +142,9 @@ final class ProtocolRunner {
       return;
     }
     watching.add(request);
-    LocalHandovers.Predecessor local = loop.handovers().find(watch.range());
-    if (local == null || !(protocol instanceof Claim claim)) {
+    Claim claim = protocol instanceof Claim waiter ? waiter : null;
+    LocalHandovers.Predecessor local = claim == null ? null : loop.handovers().find(claim);
+    if (claim == null || local == null) {
       watchStore(request, watch);
       return;
     }

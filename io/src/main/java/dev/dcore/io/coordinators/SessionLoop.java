@@ -201,7 +201,7 @@ final class SessionLoop implements AutoCloseable {
   ///
   /// @param waits whether the claim stays queued if others are ahead
   ProtocolRunner claim(ClientSession in, Claim.Place place, boolean waits) {
-    Claim claim = new Claim(place, in.claims.size());
+    Claim claim = new Claim(place, in.claims.size(), store.guarantees().watches());
     ProtocolRunner runner = new ProtocolRunner(this, claim, waits);
     boolean runs =
         runHere(

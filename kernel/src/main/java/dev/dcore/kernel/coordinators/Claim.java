@@ -7,6 +7,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
@@ -16,6 +17,7 @@ import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +34,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: a contender becomes a holder only when fewer than `permits` of the keys that it waits
 /// for are older than its own.
+///
+/// A contender that has waited must also know that its own key still exists, or its successors
+/// would not be waiting for it. In general it reads the key. But the first waiter of a queue
+/// watches the whole queue from the revision that created its key. If that watch reports the
+/// predecessor's deletion, and no deletion of the own key before it, the contender held the lock at
+/// that revision, and needs no read.
 ///
 /// Enqueueing is idempotent, so it is retried when its outcome is unknown. But a delayed request
 /// could create the key after the contender has given up, and block the queue until the session
@@ -99,6 +107,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   private final Place place;
   private final long pollNanos;
+  private final Guarantees.Watches watches;
   private State state = State.ENQUEUING;
 
   /// The id of the latest request. Responses to earlier ones are ignored.
@@ -138,23 +147,39 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// need not reread the queue.
   private boolean hasSolePredecessor;
 
-  /// The create revision of the predecessor that it watched last.
-  private long predecessorRevision;
+  /// The predecessor that it watched last, or null.
+  private @Nullable KvItem predecessor;
 
-  /// The store's rejection that made it leave the queue, or null.
-  private KvAnswer.@Nullable Failed rejection;
+  /// Whether the active watch covers its own key since that was created, and has reported no
+  /// deletion of it.
+  private boolean watchVouches;
+
+  /// Why it leaves the queue, or null if it does so on request.
+  private @Nullable String leaveReason;
+
+  /// Creates a claim for a store whose watches may skip changes.
+  public Claim(Place place, int others) {
+    this(place, others, Guarantees.Watches.LATEST_CHANGE);
+  }
 
   /// @param others the number of other claims in the session; the more there are, the less often
   ///   each holder polls
-  public Claim(Place place, int others) {
+  /// @param watches which changes the store's watches deliver
+  public Claim(Place place, int others, Guarantees.Watches watches) {
     this.place = place;
+    this.watches = watches;
     this.pollNanos = POLL_NANOS + others * (POLL_NANOS / CLAIMS_PER_POLL_INTERVAL);
   }
 
   /// Whether the other claim is this claim's predecessor. It compares revisions, because a delayed
   /// request can recreate a deleted key at the end of the queue.
   public boolean follows(Claim other) {
-    return predecessorRevision == other.createRevision;
+    return predecessor != null && predecessor.createRevision() == other.createRevision;
+  }
+
+  /// Returns the key of the contender that it waits for; null if it waits for no single one.
+  public byte @Nullable [] predecessorKey() {
+    return predecessor == null ? null : predecessor.key();
   }
 
   @Override
@@ -180,10 +205,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         }
       }
       case HolderInput.Noticed(int number, List<WatchNotice> notices) -> {
-        if (number == watch
-            && state == State.WAITING
-            && notices.stream().anyMatch(Claim::mayUnblock)) {
-          onUnblocked(nowNanos, notices, effects);
+        if (number == watch && state == State.WAITING) {
+          onNotices(nowNanos, notices, effects);
         }
       }
       case HolderInput.Woken _ -> {
@@ -204,17 +227,34 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     }
   }
 
-  private static boolean mayUnblock(WatchNotice notice) {
-    return switch (notice) {
-      case WatchNotice.Resync _ -> true;
-      case WatchNotice.Events(long _, var events) ->
-          events.stream().anyMatch(event -> event.deleted());
-    };
+  private void onNotices(long nowNanos, List<WatchNotice> notices, Effects<HolderEffect> effects) {
+    List<byte[]> deleted = new ArrayList<>();
+    for (WatchNotice notice : notices) {
+      switch (notice) {
+        case WatchNotice.Resync _ -> {
+          readQueue(nowNanos, effects);
+          return;
+        }
+        case WatchNotice.Events(long _, List<KvEvent> events) ->
+            events.stream().filter(KvEvent::deleted).forEach(it -> deleted.add(it.item().key()));
+      }
+    }
+    watchVouches &= deleted.stream().noneMatch(key -> Arrays.equals(key, place.key()));
+    if (deleted.stream().anyMatch(this::waitsFor)) {
+      onUnblocked(nowNanos, effects);
+    }
   }
 
-  private void onUnblocked(
-      long nowNanos, List<WatchNotice> notices, Effects<HolderEffect> effects) {
-    if (hasSolePredecessor && notices.stream().allMatch(WatchNotice.Events.class::isInstance)) {
+  /// A semaphore's contender has no predecessor: any holder may make room for it.
+  private boolean waitsFor(byte[] key) {
+    return predecessor == null || Arrays.equals(key, predecessor.key());
+  }
+
+  private void onUnblocked(long nowNanos, Effects<HolderEffect> effects) {
+    if (watchVouches) {
+      endWatch(effects);
+      hold(nowNanos, effects);
+    } else if (hasSolePredecessor) {
       confirm(nowNanos, effects);
     } else {
       readQueue(nowNanos, effects);
@@ -311,7 +351,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
           || failed.failure() == KvFailure.LEASE_FULL) {
         end(failed.message(), effects);
       } else if (failed.failure() == KvFailure.TOO_MANY_WAIT) {
-        rejection = failed;
+        leaveReason = failed.message();
         leave(nowNanos, effects);
       } else {
         onFailure(nowNanos, failed.message(), effects);
@@ -323,7 +363,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       case ENQUEUING -> onEnqueued(nowNanos, (KvAnswer.Decided) answer, effects);
       case READING -> onQueueRead(nowNanos, (KvAnswer.Found) answer, effects);
       case CONFIRMING, HOLDING -> onOwnKeyRead(nowNanos, (KvAnswer.Found) answer, effects);
-      case LEAVING -> end(rejection == null ? "" : rejection.message(), effects);
+      case LEAVING -> end(leaveReason == null ? "" : leaveReason, effects);
       case WAITING -> confirm(nowNanos, effects);
       case ENDED -> {}
     }
@@ -358,7 +398,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     List<KvItem> ahead =
         found.items().stream().filter(item -> item.createRevision() < createRevision).toList();
     if (ahead.size() < place.permits() && !found.more()) {
-      if (waited) {
+      // After a retried enqueue, it may have been blocked without knowing.
+      if (waited || (place.looks() && state == State.READING)) {
         confirm(nowNanos, effects);
       } else {
         hold(nowNanos, effects);
@@ -374,12 +415,19 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         await(nowNanos, new KvWatch(place.ahead(), found.revision() + 1), effects);
       }
     } else if (state == State.READING || !found.more()) {
-      hasSolePredecessor |= state == State.ENQUEUING && ahead.size() == 1;
-      KvItem last = Collections.max(ahead, Comparator.comparingLong(KvItem::createRevision));
-      predecessorRevision = last.createRevision();
+      boolean firstWaiter = state == State.ENQUEUING && ahead.size() == 1;
+      hasSolePredecessor |= firstWaiter;
+      watchVouches = firstWaiter && canWatchOwnKey();
+      predecessor = Collections.max(ahead, Comparator.comparingLong(KvItem::createRevision));
+      KeyRange range = watchVouches ? place.ahead() : KvOp.only(predecessor.key());
       long seen = state == State.ENQUEUING ? createRevision : found.revision();
-      await(nowNanos, new KvWatch(KvOp.only(last.key()), seen + 1), effects);
+      await(nowNanos, new KvWatch(range, seen + 1), effects);
     }
+  }
+
+  /// A reader's key is not among the keys that it waits for.
+  private boolean canWatchOwnKey() {
+    return watches == Guarantees.Watches.EVERY_CHANGE && place.ahead().contains(place.key());
   }
 
   private void await(long nowNanos, KvWatch change, Effects<HolderEffect> effects) {
@@ -389,8 +437,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     wakeAt(nowNanos + REREAD_NANOS, effects);
   }
 
-  /// Checks that its own key still exists. If it was deleted, its successors are not waiting for
-  /// it.
+  /// Checks that its own key still exists.
   private void confirm(long nowNanos, Effects<HolderEffect> effects) {
     endWatch(effects);
     state = State.CONFIRMING;
@@ -403,10 +450,16 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   }
 
   private void onOwnKeyRead(long nowNanos, KvAnswer.Found found, Effects<HolderEffect> effects) {
-    if (found.items().stream().noneMatch(own -> own.createRevision() == createRevision)) {
-      end("its key " + new String(place.key(), StandardCharsets.UTF_8) + " was deleted", effects);
-    } else {
+    if (found.items().stream().anyMatch(own -> own.createRevision() == createRevision)) {
       hold(nowNanos, effects);
+      return;
+    }
+    String reason = "its key " + new String(place.key(), StandardCharsets.UTF_8) + " was deleted";
+    if (state == State.CONFIRMING && enqueueInDoubt) {
+      leaveReason = reason; // A delayed request could create the key again.
+      leave(nowNanos, effects);
+    } else {
+      end(reason, effects);
     }
   }
 

@@ -13,14 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A client's watch that usually ends with its first notice, as that of a lock's waiter does. The
-/// first notice is the reply to a call, because a stream takes a new connection, which costs
-/// several times as much as a handover. The stream opens only if that call brings no notice, or if
-/// the watcher wants more. Thread-safe.
+/// A client's watch that usually ends with one of its first notices, as that of a lock's waiter
+/// does. Each of those is the reply to a call, because a stream takes a new connection, which costs
+/// several times as much as a handover. The stream opens only if a call brings no notice, or after
+/// [#CALLS_MAX] calls. Thread-safe.
 final class BriefWatch implements KvStore.Batches<KvUpdate> {
   /// How long the agent holds the call. A failover and a graceful shutdown wait for such calls, and
   /// a longer wait dwarfs the cost of a connection.
   static final Duration WAIT = Duration.ofMillis(250);
+
+  /// The first waiter of a lock also hears of the contenders that queue behind it. With a round
+  /// trip for each notice, it would fall behind a busy queue.
+  static final int CALLS_MAX = 8;
 
   private static final byte[] NO_NOTICE = new byte[0];
 
@@ -30,7 +34,7 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
 
   // Guarded by this.
   private KvWatch rest;
-  private boolean called;
+  private int callsLeft = CALLS_MAX;
   private boolean ended;
   private @Nullable CompletableFuture<KvStore.Batches<KvUpdate>> stream;
 
@@ -73,8 +77,8 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
     if (ended) {
       return CompletableFuture.failedFuture(new IllegalStateException("the watch has ended"));
     }
-    if (!called) {
-      called = true;
+    if (callsLeft > 0) {
+      callsLeft--;
       return call.apply(WatchMessages.WATCHES.encode(rest))
           .exceptionally(_ -> NO_NOTICE)
           .thenCompose(this::onReply);
@@ -87,15 +91,20 @@ final class BriefWatch implements KvStore.Batches<KvUpdate> {
 
   private synchronized CompletableFuture<List<KvUpdate>> onReply(byte[] reply) {
     if (ended || reply.length == 0) {
-      return next();
+      return nextOfStream();
     }
     try {
       KvUpdate notice = WatchMessages.UPDATES.decode(reply);
       rest = new KvWatch(rest.range(), notice.revision() + 1);
       return CompletableFuture.completedFuture(List.of(notice));
     } catch (MalformedFrame _) {
-      return next();
+      return nextOfStream();
     }
+  }
+
+  private CompletableFuture<List<KvUpdate>> nextOfStream() {
+    callsLeft = 0;
+    return next();
   }
 
   @Override

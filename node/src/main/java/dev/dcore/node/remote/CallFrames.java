@@ -55,7 +55,7 @@ public final class CallFrames {
     ASK,
     ASK_LEADER,
 
-    /// The first notice of a [BriefWatch].
+    /// The next notice of a [BriefWatch].
     NOTICE,
 
     /// Of a later release.

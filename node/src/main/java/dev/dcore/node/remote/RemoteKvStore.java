@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// The coordinator of a cluster, through any of its agents. Commands, queries and the first notice
+/// The coordinator of a cluster, through any of its agents. Commands, queries and the first notices
 /// of a [BriefWatch] share the client's [CallPipeline]. Keep-alives and the streams of watches have
 /// connections of their own, so that no backlog delays them.
 public final class RemoteKvStore implements KvStore {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -60,14 +61,15 @@ class BriefWatchTest {
   }
 
   @Test
-  void theFirstNoticeNeedsNoStreamAndTheStreamContinuesAfterIt() {
+  void theFirstNoticesNeedNoStreamAndTheStreamContinuesAfterThem() {
     BriefWatch watch = watch(body -> agent(body, clock));
-    long first = put();
-    long second = put();
+    List<Long> first = Stream.generate(this::put).limit(BriefWatch.CALLS_MAX).toList();
+    long next = put();
 
-    assertEquals(List.of(first), revisions(watch.next()));
+    first.forEach(each -> assertEquals(List.of(each), revisions(watch.next())));
     assertEquals(List.of(), streams);
-    assertEquals(List.of(second), revisions(watch.next()));
+    assertEquals(List.of(next), revisions(watch.next()));
+    assertEquals(1, streams.size());
   }
 
   @Test

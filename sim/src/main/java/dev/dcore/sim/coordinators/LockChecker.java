@@ -9,10 +9,13 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Checks the safety of locks, read-write locks and semaphores. A program whose clock was suspended
 /// is exempt, because only the fencing token protects against it. A *waiter key* is a contender's
@@ -22,12 +25,15 @@ import java.util.TreeMap;
 /// - Conflicting grants are never held at once, beyond the number of permits.
 /// - Fencing tokens are unique, and a grant's token is higher than those of all earlier conflicting
 ///   grants. A semaphore is exempt from the order, because its callers may return in any order.
+/// - A contender is never granted if its waiter key was deleted while another program's key was
+///   still ahead of it.
 /// - A waiter key exists until its contender releases it or loses its session. A disconnected
 ///   holder therefore notices the loss before the next holder is granted.
 /// - A waiter key is deleted when its contender releases it, and soon after its session ends.
 final class LockChecker {
   private static final KeyRange KEYS = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
   private static final String GUARDS = "dcore/guard/";
+  private static final String READERS = "/r/";
 
   private record Holder(Client client, Grant grant, boolean reads) {
     long token() {
@@ -73,6 +79,9 @@ final class LockChecker {
   /// The waiter keys on the server. The value of each is its program's name.
   private final SortedMap<String, KvItem> waiterKeys = new TreeMap<>();
 
+  /// The tokens of the waiter keys that were deleted while they were [blocked][#isBlocked].
+  private final Set<Long> neverFirst = new TreeSet<>();
+
   private final Map<String, Sessions> sessions = new TreeMap<>();
 
   LockChecker(Site site, int permits) {
@@ -85,6 +94,25 @@ final class LockChecker {
     return granted.size();
   }
 
+  /// Returns the waiter keys that cannot have been granted yet.
+  List<KvItem> blocked() {
+    return waiterKeys.values().stream().filter(this::isBlocked).toList();
+  }
+
+  /// Whether a lock's contender waits for a key of another program. One of its own program may
+  /// already have handed the lock over.
+  private boolean isBlocked(KvItem own) {
+    return permits == 1
+        && waiterKeys.values().stream()
+            .filter(other -> other.createRevision() < own.createRevision())
+            .filter(other -> !Arrays.equals(other.value(), own.value()))
+            .anyMatch(other -> !isReader(own) || !isReader(other));
+  }
+
+  private static boolean isReader(KvItem waiterKey) {
+    return text(waiterKey.key()).contains(READERS);
+  }
+
   /// Starts to observe a program's sessions. A waiting contender has no grant that exposes its
   /// session. So this starts a [Control] that does nothing, only to read its lease.
   void followSessions(Client client, LinearizableStore store) {
@@ -95,6 +123,9 @@ final class LockChecker {
 
   void granted(Client client, Grant grant, boolean reads) {
     Holder holder = new Holder(client, grant, reads);
+    if (holder.holds() && neverFirst.contains(holder.token())) {
+      throw new AssertionError(holder + " is granted, but its key was deleted while it waited");
+    }
     for (Holder earlier : granted.tailMap(holder.token()).values()) {
       if (earlier.token() == holder.token()) {
         throw new AssertionError(holder + " has the token of another grant");
@@ -133,6 +164,9 @@ final class LockChecker {
     Holder holder = granted.get(waiterKey.createRevision());
     if (holder != null && holder.holds()) {
       throw new AssertionError(holder + " holds the lock, but the server deleted its key");
+    }
+    if (isBlocked(waiterKey)) {
+      neverFirst.add(waiterKey.createRevision());
     }
     Sessions owner = sessions.get(text(waiterKey.value()));
     boolean left = alone && site.server.hasLease(waiterKey.lease());

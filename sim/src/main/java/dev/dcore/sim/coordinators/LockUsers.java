@@ -5,6 +5,8 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.sim.machines.World;
 import java.io.IOException;
@@ -17,13 +19,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The workload of a [ContentionScenario]. Each thread repeatedly acquires the lock, holds it for a
-/// while, and releases it. While faults are injected, an acquisition has a random timeout.
-/// Afterwards no thread may starve.
+/// while, and releases it. While faults are injected, an acquisition has a random timeout, and an
+/// operator deletes the keys of waiting contenders. Afterwards no thread may starve.
 final class LockUsers {
   private static final String NAME = "contested";
   private static final int THREADS = 2;
   private static final int PERMITS = 2;
   private static final long THINK_MEAN_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long EVICT_MEAN_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long ACQUIRE_TIMEOUT_MEAN_NANOS = Duration.ofSeconds(4).toNanos();
 
   /// The time allowed per contender to get a grant, after leases have expired and late messages
@@ -61,6 +64,11 @@ final class LockUsers {
 
   void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {
     site.start(programs, this::launch);
+    // Elsewhere, a contender cannot tell that it was blocked between its write and its first read.
+    if (site.hasFaults() && site.readsInWrites) {
+      Choice victim = site.choices.choice("evicted");
+      site.repeat("evict", EVICT_MEAN_NANOS, () -> evict(victim));
+    }
     site.awaitFaultsEnd();
     contenders.removeIf(each -> each.client.hasCrashed());
     contenders.forEach(each -> awaited.add(each.thread));
@@ -78,6 +86,13 @@ final class LockUsers {
     contenders.forEach(each -> each.thread.interrupt());
     site.awaitLeases();
     checker.end();
+  }
+
+  private void evict(Choice victim) {
+    List<KvItem> blocked = checker.blocked();
+    if (!blocked.isEmpty()) {
+      var _ = site.server.execute(KvOp.Delete.of(blocked.get(victim.below(blocked.size())).key()));
+    }
   }
 
   private void launch(Client client) throws InterruptedException {

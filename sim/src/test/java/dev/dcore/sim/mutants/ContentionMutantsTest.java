@@ -21,13 +21,13 @@ class ContentionMutantsTest {
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(nowNanos + ttl - ttl / PERIODS, effects);",
-              3),
+              112),
           new Mutant(
               "no-time-is-left-for-clocks-that-differ",
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(sent + ttl, effects);",
-              1),
+              4),
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
@@ -38,10 +38,21 @@ class ContentionMutantsTest {
           new Mutant(
               "enters-when-the-one-before-has-left-though-others-hold-it",
               CLAIM,
-              "&& notices.stream().anyMatch(Claim::mayUnblock)) {",
-              ") { state = State.HOLDING;"
-                  + " effects.add(new HolderEffect.Held(createRevision)); } else if (false) {",
+              "if (watchVouches) {",
+              "if (true) {",
               1),
+          new Mutant(
+              "first-waiter-overlooks-the-deletion-of-its-key",
+              CLAIM,
+              "watchVouches &= deleted.stream().noneMatch(key -> Arrays.equals(key, place.key()));",
+              "",
+              3),
+          new Mutant(
+              "first-waiter-takes-any-deletion-for-the-release",
+              CLAIM,
+              "return predecessor == null || Arrays.equals(key, predecessor.key());",
+              "return true;",
+              49),
           new Mutant(
               "repeated-request-makes-another-place",
               CLAIM,
