@@ -26,9 +26,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// All of one client's calls to the store, on one connection. A lone call is sent at once; calls
-/// that arrive during a write to the socket share the next one. Replies come in any order.
-/// Thread-safe; no method but [#close] blocks.
+/// All of one client's calls to the store, on one connection. A lone call is sent at once, by its
+/// caller if it is small; calls that arrive during a write to the socket share the next one.
+/// Replies come in any order. Thread-safe; no method but [#close] blocks.
 ///
 /// Writes reach the store in the order in which they were made, also across a failover: the next
 /// connection opens only when every call on the last has ended, or is known to have had no effect.
@@ -43,6 +43,9 @@ final class CallPipeline implements AutoCloseable {
 
   /// A batch ends with the call that exceeds this.
   private static final int BATCH_BYTES = 64 << 10;
+
+  /// An empty socket buffer takes a call of this size without blocking its caller.
+  private static final int DIRECT_BYTES_MAX = 2 << 10;
 
   /// How often deadlines are checked: a timer for each call would cost as much as the call.
   private static final Duration TICK = Duration.ofMillis(100);
@@ -133,6 +136,7 @@ final class CallPipeline implements AutoCloseable {
     if (isKnownUnsupported(call, pending.sinceNanos)) {
       return CompletableFuture.failedFuture(unsupported());
     }
+    Runnable write = () -> {};
     lock.lock();
     try {
       if (closed || waiting.size() >= waitingMax) {
@@ -143,11 +147,16 @@ final class CallPipeline implements AutoCloseable {
         stopped = new CompletableFuture<>();
         Thread _ = scheduler.start("dcore-client-sender", this::run);
       }
-      sendable.signal();
-      return pending.answer;
+      if (link != null && link.isIdleFor(pending)) {
+        write = link.takeDirectly();
+      } else {
+        sendable.signal();
+      }
     } finally {
       lock.unlock();
     }
+    write.run();
+    return pending.answer;
   }
 
   private boolean isKnownUnsupported(Call call, long nowNanos) {
@@ -300,6 +309,9 @@ final class CallPipeline implements AutoCloseable {
     /// The latest check whether to leave an agent that cannot reach the store.
     private CompletableFuture<?> checked = CompletableFuture.completedFuture(null);
 
+    /// Whether a caller is writing its own call, which later ones must not overtake.
+    private boolean callerWrites;
+
     /// Takes no more calls.
     private boolean retired;
 
@@ -311,19 +323,59 @@ final class CallPipeline implements AutoCloseable {
     /// Returns when no call is in flight any more, and none will be.
     void run() {
       locked(() -> link = this);
-      Thread _ = scheduler.start("dcore-client-receiver", this::receive);
+      // The system wakes a platform thread directly, and a virtual one only through two others.
+      Thread _ = Thread.ofPlatform().daemon().name("dcore-client-receiver").start(this::receive);
       scheduler.after(TICK).execute(this::tick);
       try {
         for (byte[] batch = nextBatch(); batch.length > 0; batch = nextBatch()) {
-          try {
-            socket.send(batch);
-          } catch (IOException _) {
-            // The receiver learns more: the stream's end may be on its way.
-            locked(() -> retired = true);
-          }
+          write(batch);
         }
       } finally {
         socket.close();
+      }
+    }
+
+    private void write(byte[] batch) {
+      try {
+        socket.send(batch);
+      } catch (IOException _) {
+        // The receiver learns more: the stream's end may be on its way.
+        locked(() -> retired = true);
+      }
+    }
+
+    /// Whether the caller can write this call itself, which saves waking the sending thread. The
+    /// agent has answered all earlier calls, so the socket's buffer is empty. An interrupted caller
+    /// would close a socket that has a channel, as a simulated one does.
+    boolean isIdleFor(Pending next) {
+      return inFlight.isEmpty()
+          && waiting.size() == 1
+          && !callerWrites
+          && !retired
+          && !socket.isBuffered()
+          && failover.isAt(agent)
+          && fits(next)
+          && CallFrames.size(next.call) <= DIRECT_BYTES_MAX
+          && !Thread.currentThread().isInterrupted();
+    }
+
+    /// @return the write, to be run without the lock
+    Runnable takeDirectly() {
+      byte[] batch = takeBatch();
+      callerWrites = true;
+      return () -> {
+        try {
+          write(batch);
+        } finally {
+          locked(this::onCallerWrote);
+        }
+      };
+    }
+
+    private void onCallerWrote() {
+      callerWrites = false;
+      if (retired || !waiting.isEmpty()) {
+        sendable.signal();
       }
     }
 
@@ -337,8 +389,8 @@ final class CallPipeline implements AutoCloseable {
             again.reversed().forEach(waiting::addFirst);
             return new byte[0];
           }
-          boolean awaitsEnd = socket.isBuffered() && requestBytes > 0;
-          if (retired || awaitsEnd || waiting.isEmpty() || inFlight.size() >= IN_FLIGHT_MAX) {
+          boolean busy = callerWrites || (socket.isBuffered() && requestBytes > 0);
+          if (retired || busy || waiting.isEmpty() || inFlight.size() >= IN_FLIGHT_MAX) {
             sendable.awaitUninterruptibly();
           } else if (!fits(waiting.element())) {
             retired = true;

@@ -76,6 +76,22 @@ class CallPipelineTest {
     assertEquals(1, first.streams.get());
   }
 
+  /// A caller writes a lone call itself if it is small; the sending thread writes the others.
+  @Test
+  void callsKeepTheirOrderWhicheverThreadWritesThem() throws Exception {
+    String large = "x".repeat(10_000);
+    for (List<String> burst : List.of(List.of("open"), List.of("a", large), List.of(large, "b"))) {
+      List<Future<byte[]>> answers = new ArrayList<>();
+      burst.forEach(each -> answers.add(write(each)));
+
+      for (String each : burst) {
+        first.echo(next(first, each));
+        assertEquals(each, text(answers.removeFirst().get()));
+      }
+    }
+    assertEquals(1, first.streams.get());
+  }
+
   @Test
   void callsBeyondTheWindowWaitInOrderAndBeyondTheQueueAreRefused() throws Exception {
     List<Numbered> held = new ArrayList<>();
