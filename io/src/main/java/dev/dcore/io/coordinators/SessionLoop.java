@@ -110,8 +110,23 @@ final class SessionLoop implements AutoCloseable {
     private final Set<ProtocolRunner> claims = Collections.synchronizedSet(new LinkedHashSet<>());
     final ProtocolRunner runner;
 
+    /// The claim that ended last. Confined to the loop.
+    private @Nullable Claim lastEnded;
+
     ClientSession(ProtocolRunner runner) {
       this.runner = runner;
+    }
+
+    private void add(Claim claim, ProtocolRunner its) {
+      if (lastEnded != null) {
+        claim.learnFrom(lastEnded);
+      }
+      claims.add(its);
+      its.onEnd(
+          () -> {
+            claims.remove(its);
+            lastEnded = claim;
+          });
     }
 
     /// Whether the session is still valid, assuming that this machine's clock runs at the right
@@ -210,9 +225,8 @@ final class SessionLoop implements AutoCloseable {
                 runner.step(new HolderInput.Lost(in.runner.ended.join().orElse(CLOSED)));
                 return;
               }
-              in.claims.add(runner);
+              in.add(claim, runner);
               handovers.add(place, claim, runner);
-              runner.onEnd(() -> in.claims.remove(runner));
               // Ends the session: its holders are notified at once, and contenders retry in a new
               // one.
               var _ =

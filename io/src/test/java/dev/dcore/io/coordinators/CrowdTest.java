@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.coordinators.TokenBase;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
@@ -112,6 +113,17 @@ class CrowdTest {
 
     assertTrue(waiter.get().held());
     assertEquals(0, counted.searches.get());
+  }
+
+  @Test
+  void aSessionLearnsOfTheTokenBaseOnlyOnce() throws Exception {
+    memory.execute(new KvOp.Put(TokenBase.key(), Bytes.utf8("1000000"))).get();
+    var _ = token(crowded.lock("l"));
+    int before = counted.commands.get();
+
+    assertTrue(token(crowded.lock("l")) > 1_000_000);
+
+    assertEquals(before + 2, counted.commands.get());
   }
 
   @Test

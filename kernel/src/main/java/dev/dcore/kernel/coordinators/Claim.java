@@ -171,6 +171,13 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     this.pollNanos = POLL_NANOS + others * (POLL_NANOS / CLAIMS_PER_POLL_INTERVAL);
   }
 
+  /// Begins with what an earlier claim of the same session knew of the guard and the token base.
+  /// Once one of those keys exists, a claim would otherwise need a failed request to learn of it.
+  public void learnFrom(Claim earlier) {
+    guardRevision = earlier.guardRevision;
+    tokenBase = earlier.tokenBase;
+  }
+
   /// Whether the other claim is this claim's predecessor. It compares revisions, because a delayed
   /// request can recreate a deleted key at the end of the queue.
   public boolean follows(Claim other) {

@@ -24,8 +24,10 @@ public final class TokenBase {
 
   /// @param found the key's item, or empty; a malformed value counts as 0
   public static long of(List<KvItem> found) {
-    String digits =
-        found.isEmpty() ? "" : new String(found.getFirst().value(), StandardCharsets.US_ASCII);
+    if (found.isEmpty()) {
+      return 0;
+    }
+    String digits = new String(found.getFirst().value(), StandardCharsets.US_ASCII);
     return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : 0;
   }
 }
