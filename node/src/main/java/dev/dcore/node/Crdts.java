@@ -33,7 +33,7 @@ public abstract class Crdts {
   /// @param size the number of entries of a set or map; 1 for the other types
   public record Summary(String name, String type, long size) {}
 
-  /// A member that quorums count, as of its last message.
+  /// A member that quorums count, as of the last version vector that it sent.
   ///
   /// @param behind the number of updates that the member lacks
   /// @param ahead the number of updates that the member has and the caller's replica lacks

@@ -3,8 +3,11 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.leaderless.Keyframes.Keyframe;
 import dev.dcore.kernel.leaderless.Message.Delta;
+import dev.dcore.kernel.leaderless.Message.Relative;
 import dev.dcore.kernel.messaging.RequestMessage;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +23,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A delta names the interval of its writer's dots that it carries. A receiver whose vector reaches
 /// the start of the interval advances to its end (the causal merging condition of Almeida et al.).
+///
+/// The vector in a delta is abridged to what its rows need ([HeldDots]), less what one of the
+/// [Keyframes] covers. The receiver merges the rows exactly as it would with the whole vector.
 final class Deltas {
+  /// A vector with so few writers is about as small as one row, and is not abridged.
+  private static final int WHOLE_WRITERS_MAX = 4;
+
+  /// A delta that would need more than one in so many entries of the vector becomes a keyframe.
+  private static final int KEYFRAME_DIVISOR = 8;
+
   /// A writer's dots above `after`, up to `last`.
   private record Interval(long after, Dot last) {
     VersionVector end() {
@@ -28,8 +40,10 @@ final class Deltas {
     }
   }
 
+  private final Host host;
   private final Replica replica;
   private final Peers peers;
+  private final Keyframes keyframes = new Keyframes();
 
   private final Set<Key> touched = new LinkedHashSet<>();
   private @Nullable Interval issued;
@@ -37,7 +51,8 @@ final class Deltas {
   /// For each writer, the latest dots that were merged although earlier ones are missing.
   private final Map<Writer, Interval> detached = new LinkedHashMap<>();
 
-  Deltas(Storage storage, Replica replica, Peers peers) {
+  Deltas(Host host, Storage storage, Replica replica, Peers peers) {
+    this.host = host;
     this.replica = replica;
     this.peers = peers;
     storage.beforeCommit(this::send);
@@ -55,25 +70,59 @@ final class Deltas {
     touched.add(row);
   }
 
+  void onMemberAppeared() {
+    keyframes.onMemberAppeared(host.nowNanos());
+  }
+
   private void send() {
     if (!touched.isEmpty() && !peers.live().isEmpty()) {
       List<Row> rows = touched.stream().map(replica::get).toList();
       // A batch is small on disk, where its rows share their residuals. Here each has its own.
       if (rows.stream().mapToLong(Row::bytes).sum() <= RequestMessage.BODY_BYTES_MAX) {
-        peers.broadcast(
+        broadcast(
             issued == null
-                ? new Delta(rows, VersionVector.EMPTY, 0)
-                : new Delta(rows, issued.end(), issued.after()));
+                ? new Delta(rows, VersionVector.EMPTY, 0, 0)
+                : new Delta(rows, issued.end(), issued.after(), 0));
       }
     }
     touched.clear();
     issued = null;
   }
 
+  private void broadcast(Delta delta) {
+    VersionVector seen = replica.seen();
+    if (seen.dots().size() <= WHOLE_WRITERS_MAX) {
+      peers.broadcast(delta);
+      return;
+    }
+    long nowNanos = host.nowNanos();
+    VersionVector context = replica.contextOf(delta.rows()).join(delta.span());
+    Optional<Keyframe> base = keyframes.usable(seen, nowNanos);
+    List<Dot> dots = base.map(each -> context.beyond(each.vector())).orElse(context).dots();
+    int dotsMax = Math.max(WHOLE_WRITERS_MAX, seen.size() / KEYFRAME_DIVISOR);
+    if (dots.size() > dotsMax && !keyframes.anySpreading(nowNanos)) {
+      long millis = Math.max(1, host.wallMillis());
+      keyframes.add(seen, millis, nowNanos);
+      peers.broadcast(new Delta(delta.rows(), delta.span(), delta.after(), millis));
+    } else {
+      Message abridged = base.isEmpty() ? delta : new Relative(base.get().digest(), delta);
+      peers.broadcast(delta, abridged, new VersionVector(dots, seen.floors()));
+    }
+  }
+
+  /// @return as [#onDelta], and true if the keyframe is unknown
+  boolean onRelative(VersionVector rest, Relative relative) throws MalformedFrame {
+    Optional<VersionVector> keyframe = keyframes.find(relative.keyframe());
+    return keyframe.isEmpty() || onDelta(keyframe.get().join(rest), relative.delta());
+  }
+
   /// @return whether the delta has revealed a new gap in its writer's dots, or a missing floor
   boolean onDelta(VersionVector theirs, Delta delta) throws MalformedFrame {
     if (!theirs.covers(delta.span())) {
       throw new MalformedFrame("a delta has dots that its sender lacks");
+    }
+    if (delta.keyframeMillis() != 0) {
+      keyframes.add(theirs, delta.keyframeMillis(), host.nowNanos());
     }
     var _ = replica.merge(theirs, delta.rows(), true);
     if (delta.span().size() == 0) {

@@ -21,7 +21,7 @@ public final class Limits {
   /// The entries of one page, which the loop reads in one step.
   public static final int PAGE_ENTRIES_MAX = 4_096;
 
-  /// The entries of the version vector, which every message carries. At this size a member that has
+  /// The entries of the version vector, which most messages carry. At this size a member that has
   /// not written since its start cannot begin to write until old writers are retired.
   public static final int WRITERS_MAX = 2_048;
 

@@ -18,13 +18,30 @@ sealed interface Message {
   /// @param seen the sender's vector, which is the context of all rows in the message
   /// @param epochMin see [Retirement]
   /// @param enrolled the size of the sender's roster
-  record Envelope(VersionVector seen, long epochMin, int enrolled, Message message) {}
+  /// @param abridges whether the sender knows abridged vectors, which release 0.3 does not
+  /// @param abridged whether `seen` omits dots of rows that are not in the message; see [HeldDots]
+  record Envelope(
+      VersionVector seen,
+      long epochMin,
+      int enrolled,
+      Message message,
+      boolean abridges,
+      boolean abridged) {
+    public Envelope {
+      boolean acknowledges = message instanceof Rows rows && rows.rows().isEmpty();
+      require(
+          !abridged || message instanceof Delta || message instanceof Relative || acknowledges,
+          "only deltas and their replies are abridged");
+    }
+  }
 
   /// Rows that the sender has just updated; answered by [Rows] without any.
   ///
   /// @param span the last dot of the batch, or empty if the batch only deletes
   /// @param after the rows include every dot of that writer above this counter
-  record Delta(List<Row> rows, VersionVector span, long after) implements Message {
+  /// @param keyframeMillis the sender's wall clock if its vector is one of the [Keyframes], or 0
+  record Delta(List<Row> rows, VersionVector span, long after, long keyframeMillis)
+      implements Message {
     public Delta {
       require(span.floors().isEmpty() && span.size() <= 1, "a delta has one writer");
     }
@@ -107,6 +124,12 @@ sealed interface Message {
   /// @param accepted whether the receiver also counts toward the majority of the [HandOver]
   /// @param counted see [Quorums#countedFor]
   record TookOver(boolean copied, boolean accepted, List<Counted> counted) implements Message {}
+
+  /// A delta whose context is the envelope's vector joined with one of the [Keyframes]. It has its
+  /// own code, so that release 0.3 can never merge it with only a part of its context.
+  ///
+  /// @param keyframe a digest
+  record Relative(long keyframe, Delta delta) implements Message {}
 
   private static void require(boolean holds, String otherwise) {
     if (!holds) {

@@ -47,6 +47,9 @@ final class Messages {
           .list(3, ROW, Difference::rows)
           .build(in -> new Difference(in.integer(1), unpacked(in.bytes(2)), in.list(3, ROW)));
 
+  private static final RecordCodec<Message.Delta> DELTA =
+      RecordCodec.plain("delta", Message.Delta.class, ROW, VECTOR);
+
   private static final MessageTable<Message> TABLE =
       new MessageTable.Builder<Message>()
           .plain(1, "Delta", Message.Delta.class, ROW, VECTOR)
@@ -62,6 +65,7 @@ final class Messages {
           .plain(11, "Copied", Message.Copied.class, ROW)
           .plain(12, "TakeOver", Message.TakeOver.class)
           .plain(13, "TookOver", Message.TookOver.class)
+          .plain(14, "Relative", Message.Relative.class, DELTA)
           .build();
 
   static final RecordCodec<Envelope> ENVELOPE =
@@ -70,13 +74,17 @@ final class Messages {
           .number(2, Envelope::epochMin)
           .number(3, Envelope::enrolled)
           .oneOf(4, TABLE, Envelope::message)
+          .flag(5, Envelope::abridges)
+          .flag(6, Envelope::abridged)
           .build(
               in ->
                   new Envelope(
                       in.record(1, VECTOR),
                       Formats.bounded(in.number(2)),
                       in.integer(3),
-                      in.oneOf(4, TABLE)));
+                      in.oneOf(4, TABLE),
+                      in.flag(5),
+                      in.flag(6)));
 
   private Messages() {}
 

@@ -62,7 +62,7 @@ final class Parts {
     peers =
         new Peers(
             host, storage, replica, counters, roster::size, this::onHeard, this::onPeersChanged);
-    deltas = new Deltas(storage, replica, peers);
+    deltas = new Deltas(host, storage, replica, peers);
     Folding folding = new Folding(self.id(), replica, roster, peers);
     localWriter =
         new LocalWriter(host, identity, storage, replica, deltas, folding, clock, counters);
@@ -155,6 +155,9 @@ final class Parts {
           case SUSPECTED, REFUTED, DIED, LEFT, UPDATED, REAPED, REPLACED -> false;
         };
     repair.resume();
+    if (appeared) {
+      deltas.onMemberAppeared();
+    }
     if (appeared && peers.amongRandom(GREETERS)) {
       repair.soon(event.member().id());
     }
@@ -188,7 +191,8 @@ final class Parts {
           && !exchange.equals(Message.Exchange.GREETING)) {
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it takes no part in quorums"));
       } else {
-        peers.reply(serve(from, theirs, envelope.message()), answer);
+        Message reply = serve(from, envelope);
+        peers.reply(reply, envelope.abridged(), answer);
       }
     } catch (MalformedFrame e) {
       peers.dropped(from, e);
@@ -196,15 +200,12 @@ final class Parts {
     }
   }
 
-  private Message serve(NodeId from, VersionVector theirs, Message request) throws MalformedFrame {
-    return switch (request) {
-      case Message.Delta delta -> {
-        if (deltas.onDelta(theirs, delta)) {
-          repair.soon(from);
-        }
-        peers.compare(from, theirs);
-        yield new Message.Rows(List.of(), List.of());
-      }
+  private Message serve(NodeId from, Envelope request) throws MalformedFrame {
+    VersionVector theirs = request.seen();
+    return switch (request.message()) {
+      case Message.Delta delta -> afterDelta(from, request, deltas.onDelta(theirs, delta));
+      case Message.Relative relative ->
+          afterDelta(from, request, deltas.onRelative(theirs, relative));
       case Message.Exchange exchange -> quorums.onExchange(theirs, exchange);
       case Message.Compare compare -> repair.onCompare(from, compare);
       case Message.Enrol enrol -> enrolment.onEnrol(from, enrol);
@@ -222,6 +223,16 @@ final class Parts {
           Message.TookOver _ ->
           throw new MalformedFrame("a reply came as a request");
     };
+  }
+
+  private Message afterDelta(NodeId from, Envelope request, boolean incomplete) {
+    if (incomplete) {
+      repair.soon(from);
+    }
+    if (!request.abridged()) {
+      peers.compare(from, request.seen());
+    }
+    return new Message.Rows(List.of(), List.of());
   }
 
   Status status() {

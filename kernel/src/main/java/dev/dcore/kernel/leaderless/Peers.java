@@ -49,6 +49,9 @@ final class Peers {
     /// It has answered, so it runs this service.
     boolean known;
 
+    /// See [Envelope#abridges].
+    boolean abridges;
+
     /// It does not run this service.
     boolean stranger;
 
@@ -197,6 +200,28 @@ final class Peers {
     }
   }
 
+  /// Like [#broadcast(Message)], with an abridged vector for the members that can use it.
+  ///
+  /// @param abridged the delta itself, or a [Message.Relative]
+  void broadcast(Message.Delta delta, Message abridged, VersionVector context) {
+    Envelope whole = envelope(delta);
+    byte[] body = encode(abridged, context);
+    storage.whenSaved(
+        () -> {
+          byte[] wholeBody = null;
+          for (Member member : live()) {
+            // Release 0.3 merges a plain delta correctly, but its status needs the whole vector.
+            Peer peer = peer(member.id());
+            if (peer.known ? peer.abridges : abridged instanceof Message.Delta) {
+              stream(member.id(), body);
+            } else {
+              wholeBody = wholeBody == null ? Messages.ENVELOPE.encode(whole) : wholeBody;
+              stream(member.id(), wholeBody);
+            }
+          }
+        });
+  }
+
   private void stream(NodeId to, byte[] body) {
     Peer peer = peer(to);
     if (peer.unacknowledgedBytes > WINDOW_BYTES) {
@@ -260,9 +285,12 @@ final class Peers {
       live = null;
     }
     peer.known = true;
+    peer.abridges = envelope.abridges();
     peer.enrolled = envelope.enrolled();
     heard.accept(from, envelope);
-    compare(from, envelope.seen());
+    if (!envelope.abridged()) {
+      compare(from, envelope.seen());
+    }
     return envelope;
   }
 
@@ -274,8 +302,12 @@ final class Peers {
     peer.dotsSeenAtContact = counters.dotsSeen;
   }
 
-  void reply(Message reply, Consumer<Outcome> answer) {
-    byte[] body = encode(reply);
+  /// @param abridged whether to send only the vector's floors, which needs a reply without rows
+  void reply(Message reply, boolean abridged, Consumer<Outcome> answer) {
+    byte[] body =
+        abridged
+            ? encode(reply, new VersionVector(List.of(), replica.seen().floors()))
+            : encode(reply);
     if (body.length > RequestMessage.BODY_BYTES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, "the reply is too large"));
     } else {
@@ -288,8 +320,17 @@ final class Peers {
   }
 
   private byte[] encode(Message message) {
-    var envelope = new Envelope(replica.seen(), replica.epochMin(), enrolled.getAsInt(), message);
-    return Messages.ENVELOPE.encode(envelope);
+    return Messages.ENVELOPE.encode(envelope(message));
+  }
+
+  private byte[] encode(Message message, VersionVector abridged) {
+    return Messages.ENVELOPE.encode(
+        new Envelope(abridged, replica.epochMin(), enrolled.getAsInt(), message, true, true));
+  }
+
+  private Envelope envelope(Message message) {
+    return new Envelope(
+        replica.seen(), replica.epochMin(), enrolled.getAsInt(), message, true, false);
   }
 
   private void count(byte[] body) {

@@ -47,6 +47,7 @@ final class Replica {
   private final Counters counters;
   private final Residuals residuals;
   private final DigestTree tree = new DigestTree();
+  private final HeldDots held = new HeldDots();
   private final List<Observer> observers = new ArrayList<>();
 
   private VersionVector seen = VersionVector.EMPTY;
@@ -65,6 +66,7 @@ final class Replica {
     this.counters = counters;
     this.residuals = new Residuals(storage);
     storage.beforeCommit(this::saveHeader);
+    observe(held::onChanged);
   }
 
   void observe(Observer observer) {
@@ -224,6 +226,11 @@ final class Replica {
 
   VersionVector seen() {
     return seen;
+  }
+
+  /// Returns as much of the vector as a merge of these rows needs.
+  VersionVector contextOf(List<Row> rows) {
+    return held.contextOf(rows, seen);
   }
 
   /// Covers a dot that this member is about to write.

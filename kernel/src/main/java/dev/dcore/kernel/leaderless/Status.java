@@ -34,7 +34,7 @@ public record Status(
     return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, List.of(), none);
   }
 
-  /// How far a member differs from this replica, as of its last message.
+  /// How far a member differs from this replica, as of its last whole vector.
   ///
   /// @param behind updates that the member lacks; keeps growing while it is unreachable
   /// @param ahead updates that this replica lacks

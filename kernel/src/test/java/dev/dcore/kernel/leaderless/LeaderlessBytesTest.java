@@ -41,6 +41,14 @@ class LeaderlessBytesTest {
   }
 
   @Test
+  void theMarksOfKeyframesAndAbridgedVectorsArePinned() throws Exception {
+    var delta = new Message.Delta(List.of(), VersionVector.EMPTY, 0, 1_900_000_000_000L);
+    var envelope = new Message.Envelope(SEEN, 2, 3, delta, true, true);
+    Golden.check("crdt-abridged", Messages.ENVELOPE.encode(envelope));
+    assertEquals(envelope, Messages.ENVELOPE.decode(Golden.read("crdt-abridged")));
+  }
+
+  @Test
   void theStoredBytesArePinned() throws Exception {
     var header = new Formats.Header(Formats.VERSION, SEEN, -3, 2, VersionVector.EMPTY, 4);
     List<Sibling> shares =

@@ -28,7 +28,7 @@ public final class LeaderlessSamples {
   }
 
   static byte[] encode(Message message) {
-    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, 3, message));
+    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, 3, message, false, false));
   }
 
   static List<Message> messages() {
@@ -36,7 +36,7 @@ public final class LeaderlessSamples {
     children[1] = 11;
     children[15] = -1;
     return List.of(
-        new Message.Delta(List.of(ROW), VersionVector.EMPTY.with(DOT), 6),
+        new Message.Delta(List.of(ROW), VersionVector.EMPTY.with(DOT), 6, 0),
         new Message.Exchange(List.of(Row.absent(KEY)), List.of(KEY)),
         new Message.Rows(List.of(ROW), List.of()),
         new Message.Compare(
@@ -53,6 +53,9 @@ public final class LeaderlessSamples {
         new Message.Copy(List.of(Row.absent(Roster.key("n1"))), KEY.bytes()),
         new Message.Copied(List.of(Row.absent(KEY)), true, true),
         new Message.TakeOver(13),
-        new Message.TookOver(true, true, List.of(new Message.Counted("n1"))));
+        new Message.TookOver(true, true, List.of(new Message.Counted("n1"))),
+        new Message.Relative(
+            Keyframes.digest(SEEN),
+            new Message.Delta(List.of(ROW), VersionVector.EMPTY.with(DOT), 6, 0)));
   }
 }

@@ -45,6 +45,24 @@ class CrdtMutantsTest {
               "if (true) {",
               2),
           new Mutant(
+              "omits-deleted-dots-from-a-delta",
+              PACKAGE + "HeldDots.java",
+              "onDropped(sibling.dot());",
+              "if (!after.siblings().isEmpty()) { onDropped(sibling.dot()); }",
+              5),
+          new Mutant(
+              "names-a-keyframe-that-it-does-not-cover",
+              PACKAGE + "Keyframes.java",
+              ".filter(each -> seen.covers(each.vector()))",
+              ".filter(each -> true)",
+              7),
+          new Mutant(
+              "merges-a-delta-without-its-keyframe",
+              PACKAGE + "Deltas.java",
+              "return keyframe.isEmpty() || onDelta(keyframe.get().join(rest), relative.delta());",
+              "replica.merge(keyframe.orElse(VersionVector.EMPTY).join(rest), relative.delta().rows(), true); return keyframe.isEmpty() || onDelta(keyframe.get().join(rest), relative.delta());",
+              1),
+          new Mutant(
               "advances-its-vector-before-a-repair-is-complete",
               PACKAGE + "Repair.java",
               "askNext();",

@@ -1,0 +1,79 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.Writer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finds the part of the version vector that some rows need as their context.
+///
+/// A dot belongs to one row, and a merge asks a row's context only about that row's dots. So the
+/// context may omit any dot that another row holds. It must keep the dots that no row holds: they
+/// were replaced or deleted, and nothing records in which row.
+///
+/// Invariant: every dot of a run is held by a row. A held dot may be missing from the runs, which
+/// only makes contexts larger.
+final class HeldDots {
+  /// A writer's dots above `after`, up to `last`.
+  private record Run(long after, long last) {}
+
+  private static final Run NONE = new Run(0, 0);
+  private static final Comparator<Sibling> BY_DOT = Comparator.comparing(Sibling::dot);
+
+  /// Rows may hold the dots of any number of retired writers. Above this, the runs start again.
+  private static final int RUNS_MAX = 2 * Limits.WRITERS_MAX;
+
+  /// The latest run of each writer.
+  private final Map<Writer, Run> runs = new LinkedHashMap<>();
+
+  /// See [Replica.Observer].
+  void onChanged(List<Sibling> before, Row after) {
+    after.siblings().forEach(sibling -> onHeld(sibling.dot()));
+    for (Sibling sibling : before) {
+      if (Collections.binarySearch(after.siblings(), sibling, BY_DOT) < 0) {
+        onDropped(sibling.dot());
+      }
+    }
+  }
+
+  private void onHeld(Dot dot) {
+    Run run = runs.getOrDefault(dot.writer(), NONE);
+    if (dot.counter() > run.last()) {
+      long after = dot.counter() == run.last() + 1 ? run.after() : dot.counter() - 1;
+      runs.put(dot.writer(), new Run(after, dot.counter()));
+    }
+    if (runs.size() > RUNS_MAX) {
+      runs.clear();
+    }
+  }
+
+  private void onDropped(Dot dot) {
+    runs.computeIfPresent(
+        dot.writer(), (_, run) -> new Run(Math.max(run.after(), dot.counter()), run.last()));
+  }
+
+  /// Returns a part of the replica's vector that covers the same dots of these rows, and has all
+  /// its floors.
+  VersionVector contextOf(List<Row> rows, VersionVector seen) {
+    Map<Writer, Long> inRows = new LinkedHashMap<>();
+    for (Row row : rows) {
+      row.siblings()
+          .forEach(each -> inRows.merge(each.dot().writer(), each.dot().counter(), Math::max));
+    }
+    List<Dot> dots = new ArrayList<>();
+    for (Dot last : seen.dots()) {
+      Run run = runs.getOrDefault(last.writer(), NONE);
+      long gone = last.counter() > run.last() ? last.counter() : run.after();
+      long needed = Math.max(gone, inRows.getOrDefault(last.writer(), 0L));
+      if (needed > 0) {
+        dots.add(new Dot(last.writer(), Math.min(needed, last.counter())));
+      }
+    }
+    return new VersionVector(dots, seen.floors());
+  }
+}

@@ -1,0 +1,88 @@
+package dev.dcore.kernel.leaderless;
+
+import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.VersionVector.Floor;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// The whole version vectors that members have recently sent to all. A delta of any member can name
+/// one by its digest, and omit the entries that it covers.
+///
+/// Clocks only decide which keyframes are used. A member that lacks one treats the deltas that name
+/// it as lost.
+final class Keyframes {
+  /// A keyframe this old has probably reached every member.
+  private static final long SPREAD_NANOS = Duration.ofMillis(100).toNanos();
+
+  /// Limits the time for which a member that has lost a keyframe depends on repair.
+  private static final long LIFE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// Room for the keyframes that members send concurrently; a few megabytes at most.
+  private static final int KEPT_MAX = 32;
+
+  /// @param sentMillis by the sender's wall clock
+  /// @param arrivedNanos by this member's clock
+  record Keyframe(VersionVector vector, long digest, long sentMillis, long arrivedNanos) {}
+
+  /// Latest first. All members use this order, so they keep the same keyframes.
+  private final NavigableSet<Keyframe> kept =
+      new TreeSet<>(
+          Comparator.comparingLong(Keyframe::sentMillis)
+              .thenComparingLong(Keyframe::digest)
+              .reversed());
+
+  /// When the last member appeared, which lacks the earlier keyframes.
+  private long appearedNanos = Long.MIN_VALUE;
+
+  void add(VersionVector vector, long sentMillis, long nowNanos) {
+    kept.removeIf(each -> nowNanos - each.arrivedNanos() > 2 * LIFE_NANOS);
+    kept.add(new Keyframe(vector, digest(vector), sentMillis, nowNanos));
+    if (kept.size() > KEPT_MAX) {
+      kept.removeLast();
+    }
+  }
+
+  void onMemberAppeared(long nowNanos) {
+    appearedNanos = nowNanos;
+  }
+
+  Optional<VersionVector> find(long digest) {
+    return kept.stream().filter(each -> each.digest() == digest).findFirst().map(Keyframe::vector);
+  }
+
+  /// Returns the latest keyframe that a replica with this vector may name. It must cover the
+  /// keyframe, or its delta would delete values that it has never seen.
+  Optional<Keyframe> usable(VersionVector seen, long nowNanos) {
+    return kept.stream()
+        .filter(each -> each.arrivedNanos() > appearedNanos && !isSpreading(each, nowNanos))
+        .filter(each -> nowNanos - each.arrivedNanos() < LIFE_NANOS)
+        .filter(each -> seen.covers(each.vector()))
+        .findFirst();
+  }
+
+  /// Returns whether a keyframe is about to become usable, so that no other is needed.
+  boolean anySpreading(long nowNanos) {
+    return kept.stream().anyMatch(each -> isSpreading(each, nowNanos));
+  }
+
+  private static boolean isSpreading(Keyframe keyframe, long nowNanos) {
+    return nowNanos - keyframe.arrivedNanos() < SPREAD_NANOS;
+  }
+
+  static long digest(VersionVector vector) {
+    long digest = Mix.combine(0, vector.dots().size());
+    for (Dot dot : vector.dots()) {
+      digest = Mix.combine(Mix.combine(digest, dot.writer().lineage()), dot.writer().epoch());
+      digest = Mix.combine(Mix.combine(digest, dot.writer().id()), dot.counter());
+    }
+    for (Floor floor : vector.floors()) {
+      digest = Mix.combine(Mix.combine(digest, floor.lineage()), floor.epoch());
+    }
+    return digest;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.dcore.sim.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.sim.runtime.SimProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What the fast path sends.
+class DeltasTest {
+  private static final int WRITERS = 12;
+
+  /// Periodic repair would add to the traffic, and make up for a delta that is not merged.
+  private static final LeaderlessConfig QUIET =
+      LeaderlessConfig.DEFAULT.withRepairPeriod(Duration.ofHours(1));
+
+  /// The fields of an envelope, still encoded.
+  private record Envelope(byte[] seen, byte[] message) {}
+
+  private static final RecordCodec<Envelope> ENVELOPE =
+      RecordCodec.<Envelope>of("envelope")
+          .bytes(1, Envelope::seen)
+          .bytes(4, Envelope::message)
+          .build(in -> new Envelope(in.bytes(1), in.bytes(4)));
+
+  private static final byte DELTA = 1;
+  private static final byte ROWS = 3;
+  private static final byte RELATIVE = 14;
+
+  /// A writer's entry in a vector takes at least this.
+  private static final int DOT_BYTES_MIN = 24;
+
+  @Test
+  void aDeltaIsSmallerThanTheVectorEvenIfAllWritersHaveBeenOverwritten() {
+    Trio trio = crowded();
+    Status.Counts before = trio.status(trio.n2).counts();
+    long repaired = trio.status(trio.n3).counts().repairedRows();
+    trio.put(trio.n2, "new", "last");
+    trio.cluster.runFor(Duration.ofMillis(100));
+
+    long bytes = (trio.status(trio.n2).counts().bytesSent() - before.bytesSent()) / 2;
+    assertTrue(bytes < WRITERS * DOT_BYTES_MIN, bytes + " bytes");
+    assertEquals(List.of("last"), trio.values(trio.n3, "new"));
+    assertEquals(repaired, trio.status(trio.n3).counts().repairedRows());
+  }
+
+  @Test
+  void aMemberOfTheOldReleaseGetsWholeVectors() {
+    Trio trio = crowded();
+    List<Envelope> deltas = new ArrayList<>();
+    trio.n3.services(List.of(oldRelease(deltas)));
+    trio.restart(trio.n3);
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    for (int i = 0; i < 3; i++) {
+      putSlowly(trio, trio.n1, "new" + i);
+    }
+
+    assertEquals(3, deltas.size());
+    for (Envelope each : deltas) {
+      assertEquals(DELTA, each.message()[0]);
+      assertTrue(each.seen().length >= WRITERS * DOT_BYTES_MIN);
+    }
+  }
+
+  /// Acknowledges deltas in the envelope of release 0.3.
+  private static Service.Factory oldRelease(List<Envelope> deltas) {
+    return host -> {
+      host.serve(
+          "dcore.crdt",
+          (_, body, answer) -> {
+            Envelope request = ENVELOPE.decodeOwn(body, "a request");
+            if (request.message()[0] == DELTA || request.message()[0] == RELATIVE) {
+              deltas.add(request);
+              // An empty vector in field 1, and the message in field 4.
+              answer.accept(new Outcome.Ok(new byte[] {1 << 3 | 2, 0, 4 << 3 | 2, 1, ROWS}));
+            } else {
+              answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it only takes deltas"));
+            }
+          });
+      return new Service() {};
+    };
+  }
+
+  private static Trio quiet() {
+    Trio trio = new Trio(QUIET);
+    trio.cluster.nodes().forEach(node -> putSlowly(trio, node, "k"));
+    trio.cluster.nodes().forEach(node -> putSlowly(trio, node, "k"));
+    trio.settle();
+    return trio;
+  }
+
+  /// Each restart adds a writer, whose value the next one replaces.
+  private static Trio crowded() {
+    Trio trio = quiet();
+    while (trio.status(trio.n1).writers() < WRITERS) {
+      trio.restart(trio.n2);
+      putSlowly(trio, trio.n2, "k");
+    }
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    putSlowly(trio, trio.n1, "k");
+    return trio;
+  }
+
+  private static void putSlowly(Trio trio, SimProcess node, String key) {
+    trio.put(node, key, "v");
+    trio.cluster.runFor(Duration.ofMillis(300));
+  }
+}
