@@ -8,7 +8,9 @@ import dev.dcore.kernel.leaderless.Message.Delta;
 import dev.dcore.kernel.leaderless.Message.Relative;
 import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,6 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// The vector in a delta is abridged to what its rows need ([HeldDots]), less what one of the
 /// [Keyframes] covers. The receiver merges the rows exactly as it would with the whole vector.
 final class Deltas {
+  /// The pause after a delta, in which further updates collect. Each delta costs every member a
+  /// sync, and a caller that waits for each update would otherwise send one for each.
+  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
+
+  /// Updates of this size are worth a delta even during the pause.
+  private static final int PAUSE_BYTES_MAX = 16 << 10;
+
   /// A vector with so few writers is about as small as one row, and is not abridged.
   private static final int WHOLE_WRITERS_MAX = 4;
 
@@ -43,10 +52,13 @@ final class Deltas {
   private final Host host;
   private final Replica replica;
   private final Peers peers;
+  private final Timers<Boolean> pause;
   private final Keyframes keyframes = new Keyframes();
 
   private final Set<Key> touched = new LinkedHashSet<>();
+  private long touchedBytes;
   private @Nullable Interval issued;
+  private boolean paused;
 
   /// For each writer, the latest dots that were merged although earlier ones are missing.
   private final Map<Writer, Interval> detached = new LinkedHashMap<>();
@@ -55,7 +67,8 @@ final class Deltas {
     this.host = host;
     this.replica = replica;
     this.peers = peers;
-    storage.beforeCommit(this::send);
+    this.pause = host.timers(_ -> onPauseEnded());
+    storage.beforeCommit(this::onCommit);
   }
 
   /// Call it before the dot is written.
@@ -66,12 +79,25 @@ final class Deltas {
     issued = new Interval(issued == null ? dot.counter() - 1 : issued.after(), dot);
   }
 
-  void onUpdated(Key row) {
-    touched.add(row);
+  void onUpdated(Key row, int siblingsBytes) {
+    if (touched.add(row)) {
+      touchedBytes += row.bytes().length + siblingsBytes;
+    }
   }
 
   void onMemberAppeared() {
     keyframes.onMemberAppeared(host.nowNanos());
+  }
+
+  private void onCommit() {
+    if (!paused || touchedBytes >= PAUSE_BYTES_MAX) {
+      send();
+    }
+  }
+
+  private void onPauseEnded() {
+    paused = false;
+    send();
   }
 
   private void send() {
@@ -83,9 +109,12 @@ final class Deltas {
             issued == null
                 ? new Delta(rows, VersionVector.EMPTY, 0, 0)
                 : new Delta(rows, issued.end(), issued.after(), 0));
+        paused = true;
+        pause.set(true, PAUSE_NANOS);
       }
     }
     touched.clear();
+    touchedBytes = 0;
     issued = null;
   }
 

@@ -130,7 +130,7 @@ final class LocalWriter {
     List<Sibling> siblings = List.copyOf(after);
     if (!before.isEmpty() || !siblings.isEmpty()) {
       replica.write(key, siblings);
-      deltas.onUpdated(key);
+      deltas.onUpdated(key, Row.bytes(siblings));
       storage.boundary();
     }
     return siblings;

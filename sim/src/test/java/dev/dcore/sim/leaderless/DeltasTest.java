@@ -40,6 +40,22 @@ class DeltasTest {
   private static final int DOT_BYTES_MIN = 24;
 
   @Test
+  void updatesInQuickSuccessionShareDeltasAndTheLastIsNotLeftBehind() {
+    Trio trio = quiet();
+    long before = trio.status(trio.n1).counts().messagesSent();
+    long beganNanos = trio.cluster.nowNanos();
+    for (int i = 0; i < 100; i++) {
+      trio.put(trio.n1, "k", "" + i);
+    }
+    long pauses = (trio.cluster.nowNanos() - beganNanos) / Duration.ofMillis(10).toNanos();
+    trio.cluster.runFor(Duration.ofMillis(100));
+
+    long deltas = (trio.status(trio.n1).counts().messagesSent() - before) / 2;
+    assertTrue(deltas < 100 && deltas <= pauses + 2, deltas + " deltas, " + pauses + " pauses");
+    assertEquals(List.of("99"), trio.values(trio.n3, "k"));
+  }
+
+  @Test
   void aDeltaIsSmallerThanTheVectorEvenIfAllWritersHaveBeenOverwritten() {
     Trio trio = crowded();
     Status.Counts before = trio.status(trio.n2).counts();
