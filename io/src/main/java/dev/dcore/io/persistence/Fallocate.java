@@ -3,13 +3,17 @@ package dev.dcore.io.persistence;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.net.URLDecoder;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.NoSuchElementException;
 
@@ -32,14 +36,14 @@ final class Fallocate {
   /// @param from the file's length
   /// @param to the wanted length
   static void attempt(Path file, long from, long to) throws IOException {
-    if (from >= to || !available()) {
+    if (from >= to || !available() || !file.getFileSystem().equals(FileSystems.getDefault())) {
       return;
     }
     try (Arena arena = Arena.ofConfined()) {
       MethodHandle open = link("open", ADDRESS, JAVA_INT);
       MethodHandle fallocate = link("fallocate", JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG);
       MethodHandle close = link("close", JAVA_INT);
-      int descriptor = (int) open.invokeExact(arena.allocateFrom(file.toString()), O_WRONLY);
+      int descriptor = (int) open.invokeExact(nameOf(file, arena), O_WRONLY);
       if (descriptor >= 0) {
         int _ = (int) fallocate.invokeExact(descriptor, EXTEND, from, to - from);
         int _ = (int) close.invokeExact(descriptor);
@@ -51,6 +55,13 @@ final class Fallocate {
     } catch (Throwable e) {
       throw new IOException("cannot call fallocate: " + e, e);
     }
+  }
+
+  /// Returns the bytes by which Java opens the file. Only a path's URI has them: its string is
+  /// decoded by the locale, and may be relative to another directory than that of the process.
+  private static MemorySegment nameOf(Path file, Arena arena) {
+    String escaped = file.toUri().getRawPath().replace("+", "%2B");
+    return arena.allocateFrom(URLDecoder.decode(escaped, ISO_8859_1), ISO_8859_1);
   }
 
   /// Without native access the JVM would print a warning. Offsets have the size of an address.
