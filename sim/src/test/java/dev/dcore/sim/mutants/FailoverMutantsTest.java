@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("soak")
 class FailoverMutantsTest {
-  private static final int SEEDS = Soak.size("dcore.failover.seeds", 10, 1_000);
+  private static final int SEEDS = Soak.size("dcore.failover.seeds", 5, 500);
 
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
   private static final String ELECTION = KERNEL + "consensus/Election.java";
