@@ -49,7 +49,7 @@ class CrdtMutantsTest {
               PACKAGE + "HeldDots.java",
               "onDropped(sibling.dot());",
               "if (!after.siblings().isEmpty()) { onDropped(sibling.dot()); }",
-              5),
+              19),
           new Mutant(
               "names-a-keyframe-that-it-does-not-cover",
               PACKAGE + "Keyframes.java",
@@ -61,7 +61,7 @@ class CrdtMutantsTest {
               PACKAGE + "Deltas.java",
               "return keyframe.isEmpty() || onDelta(keyframe.get().join(rest), relative.delta());",
               "replica.merge(keyframe.orElse(VersionVector.EMPTY).join(rest), relative.delta().rows(), true); return keyframe.isEmpty() || onDelta(keyframe.get().join(rest), relative.delta());",
-              1),
+              5),
           new Mutant(
               "advances-its-vector-before-a-repair-is-complete",
               PACKAGE + "Repair.java",
