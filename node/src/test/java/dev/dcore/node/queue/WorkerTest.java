@@ -26,7 +26,7 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
 
   private final AtomicLong millis = new AtomicLong();
   private final Worker<IOException> worker =
-      new Worker<>(this, "queue", TIME, this, Retry.logged(withMovedClock()));
+      new Worker<>(this, "queue", TIME, this, Retry.logged(withClock(millis)));
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Boolean>> extensions = new LinkedBlockingQueue<>();
   private final CompletableFuture<Worker.Outcome> outcome = new CompletableFuture<>();
@@ -79,10 +79,10 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   /// Waits take real time, and all else reads the test's clock.
-  private Scheduler withMovedClock() {
+  static Scheduler withClock(AtomicLong millis) {
     return (Scheduler)
         Proxy.newProxyInstance(
-            getClass().getClassLoader(),
+            WorkerTest.class.getClassLoader(),
             new Class<?>[] {Scheduler.class},
             (_, method, arguments) ->
                 method.getName().equals("nanoTime")
