@@ -75,17 +75,17 @@ final class SessionLoop implements AutoCloseable {
   /// The number of steps that wait for the loop's thread. No later step may overtake them.
   private final AtomicInteger queued = new AtomicInteger();
 
-  // The next four fields are confined to the loop.
+  // The next three fields are confined to the loop.
   /// The steps that wait for the current one to end.
   private final EffectQueue<Runnable> steps = new EffectQueue<>(this::runReporting);
 
   /// The protocols that are running.
   private final Set<ProtocolRunner> runners = new LinkedHashSet<>();
 
-  /// When the shared timer fires next.
-  private long tickNanos = NEVER;
-
   private final LocalHandovers handovers = new LocalHandovers();
+
+  /// When the shared timer fires next. Written only on the loop.
+  private volatile long tickNanos = NEVER;
 
   /// The latest session, which may have ended. Written only on the loop.
   private volatile @Nullable ClientSession open;
@@ -279,12 +279,14 @@ final class SessionLoop implements AutoCloseable {
   }
 
   /// Like [#run], but on the calling thread if the loop is idle, which saves waking its thread.
-  /// Never waits for another step. A caller in another simulated process always takes [#run], so
-  /// that a paused process does nothing.
+  /// Never waits for another step, and never overtakes a timer that is due, which may end the
+  /// session. A caller in another simulated process always takes [#run], so that a paused process
+  /// does nothing.
   boolean runHere(Runnable step) {
     if (queued.get() > 0
         || isClosed()
         || !platform.equals(Platform.current())
+        || System.nanoTime() >= tickNanos
         || !stepping.tryLock()) {
       return run(step);
     }

@@ -52,6 +52,31 @@ class SessionLoopTest {
     assertTrue(last.join());
   }
 
+  /// After a pause, a claim must not act before its session has noticed that it has expired.
+  @Test
+  void aStepDoesNotOvertakeATimerThatIsDue() {
+    var timed =
+        new ProtocolRunner(
+            loop,
+            (nowNanos, input, effects) -> {
+              if (input instanceof HolderInput.Begin) {
+                effects.add(new HolderEffect.WakeAt(nowNanos));
+              } else {
+                steps.add("timer");
+              }
+            });
+    CompletableFuture<List<String>> before = new CompletableFuture<>();
+
+    assertTrue(
+        loop.runHere(
+            () -> {
+              loop.begin(timed);
+              boolean _ = loop.runHere(() -> before.complete(List.copyOf(steps)));
+            }));
+
+    assertEquals(List.of("timer"), before.join());
+  }
+
   /// The thread that waits for `ended` would take over the dependents that the loop has not run.
   @Test
   void aThreadThatWaitsForTheEndRunsNoActionOfTheLoop() throws InterruptedException {
