@@ -47,7 +47,12 @@ final class SendQueue {
 
   private volatile boolean prompt;
 
-  // Guarded by this. While it is not empty, the loop has been called, or is about to be.
+  /// The number of a batch for which the loop has been called. A sender relies only on a call that
+  /// is complete, so the node's stop cannot overtake its message while another sender is preempted.
+  private volatile long announced = -1;
+
+  // Guarded by this.
+  private long batchNumber;
   private List<Posted> waiting = new ArrayList<>();
   private long waitingBytes;
   private @Nullable String stopped;
@@ -97,7 +102,7 @@ final class SendQueue {
   }
 
   private @Nullable Exception add(Posted next, int bytes) {
-    boolean first;
+    long number;
     synchronized (this) {
       if (stopped != null) {
         return new IllegalStateException(stopped);
@@ -105,15 +110,16 @@ final class SendQueue {
       if (waitingBytes + bytes > BYTES_MAX) {
         return new TooManyRequests();
       }
-      first = waiting.isEmpty();
+      number = batchNumber;
       waiting.add(next);
       waitingBytes += bytes;
       if (waitingBytes > PROMPT_BYTES_MAX) {
         prompt = false;
       }
     }
-    if (first) {
+    if (announced != number) {
       callLoop(null);
+      announced = number;
     }
     return null;
   }
@@ -138,6 +144,7 @@ final class SendQueue {
         posted = waiting;
         waiting = new ArrayList<>();
         waitingBytes = 0;
+        batchNumber++;
       }
       return posted;
     }
