@@ -31,7 +31,7 @@ final class ReplicaCommands {
       description = {
         "Shows how far the other replicas differ from an agent's.",
         "BEHIND counts the updates that a member lacks, and AHEAD those that the agent lacks, "
-            + "as of the member's last message. AGREED is the time since the agent last had all of "
+            + "as of their last comparison. AGREED is the time since the agent last had all of "
             + "that member's data."
       })
   static final class Status extends AskingCommand {
