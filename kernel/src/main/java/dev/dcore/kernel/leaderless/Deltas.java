@@ -13,11 +13,10 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The fast path: the rows that one batch of local updates touched go to every member, once and
@@ -55,7 +54,9 @@ final class Deltas {
   private final Timers<Boolean> pause;
   private final Keyframes keyframes = new Keyframes();
 
-  private final Set<Key> touched = new LinkedHashSet<>();
+  /// The rows of the next delta, with their sizes after their last update.
+  private final Map<Key, Integer> touched = new LinkedHashMap<>();
+
   private long touchedBytes;
   private @Nullable Interval issued;
   private boolean paused;
@@ -80,9 +81,14 @@ final class Deltas {
   }
 
   void onUpdated(Key row, int siblingsBytes) {
-    if (touched.add(row)) {
-      touchedBytes += row.bytes().length + siblingsBytes;
-    }
+    int bytes = row.bytes().length + siblingsBytes;
+    touchedBytes += bytes - Objects.requireNonNullElse(touched.put(row, bytes), 0);
+  }
+
+  /// Sends what the pause holds back. Release 0.3 cannot confirm a deletion in a [HandOver], so the
+  /// delta must precede the greeting.
+  void onStopping() {
+    send();
   }
 
   void onMemberAppeared() {
@@ -102,7 +108,7 @@ final class Deltas {
 
   private void send() {
     if (!touched.isEmpty() && !peers.live().isEmpty()) {
-      List<Row> rows = touched.stream().map(replica::get).toList();
+      List<Row> rows = touched.keySet().stream().map(replica::get).toList();
       // A batch is small on disk, where its rows share their residuals. Here each has its own.
       if (rows.stream().mapToLong(Row::bytes).sum() <= RequestMessage.BODY_BYTES_MAX) {
         broadcast(

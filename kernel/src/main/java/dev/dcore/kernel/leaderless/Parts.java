@@ -143,6 +143,7 @@ final class Parts {
 
   void handOver(Questions.HandOver asked, Consumer<Answer<Boolean>> answer) {
     long deadlineNanos = operations.deadline(asked.timeoutNanos());
+    deltas.onStopping();
     handOver.begin(deadlineNanos, order, delivered -> answer.accept(Answer.of(delivered)));
   }
 

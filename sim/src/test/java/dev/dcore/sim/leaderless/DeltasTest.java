@@ -3,8 +3,11 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Service;
@@ -24,7 +27,11 @@ class DeltasTest {
       LeaderlessConfig.DEFAULT.withRepairPeriod(Duration.ofHours(1));
 
   /// The fields of an envelope, still encoded.
-  private record Envelope(byte[] seen, byte[] message) {}
+  private record Envelope(byte[] seen, byte[] message) {
+    boolean isDelta() {
+      return message[0] == DELTA || message[0] == RELATIVE;
+    }
+  }
 
   private static final RecordCodec<Envelope> ENVELOPE =
       RecordCodec.<Envelope>of("envelope")
@@ -33,6 +40,7 @@ class DeltasTest {
           .build(in -> new Envelope(in.bytes(1), in.bytes(4)));
 
   private static final byte DELTA = 1;
+  private static final byte EXCHANGE = 2;
   private static final byte ROWS = 3;
   private static final byte RELATIVE = 14;
 
@@ -56,6 +64,40 @@ class DeltasTest {
   }
 
   @Test
+  void rowsThatGrowDuringThePauseAreSentBeforeTheyOutgrowAMessage() {
+    Trio trio = quiet();
+    trio.put(trio.n1, "k", "begins the pause");
+    String large = "v".repeat(30_000);
+    for (String value : List.of("small", large)) {
+      for (int i = 0; i < 80; i++) {
+        begin(trio, Trio.put("k" + i, value));
+      }
+    }
+    trio.cluster.runFor(Duration.ofSeconds(1));
+
+    assertEquals(trio.status(trio.n1).digest(), trio.status(trio.n3).digest());
+  }
+
+  /// A deletion takes no dot, so the answer to the greeting cannot show that it is missing.
+  @Test
+  void aMemberThatStopsSendsItsLastDeletionBeforeItGreetsTheOldRelease() {
+    Trio trio = quiet();
+    List<Envelope> requests = new ArrayList<>();
+    trio.n3.services(List.of(oldRelease(requests)));
+    trio.restart(trio.n3);
+    trio.cluster.runFor(Duration.ofSeconds(3));
+    requests.clear();
+    trio.put(trio.n1, "k", "begins the pause");
+    begin(trio, Trio.delete("k"));
+    trio.n1.ask(new Questions.HandOver(Trio.TIMEOUT_NANOS), _ -> {});
+    trio.cluster.runFor(Duration.ofMillis(100));
+
+    assertEquals(
+        List.of(DELTA, DELTA, EXCHANGE),
+        requests.stream().map(each -> each.message()[0]).limit(3).toList());
+  }
+
+  @Test
   void aDeltaIsSmallerThanTheVectorEvenIfAllWritersHaveBeenOverwritten() {
     Trio trio = crowded();
     Status.Counts before = trio.status(trio.n2).counts();
@@ -72,14 +114,15 @@ class DeltasTest {
   @Test
   void aMemberOfTheOldReleaseGetsWholeVectors() {
     Trio trio = crowded();
-    List<Envelope> deltas = new ArrayList<>();
-    trio.n3.services(List.of(oldRelease(deltas)));
+    List<Envelope> requests = new ArrayList<>();
+    trio.n3.services(List.of(oldRelease(requests)));
     trio.restart(trio.n3);
     trio.cluster.runFor(Duration.ofSeconds(3));
     for (int i = 0; i < 3; i++) {
       putSlowly(trio, trio.n1, "new" + i);
     }
 
+    List<Envelope> deltas = requests.stream().filter(Envelope::isDelta).toList();
     assertEquals(3, deltas.size());
     for (Envelope each : deltas) {
       assertEquals(DELTA, each.message()[0]);
@@ -88,14 +131,14 @@ class DeltasTest {
   }
 
   /// Acknowledges deltas in the envelope of release 0.3.
-  private static Service.Factory oldRelease(List<Envelope> deltas) {
+  private static Service.Factory oldRelease(List<Envelope> requests) {
     return host -> {
       host.serve(
           "dcore.crdt",
           (_, body, answer) -> {
             Envelope request = ENVELOPE.decodeOwn(body, "a request");
-            if (request.message()[0] == DELTA || request.message()[0] == RELATIVE) {
-              deltas.add(request);
+            requests.add(request);
+            if (request.isDelta()) {
               // An empty vector in field 1, and the message in field 4.
               answer.accept(new Outcome.Ok(new byte[] {1 << 3 | 2, 0, 4 << 3 | 2, 1, ROWS}));
             } else {
@@ -124,6 +167,13 @@ class DeltasTest {
     trio.cluster.runFor(Duration.ofSeconds(3));
     putSlowly(trio, trio.n1, "k");
     return trio;
+  }
+
+  /// Starts an update on the first member without waiting for it.
+  private static void begin(Trio trio, Change change) {
+    var update =
+        new Questions.Update(Trio.MAP, List.of(change), Consistency.ONE, Trio.TIMEOUT_NANOS);
+    trio.n1.ask(update, _ -> {});
   }
 
   private static void putSlowly(Trio trio, SimProcess node, String key) {
