@@ -1,5 +1,6 @@
 package dev.dcore.checks.cluster;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -39,9 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RealMembershipIT {
   private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);
-
-  /// How long it takes exactly is for the benchmark: here two cores may be busy with other JVMs.
-  private static final Duration SOON = Duration.ofMinutes(1);
 
   /// It ends when each half sees the other dead, and not before this.
   private static final Duration SPLIT = Duration.ofSeconds(Soak.size("dcore.split", 0, 60));
@@ -92,7 +90,7 @@ class RealMembershipIT {
   @Test
   @Order(1)
   void allSeeEachOther() throws Exception {
-    cluster.awaitAllSeeAll(NAMES, SOON);
+    cluster.awaitAllSeeAll(NAMES, PATIENCE);
   }
 
   @Test
@@ -110,7 +108,7 @@ class RealMembershipIT {
 
     board.await(
         "the others see the killed ones dead",
-        SOON,
+        PATIENCE,
         () -> board.allSee(others, killed, Seen.DEAD) && board.allSee(others, others, Seen.ALIVE));
     assertEquals(
         List.of(),
@@ -119,7 +117,7 @@ class RealMembershipIT {
             .toList());
 
     cluster.restart(killed);
-    cluster.awaitAllSeeAll(NAMES, SOON);
+    cluster.awaitAllSeeAll(NAMES, PATIENCE);
   }
 
   @Test
@@ -134,7 +132,7 @@ class RealMembershipIT {
     long healing = System.nanoTime() + SPLIT.toNanos();
     board.await(
         "each half sees the other dead and itself alive",
-        SOON,
+        PATIENCE,
         () ->
             board.allSee(left, right, Seen.DEAD)
                 && board.allSee(right, left, Seen.DEAD)
@@ -143,7 +141,7 @@ class RealMembershipIT {
     TimeUnit.NANOSECONDS.sleep(Math.max(0, healing - System.nanoTime()));
     heal();
 
-    cluster.awaitAllSeeAll(NAMES, SOON);
+    cluster.awaitAllSeeAll(NAMES, PATIENCE);
   }
 
   @Test
@@ -160,7 +158,7 @@ class RealMembershipIT {
 
     assertEquals(List.of(), mistakes);
     // Open suspicions are refuted.
-    cluster.awaitAllSeeAll(NAMES, SOON);
+    cluster.awaitAllSeeAll(NAMES, PATIENCE);
   }
 
   private void drop(String rules) throws TestbedFailed {
