@@ -8,12 +8,16 @@ import dev.dcore.node.TooManyRequests;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.springframework.context.support.AbstractApplicationContext;
 
 /// Stands in one election on its own thread, term after term, until it resigns. A grant is released
 /// only after the work of its term has returned. Thread-safe.
@@ -23,6 +27,13 @@ final class Candidacy {
   /// At most about as long as the store takes to elect a leader.
   private static final BackoffPolicy BACKOFF =
       new BackoffPolicy(Duration.ofSeconds(1).toNanos(), Duration.ofSeconds(2).toNanos());
+
+  /// The calls that block until a shutdown in progress is complete.
+  private static final List<String> STOPS =
+      List.of("java.lang.Runtime.exit", AbstractApplicationContext.class.getName() + ".close");
+
+  /// How often a shutdown looks for those calls.
+  private static final Duration STOP_POLL = Duration.ofMillis(200);
 
   /// Finds the election, which takes a call to an agent on a client.
   @FunctionalInterface
@@ -142,9 +153,49 @@ final class Candidacy {
     }
   }
 
-  /// Returns a future that completes when all have resigned and released their grants.
+  /// Returns a future that completes when it has resigned and released its grant.
+  CompletableFuture<Void> over() {
+    return over;
+  }
+
+  /// Whether the work of a term is running.
+  synchronized boolean isWorking() {
+    return term != null && term.worker() != null;
+  }
+
+  /// Returns a future that completes when all are [over][#over], except those whose application
+  /// code is itself stopping the application. That code waits for the caller.
   static CompletableFuture<Void> whenOver(Collection<Candidacy> all) {
+    Thread caller = Thread.currentThread();
     return CompletableFuture.allOf(
-        all.stream().map(each -> each.over).toArray(CompletableFuture<?>[]::new));
+        all.stream().map(each -> each.whenOver(caller)).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> whenOver(Thread caller) {
+    CompletableFuture<Void> done = over.copy();
+    Runnable watch =
+        () -> {
+          try {
+            while (!thread.join(STOP_POLL) && !isStopping(caller)) {}
+            done.complete(null);
+          } catch (InterruptedException e) {
+            done.completeExceptionally(e);
+          }
+        };
+    Thread.ofVirtual().name("dcore-stop-" + name).start(watch);
+    return done;
+  }
+
+  /// Neither Spring nor the JVM announces a thread that waits for a shutdown in progress, so only
+  /// its stack can tell.
+  private boolean isStopping(Thread caller) {
+    Thread code = applicationThread();
+    return code.equals(caller)
+        || Stream.of(code.getStackTrace())
+            .anyMatch(call -> STOPS.contains(call.getClassName() + "." + call.getMethodName()));
+  }
+
+  private synchronized Thread applicationThread() {
+    return Objects.requireNonNullElse(term == null ? null : term.worker(), thread);
   }
 }

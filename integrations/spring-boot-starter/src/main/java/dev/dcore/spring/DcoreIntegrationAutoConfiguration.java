@@ -15,6 +15,7 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /// Provides Spring Integration's [LockRegistry], and runs an election for each of
@@ -39,6 +40,7 @@ public final class DcoreIntegrationAutoConfiguration {
       Elections elections,
       ObjectProvider<Candidate> beans,
       ObjectProvider<LeaderEventPublisher> publisher,
+      ObjectProvider<SmartLifecycleRoleController> endpoints,
       ApplicationEventPublisher events) {
     List<Candidate> candidates = new ArrayList<>();
     for (String role : properties.leader().roles().stream().distinct().toList()) {
@@ -49,6 +51,7 @@ public final class DcoreIntegrationAutoConfiguration {
     return new LeaderRoles(
         elections,
         candidates,
-        publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(events)));
+        publisher.getIfUnique(() -> new DefaultLeaderEventPublisher(events)),
+        endpoints);
   }
 }

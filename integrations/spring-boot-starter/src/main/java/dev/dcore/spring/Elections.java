@@ -6,10 +6,10 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -82,7 +82,7 @@ final class Elections implements AutoCloseable {
     }
     Candidacy candidacy = new Candidacy(name, () -> session().election(name), serve);
     candidacies.add(candidacy);
-    var _ = Candidacy.whenOver(List.of(candidacy)).thenRun(() -> candidacies.remove(candidacy));
+    var _ = candidacy.over().thenRun(() -> candidacies.remove(candidacy));
     candidacy.start();
     return Optional.of(candidacy);
   }
@@ -116,7 +116,13 @@ final class Elections implements AutoCloseable {
     synchronized (this) {
       closed = true;
       if (session != null && over) {
-        session.close();
+        // Work that is closing the application itself keeps its leadership until it returns.
+        CompletableFuture<?>[] working =
+            candidacies.stream()
+                .filter(Candidacy::isWorking)
+                .map(Candidacy::over)
+                .toArray(CompletableFuture<?>[]::new);
+        var _ = CompletableFuture.allOf(working).thenRun(session::close);
       } else if (session != null) {
         LOG.warn("Work still runs after its interrupt, so its leadership is left to expire");
         session.abandon();

@@ -1,13 +1,22 @@
 package dev.dcore.spring;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 
 /// Runs an election for each candidate, and publishes the leader events. Spring Integration starts
 /// and stops the endpoints of a role in response.
 final class LeaderRoles implements SmartLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderRoles.class);
+
   /// After the endpoints' phases, like Spring Integration's own initiator. So a role is granted
   /// once its channels work, and revoked while they still do.
   private static final int PHASE = Integer.MAX_VALUE - 1_000;
@@ -15,13 +24,19 @@ final class LeaderRoles implements SmartLifecycle {
   private final Elections elections;
   private final List<Candidate> candidates;
   private final LeaderEventPublisher events;
+  private final ObjectProvider<SmartLifecycleRoleController> endpoints;
   private volatile List<Candidacy> candidacies = List.of();
   private volatile boolean running;
 
-  LeaderRoles(Elections elections, List<Candidate> candidates, LeaderEventPublisher events) {
+  LeaderRoles(
+      Elections elections,
+      List<Candidate> candidates,
+      LeaderEventPublisher events,
+      ObjectProvider<SmartLifecycleRoleController> endpoints) {
     this.elections = elections;
     this.candidates = candidates;
     this.events = events;
+    this.endpoints = endpoints;
   }
 
   @Override
@@ -36,17 +51,57 @@ final class LeaderRoles implements SmartLifecycle {
   private void serve(Candidate candidate, Term term) {
     String role = candidate.getRole();
     LeaderContext context = new LeaderContext(role, term);
+    AtomicBoolean granted = new AtomicBoolean();
+    CompletableFuture<Void> guard =
+        CompletableFuture.runAsync(
+            () -> stopEndpointsAtOverrun(role, term),
+            Thread.ofVirtual().name("dcore-role-" + role)::start);
     try {
-      events.publishOnGranted(this, context, role);
+      term.run(
+          () -> {
+            granted.set(true);
+            announce(context);
+          });
       term.run(() -> grant(candidate, context));
       term.awaitEnd();
     } finally {
       term.end();
-      try {
-        candidate.onRevoked(context);
-      } finally {
-        events.publishOnRevoked(this, context, role);
+      guard.join(); // It must not stop the endpoints of the next term.
+      if (granted.get()) {
+        revoke(candidate, context);
       }
+    }
+  }
+
+  /// The revocation is published only after the grant, which a listener or candidate delays if it
+  /// ignores its interrupt. The endpoints cannot wait for that.
+  private void stopEndpointsAtOverrun(String role, Term term) {
+    try {
+      if (term.awaitOverrun()) {
+        endpoints.ifAvailable(controller -> controller.stopLifecyclesInRole(role));
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("The endpoints of {} cannot be stopped before the revocation", role, e);
+    }
+  }
+
+  /// A listener may work in this call until it is interrupted.
+  private void announce(LeaderContext context) {
+    try {
+      events.publishOnGranted(this, context, context.getRole());
+    } catch (RuntimeException e) {
+      if (!(NestedExceptionUtils.getRootCause(e) instanceof InterruptedException)) {
+        throw e;
+      }
+      context.yield();
+    }
+  }
+
+  private void revoke(Candidate candidate, LeaderContext context) {
+    try {
+      candidate.onRevoked(context);
+    } finally {
+      events.publishOnRevoked(this, context, context.getRole());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import dev.dcore.io.coordinators.Grant;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The time for which this instance leads one election, and the work that runs in it. Thread-safe.
@@ -53,6 +54,11 @@ final class Term {
     notifyAll();
   }
 
+  /// Returns the thread that runs work now, or null.
+  synchronized @Nullable Thread worker() {
+    return worker;
+  }
+
   /// Lets no new work begin.
   synchronized void end() {
     ended = true;
@@ -70,8 +76,18 @@ final class Term {
 
   /// Waits until the term has ended and its work has returned. It ignores interrupts, because the
   /// caller releases the grant next.
-  synchronized void awaitEnd() {
-    while (!ended || worker != null) {
+  void awaitEnd() {
+    await(() -> ended && worker == null);
+  }
+
+  /// Waits until the term has ended, and returns whether its work still runs.
+  synchronized boolean awaitOverrun() {
+    await(() -> ended);
+    return worker != null;
+  }
+
+  private synchronized void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
       try {
         wait();
       } catch (InterruptedException _) {

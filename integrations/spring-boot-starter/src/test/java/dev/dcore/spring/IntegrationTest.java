@@ -9,15 +9,24 @@ import dev.dcore.spring.Apps.Beans;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.endpoint.EventDrivenConsumer;
@@ -126,6 +135,80 @@ class IntegrationTest {
     second.close();
     assertThat(events).singleElement().isInstanceOf(OnRevokedEvent.class);
     assertThat(next(first, OnGrantedEvent.class).isLeader()).isTrue();
+  }
+
+  private static <E extends AbstractLeaderEvent> Beans listener(Class<E> type, Consumer<E> action) {
+    ApplicationListener<ApplicationEvent> listener =
+        event -> {
+          if (type.isInstance(event)) {
+            action.accept(type.cast(event));
+          }
+        };
+    return context -> context.addApplicationListener(listener);
+  }
+
+  @Test
+  void aListenerThatOutlastsItsTermIsInterruptedAndDoesNotKeepTheEndpointRunning()
+      throws Exception {
+    CompletableFuture<Context> term = new CompletableFuture<>();
+    CompletableFuture<Void> interrupted = new CompletableFuture<>();
+    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+    Consumer<OnGrantedEvent> work =
+        event -> {
+          try {
+            term.complete(event.getContext());
+            mayReturn.get();
+          } catch (InterruptedException | ExecutionException _) {
+            interrupted.complete(null);
+            mayReturn.join();
+          }
+        };
+    var app =
+        apps.start(
+            on(1).and(Beans.of(Poller.class)).and(listener(OnGrantedEvent.class, work)),
+            "dcore.leader.roles=poller");
+    EventDrivenConsumer endpoint = app.getBean("endpoint", EventDrivenConsumer.class);
+    try {
+      Apps.await("the grant", term::isDone);
+      endpoint.start(); // The listener that does this may come before or after the one above.
+
+      term.join().yield();
+
+      Apps.await("the interrupt", interrupted::isDone);
+      Apps.await("the stop of the endpoint", () -> !endpoint.isRunning());
+    } finally {
+      mayReturn.complete(null);
+    }
+    next(app, OnGrantedEvent.class);
+    next(app, OnRevokedEvent.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aListenerOfTheRevocationCanCloseTheApplication(boolean alreadyClosing) throws Exception {
+    CompletableFuture<ConfigurableApplicationContext> app = new CompletableFuture<>();
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Consumer<OnRevokedEvent> close =
+        _ -> {
+          app.join().close();
+          closed.complete(null);
+        };
+    DefaultLifecycleProcessor patient = new DefaultLifecycleProcessor();
+    patient.setTimeoutPerShutdownPhase(2 * Apps.PATIENCE.toMillis());
+    Beans beans =
+        on(1)
+            .and(Beans.of(Poller.class))
+            .and(listener(OnRevokedEvent.class, close))
+            .and(
+                it ->
+                    it.registerBean("lifecycleProcessor", LifecycleProcessor.class, () -> patient));
+    app.complete(apps.start(beans, "dcore.leader.roles=closer"));
+    LeaderContext term = next(app.join(), OnGrantedEvent.class);
+
+    Thread.ofPlatform().start(alreadyClosing ? app.join()::close : term::yield);
+
+    Apps.await("the end of the listener", closed::isDone);
+    assertThat(cluster.node(2).locks().election("closer").leader()).isEmpty();
   }
 
   @Test
