@@ -3,7 +3,7 @@ import org.jspecify.annotations.NullMarked;
 /// The node that an application embeds ([dev.dcore.node.Node]), and the agent that runs one as a
 /// process of its own with an admin API.
 @NullMarked
-@SuppressWarnings("module") // The command line and the simulator are compiled after this module.
+@SuppressWarnings("module") // The modules that it exports to are compiled after it.
 module dev.dcore.node {
   requires transitive org.jspecify;
   requires transitive dev.dcore.kernel;
@@ -38,6 +38,9 @@ module dev.dcore.node {
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.sim;
+  exports dev.dcore.node.properties to
+      dcore.spring.boot.starter,
+      dev.dcore.vertx;
   exports dev.dcore.node.remote to
       dev.dcore.cli;
   exports dev.dcore.node.legacy to

@@ -4,18 +4,24 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.Application;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.node.properties.ClientStart;
+import dev.dcore.node.properties.MemberStart;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.TemporaryDirectory;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -23,10 +29,10 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.util.ClassUtils;
 
 /// Provides the bean `dcore`, a [Node] or a [DcoreClient], unless the application has its own
 /// [Dcore].
@@ -35,7 +41,7 @@ import org.springframework.util.ClassUtils;
 /// schedulers and listeners have stopped, and so have all beans that depend on it.
 @Api
 @AutoConfiguration
-@EnableConfigurationProperties(DcoreProperties.class)
+@Import(ElectionsConfiguration.class)
 public final class DcoreAutoConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(DcoreAutoConfiguration.class);
 
@@ -55,7 +61,10 @@ public final class DcoreAutoConfiguration {
     static Mode of(ConditionContext context) {
       Binder binder = Binder.get(context.getEnvironment());
       return of(
-          binder.bind("dcore.enabled", Boolean.class).orElseGet(() -> true),
+          binder
+              .bind(
+                  "dcore.enabled", Bindable.of(Boolean.class), new TypedValues(BindHandler.DEFAULT))
+              .orElseGet(() -> true),
           binder
               .bind("dcore.client", DcoreProperties.Client.class)
               .map(DcoreProperties.Client::chosen)
@@ -64,18 +73,6 @@ public final class DcoreAutoConfiguration {
   }
 
   DcoreAutoConfiguration() {}
-
-  /// @param all makes Spring close this bean before them
-  @Bean
-  Elections dcoreElections(
-      DcoreProperties properties, ObjectProvider<Dcore> primary, List<Dcore> all) {
-    if (!properties.leader().roles().isEmpty()
-        && !ClassUtils.isPresent("org.springframework.integration.leader.Candidate", null)) {
-      throw new Misconfigured(
-          "dcore.leader.roles needs Spring Integration", "add spring-boot-starter-integration");
-    }
-    return new Elections(primary.getIfUnique(), properties);
-  }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnMissingBean(Dcore.class)
@@ -96,12 +93,14 @@ public final class DcoreAutoConfiguration {
         ConfigurableApplicationContext context)
         throws InterruptedException {
       prepare(Mode.MEMBER, properties, context.getBeanFactory());
-      NodeCustomizer all =
+      Consumer<NodeBuilder> all =
           builder -> {
             applications.forEach(builder::application);
             customizers.forEach(each -> each.customize(builder));
           };
-      Node node = new MemberStart(properties, all, temporary).start();
+      Node node =
+          new MemberStart(properties.start(), context.getEnvironment()::getProperty, all, temporary)
+              .start();
       LOG.info(
           "The member {} listens on {}, with its data in {}",
           node.name(),
@@ -131,7 +130,7 @@ public final class DcoreAutoConfiguration {
             "dcore.client makes this instance a client, but only a member runs an Application",
             "remove either dcore.client or the beans of that type");
       }
-      return Readiness.await(ClientStart.start(properties), properties.startTimeout());
+      return Readiness.await(ClientStart.start(properties.start()), properties.startTimeout());
     }
   }
 

@@ -2,6 +2,8 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.Dcore;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.StartProperties;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -11,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
@@ -23,6 +26,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @Internal
 @AutoConfiguration(after = DcoreAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
+@Import(ElectionsConfiguration.class)
 public final class DcoreIntegrationAutoConfiguration {
   DcoreIntegrationAutoConfiguration() {}
 
@@ -44,6 +48,9 @@ public final class DcoreIntegrationAutoConfiguration {
       ApplicationEventPublisher events) {
     List<Candidate> candidates = new ArrayList<>();
     for (String role : properties.leader().roles().stream().distinct().toList()) {
+      if (properties.enabled()) {
+        var _ = StartProperties.resolved("leader.roles", role);
+      }
       Misconfigured.check("dcore.leader.roles", () -> Elections.requireName(role));
       List<Candidate> own = beans.stream().filter(each -> each.getRole().equals(role)).toList();
       candidates.addAll(own.isEmpty() ? List.of(new DefaultCandidate(role, role)) : own);

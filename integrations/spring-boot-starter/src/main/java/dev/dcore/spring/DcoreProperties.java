@@ -1,8 +1,13 @@
 package dev.dcore.spring;
 
+import static dev.dcore.node.properties.StartProperties.CLUSTER;
+import static dev.dcore.node.properties.StartProperties.RAFT;
+
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.node.properties.StartProperties;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,7 +60,7 @@ public record DcoreProperties(
     @Nullable String bind,
     @Nullable String advertise,
     @Nullable String dataDirectory,
-    @DefaultValue(CLUSTER) String cluster,
+    @DefaultValue("dcore") String cluster,
     @DefaultValue("tcp") TransportKind transport,
     @Nullable String storageEngine,
     @DefaultValue Map<String, String> tags,
@@ -63,15 +68,12 @@ public record DcoreProperties(
     @Nullable String credentials,
     @Nullable String joinToken,
     @DefaultValue("false") boolean insecure,
-    @DefaultValue(RAFT) String coordinator,
+    @DefaultValue("raft") String coordinator,
     @DefaultValue List<String> endpoints,
     @DefaultValue("10s") Duration startTimeout,
     @DefaultValue("15s") Duration stopTimeout,
     @DefaultValue Client client,
     @DefaultValue Leader leader) {
-  static final String CLUSTER = "dcore";
-  static final String RAFT = "raft";
-
   /// An empty value counts as absent, because a profile cannot remove a property.
   public DcoreProperties {
     name = given(name);
@@ -86,6 +88,35 @@ public record DcoreProperties(
     joinToken = given(joinToken);
     coordinator = Objects.requireNonNullElse(keyword(coordinator), RAFT);
     endpoints = given(endpoints);
+  }
+
+  /// Returns the properties from which a member or client starts.
+  StartProperties start() {
+    Map<String, @Nullable Object> all = new HashMap<>();
+    all.put("name", name);
+    all.put("seeds", String.join(",", seeds));
+    all.put("expect", expect);
+    all.put("bind", bind);
+    all.put("advertise", advertise);
+    all.put("data-directory", dataDirectory);
+    all.put("cluster", cluster);
+    all.put("transport", transport.name());
+    all.put("storage-engine", storageEngine);
+    tags.forEach((tag, value) -> all.put(StartProperties.TAG + tag, value));
+    all.put("admin", admin);
+    all.put("credentials", credentials);
+    all.put("join-token", joinToken);
+    all.put("insecure", insecure);
+    all.put("coordinator", coordinator);
+    all.put("endpoints", String.join(",", endpoints));
+    all.put("stop-timeout", stopTimeout);
+    all.put("client.agents", String.join(",", client.agents()));
+    all.put("client.token", client.token());
+    all.put("client.authority", client.authority());
+    all.put("client.directory", client.directory());
+    Map<String, String> texts = new HashMap<>();
+    all.forEach((property, value) -> texts.put(property, Objects.toString(value, "")));
+    return new StartProperties(texts);
   }
 
   /// Any of these properties makes the application a client instead of a member.
@@ -123,19 +154,19 @@ public record DcoreProperties(
   ///
   /// @param roles Spring Integration roles for which this instance is a candidate.
   /// @param lease Time after which another instance takes over the roles and scheduled methods of
-  ///   one that has died or is cut off. At least 2s.
+  ///   one that has died or is cut off. From 2s to 366d.
   public record Leader(@DefaultValue List<String> roles, @DefaultValue("10s") Duration lease) {
     public Leader {
-      roles = given(roles);
+      roles = StartProperties.elements(roles);
     }
   }
 
   private static @Nullable String given(@Nullable String value) {
-    return value == null || value.isBlank() ? null : value.strip();
+    return value == null || StartProperties.unquoted(value).isEmpty() ? null : value.strip();
   }
 
   private static List<String> given(List<String> values) {
-    return values.stream().filter(each -> !each.isBlank()).map(String::strip).toList();
+    return values.stream().filter(each -> given(each) != null).map(String::strip).toList();
   }
 
   /// Spring ignores the case of enum constants, and users cannot tell these from them.

@@ -10,6 +10,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
@@ -18,6 +19,7 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
 /// run nowhere instead of everywhere.
 @Internal
 @AutoConfiguration(after = DcoreAutoConfiguration.class)
+@Import(ElectionsConfiguration.class)
 public final class DcoreSchedulingAutoConfiguration {
   private static final String PROCESSOR =
       TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;

@@ -5,6 +5,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
+import dev.dcore.node.properties.Misconfigured;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,9 @@ final class Elections implements AutoCloseable {
 
   /// A shorter lease would end whenever the store elects a leader.
   private static final Duration LEASE_MIN = Duration.ofSeconds(2);
+
+  /// The longest lease that the store grants.
+  private static final Duration LEASE_MAX = Duration.ofDays(366);
 
   /// For interrupted work to return. It already had the timeout of its shutdown phase.
   private static final Duration CLEANUP = Duration.ofSeconds(3);
@@ -73,7 +77,12 @@ final class Elections implements AutoCloseable {
     if (dcore == null) {
       throw new Misconfigured(
           "The election of " + name + " needs exactly one Dcore bean",
-          "if there are several, mark one of them @Primary");
+          "provide one, mark one of several @Primary, or set dcore.enabled=false");
+    }
+    if (lease.compareTo(LEASE_MAX) > 0) {
+      throw new Misconfigured(
+          "dcore.leader.lease is longer than the store's limit of " + LEASE_MAX.toDays() + " days",
+          "set it to the time after which another instance should take over, such as 10s");
     }
     if (dcore instanceof Node node && !node.sharesKeyValues()) {
       throw new Misconfigured(

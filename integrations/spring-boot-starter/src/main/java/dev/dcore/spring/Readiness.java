@@ -7,6 +7,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.node.properties.Misconfigured;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

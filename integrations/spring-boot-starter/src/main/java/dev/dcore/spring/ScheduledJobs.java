@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import dev.dcore.node.properties.Misconfigured;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.ArrayList;

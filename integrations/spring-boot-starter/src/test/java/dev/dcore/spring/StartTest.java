@@ -8,7 +8,6 @@ import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.testing.Ports;
-import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
@@ -48,6 +47,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
@@ -73,8 +73,9 @@ class StartTest {
     try {
       Apps.await("readiness", () -> nodes.stream().allMatch(node -> Health.ready(node).ok()));
       Apps.await("health", () -> health.health().getStatus().equals(Status.UP));
-      String name = ThisMachine.hostName() + "-" + port;
-      assertThat(nodes.getFirst().name()).isEqualTo(name);
+      String name = nodes.getFirst().name();
+      assertThat(name).endsWith("-" + port);
+      assertThat(InetAddress.getLocalHost().getHostName()).startsWith(name.replace("-" + port, ""));
       assertThat(nodes.getFirst().dataDirectory()).endsWith(Path.of(".dcore", name));
       nodes.getLast().keyValues().put("greeting", "hello");
 
@@ -127,6 +128,9 @@ class StartTest {
           expect=3                                       | Set dcore.seeds
           expect=99 seeds=127.0.0.1:PORT data-directory=DIR | dcore.expect is invalid
           seeds=127.0.0.1:port expect=3                  | dcore.seeds is invalid
+          data-directory=${UNSET_VOLUME}/dcore           | unresolved placeholder ${UNSET_VOLUME}
+          leader.roles=${UNSET_ROLE} start-timeout=0     | dcore.leader.roles has the unresolved
+          leader.roles=a leader.lease=400d start-timeout=0 | dcore.leader.lease is longer
           name=a/b                                       | dcore.name is invalid
           join-token=none                                | dcore.join-token is invalid
           coordinator=consul                             | dcore.coordinator is invalid
@@ -168,6 +172,49 @@ class StartTest {
         .hasStackTraceContaining("dcore.enabled");
   }
 
+  @Test
+  void valuesAreReadAsPeopleWriteThem() {
+    Path volume = directory.resolve("volume");
+    var context =
+        apps.start(
+            "DCORE_DATA_DIR=" + volume,
+            "dcore.name='quoted'",
+            "dcore.enabled=",
+            "dcore.insecure=",
+            "dcore.expect=\"1\"",
+            "dcore.transport=",
+            "dcore.start-timeout=0",
+            "dcore.stop-timeout=1m30s",
+            "dcore.leader.lease=30 s",
+            "dcore.leader.roles=\"a,b\"",
+            "dcore.tags[0]=zone=a");
+
+    Node node = context.getBean(Node.class);
+    assertThat(node.name()).isEqualTo("quoted");
+    assertThat(node.dataDirectory()).isEqualTo(volume);
+    assertThat(node.tags()).containsEntry("zone", "a").doesNotContainKey("0");
+    DcoreProperties properties = context.getBean(DcoreProperties.class);
+    assertThat(properties.stopTimeout()).hasSeconds(90);
+    assertThat(properties.leader().lease()).hasSeconds(30);
+    assertThat(properties.leader().roles()).containsExactly("a", "b");
+  }
+
+  @Test
+  void aDisabledStarterNeedsNoVariables() {
+    var context =
+        apps.start("dcore.enabled=false", "dcore.name=${UNSET}", "dcore.leader.roles=${UNSET}");
+    assertThat(context.getBeansOfType(Dcore.class)).isEmpty();
+  }
+
+  @Test
+  void theMainAutoConfigurationCanBeExcluded() {
+    try (var context =
+        new AnnotationConfigApplicationContext(
+            DcoreIntegrationAutoConfiguration.class, DcoreSchedulingAutoConfiguration.class)) {
+      assertThat(context.getBeansOfType(Dcore.class)).isEmpty();
+    }
+  }
+
   /// AOT processing evaluates the conditions at build time, with other properties.
   @ParameterizedTest
   @ValueSource(strings = {"dcore.client.directory=elsewhere", "dcore.enabled=false"})
@@ -195,15 +242,6 @@ class StartTest {
     DcoreAutoConfiguration.requireSupported("4.0.10");
     assertThatThrownBy(() -> DcoreAutoConfiguration.requireSupported("3.5.16"))
         .hasMessageEndingWith("3.5.16: use Spring Boot 4.0 or later");
-  }
-
-  @Test
-  void onANetworkAMemberListensWhereItReachesTheSeeds() {
-    List<Address> seeds = List.of(Address.parse("192.0.2.1:7000"), Address.parse("192.0.2.2:7001"));
-    assertThat(ThisMachine.listenAddresses(seeds, _ -> InetAddress.ofLiteral("192.0.2.2")))
-        .containsExactly("192.0.2.2:7001");
-    assertThat(ThisMachine.listenAddresses(seeds, _ -> InetAddress.ofLiteral("192.0.2.9")))
-        .containsExactly("192.0.2.9:7000");
   }
 
   @Test

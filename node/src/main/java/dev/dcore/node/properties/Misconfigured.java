@@ -1,27 +1,27 @@
-package dev.dcore.spring;
+package dev.dcore.node.properties;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The application cannot start. The message is one sentence: what is wrong, and what to do.
-final class Misconfigured extends RuntimeException {
+public final class Misconfigured extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final String problem;
   private final String remedy;
 
-  Misconfigured(String problem, String remedy) {
+  public Misconfigured(String problem, String remedy) {
     this(problem, remedy, null);
   }
 
-  Misconfigured(String problem, String remedy, @Nullable Throwable cause) {
+  public Misconfigured(String problem, String remedy, @Nullable Throwable cause) {
     super(problem + ": " + remedy, cause);
     this.problem = problem;
     this.remedy = remedy;
   }
 
   /// Uses the value of a property, and names the property if the value is invalid.
-  static <T> T check(String property, Supplier<T> use) {
+  public static <T> T check(String property, Supplier<T> use) {
     try {
       return use.get();
     } catch (IllegalArgumentException e) {
@@ -30,11 +30,11 @@ final class Misconfigured extends RuntimeException {
     }
   }
 
-  String problem() {
+  public String problem() {
     return problem;
   }
 
-  String remedy() {
+  public String remedy() {
     return remedy;
   }
 }

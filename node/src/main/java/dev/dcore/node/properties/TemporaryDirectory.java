@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.properties;
 
 import dev.dcore.io.persistence.PrivateFiles;
 import java.io.IOException;
@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The data directory of a member that belongs to no cluster. It is created on first use. The
-/// member's bean depends on this one, so the directory is deleted after the member has stopped.
-final class TemporaryDirectory implements AutoCloseable {
+/// The data directory of a member that belongs to no cluster. It is created on first use. Close it
+/// after the member has stopped.
+public final class TemporaryDirectory implements AutoCloseable {
   private @Nullable Path path;
 
   synchronized Path path() {

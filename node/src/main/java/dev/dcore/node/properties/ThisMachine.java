@@ -1,4 +1,4 @@
-package dev.dcore.spring;
+package dev.dcore.node.properties;
 
 import dev.dcore.kernel.transport.Address;
 import java.io.IOException;

@@ -1,9 +1,10 @@
-package dev.dcore.spring;
+package dev.dcore.node.properties;
 
-import static dev.dcore.spring.Misconfigured.check;
+import static dev.dcore.node.properties.Misconfigured.check;
 
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.persistence.DirectoryInUse;
+import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.transport.Address;
@@ -18,16 +19,21 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts a member from its properties.
-final class MemberStart {
+public final class MemberStart {
   private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
 
   private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
+
+  /// The parent of the default data directories.
+  static final Path DIRECTORIES = Path.of(".dcore");
 
   /// Spring keeps the contexts of several tests open at once.
   private static final String IN_TESTS =
@@ -36,19 +42,32 @@ final class MemberStart {
   /// What differs between instances that share their properties.
   private record Place(String bind, String name, Path directory) {}
 
-  private final DcoreProperties properties;
-  private final NodeCustomizer customizer;
+  private final StartProperties properties;
+  private final Consumer<NodeBuilder> customizer;
   private final TemporaryDirectory temporary;
+  private final List<String> seeds;
+  private final @Nullable Integer expect;
+  private final @Nullable Path directory;
+  private final @Nullable Path credentials;
 
-  MemberStart(DcoreProperties properties, NodeCustomizer customizer, TemporaryDirectory temporary) {
-    this.properties = properties;
+  /// @param environment returns the value of an environment variable, or null
+  public MemberStart(
+      StartProperties given,
+      Function<String, @Nullable String> environment,
+      Consumer<NodeBuilder> customizer,
+      TemporaryDirectory temporary) {
+    this.properties = AgentVariables.fill(given, environment);
     this.customizer = customizer;
     this.temporary = temporary;
+    this.seeds = properties.addresses("seeds");
+    this.expect = properties.get("expect", Integer::valueOf);
+    this.directory = properties.path("data-directory");
+    this.credentials = properties.path("credentials");
   }
 
-  Node start() throws InterruptedException {
+  public Node start() throws InterruptedException {
     requireConsistent();
-    if (properties.seeds().isEmpty() && properties.expect() == null && usesRaft()) {
+    if (seeds.isEmpty() && expect == null && usesRaft()) {
       LOG.warn(
           "dcore.seeds and dcore.expect are not set, so this instance is a cluster of its own");
     }
@@ -58,41 +77,41 @@ final class MemberStart {
         return builder(place).start();
       } catch (NodeFailed e) {
         // Only an attempt can tell, because instances may start at the same moment.
-        boolean ownDirectory = properties.name() == null && properties.dataDirectory() == null;
+        boolean ownDirectory = properties.text("name") == null && directory == null;
         boolean taken =
             causedBy(e, BindException.class) || (ownDirectory && causedBy(e, DirectoryInUse.class));
         if (!taken || !binds.hasNext()) {
           throw explained(e, place);
         }
       } catch (IllegalArgumentException e) {
-        throw refused(e, "correct the dcore properties or the NodeCustomizer");
+        throw refused(e, "correct the dcore properties, or the code that customizes the node");
       }
     }
   }
 
   private void requireConsistent() {
-    Integer expect = properties.expect();
-    boolean seeded = !properties.seeds().isEmpty();
+    boolean seeded = !seeds.isEmpty();
     if (seeded && expect == null && usesRaft()) {
       throw new Misconfigured(
           "dcore.seeds is set, but dcore.expect is not",
           "set dcore.expect to the number of instances that bootstrap the cluster");
     }
-    if (!seeded && expect != null && expect > 1 && properties.bind() == null) {
+    if (!seeded && expect != null && expect > 1 && properties.text("bind") == null) {
       throw new Misconfigured(
           "dcore.expect is " + expect + ", but the instances cannot find each other",
           "set dcore.seeds");
     }
-    boolean external = List.of("etcd", "zookeeper").contains(properties.coordinator());
-    if (external == properties.endpoints().isEmpty()) {
+    boolean external =
+        Stream.of("etcd", "zookeeper").anyMatch(it -> it.equals(properties.keyword("coordinator")));
+    if (external == properties.addresses("endpoints").isEmpty()) {
       throw new Misconfigured(
           "dcore.coordinator is "
-              + properties.coordinator()
+              + properties.keyword("coordinator")
               + (external ? ", but dcore.endpoints is not set" : ", but dcore.endpoints is set"),
           "set dcore.endpoints only and always with the coordinator etcd or zookeeper");
     }
-    if (properties.insecure()
-        && (properties.credentials() != null || properties.joinToken() != null)) {
+    if (properties.flag("insecure")
+        && (credentials != null || properties.text("join-token") != null)) {
       throw new Misconfigured(
           "dcore.insecure contradicts dcore.credentials and dcore.join-token",
           "remove dcore.insecure, or the other two");
@@ -100,26 +119,21 @@ final class MemberStart {
   }
 
   private boolean usesRaft() {
-    return properties.coordinator().equals(DcoreProperties.RAFT);
+    return !properties.isSet("coordinator");
   }
 
   private List<String> listenAddresses() {
-    String bind = properties.bind();
-    if (bind != null || properties.seeds().isEmpty()) {
+    String bind = properties.text("bind");
+    if (bind != null || seeds.isEmpty()) {
       return List.of(Objects.requireNonNullElse(bind, ANY_LOOPBACK_PORT));
     }
-    List<Address> seeds =
-        check("dcore.seeds", () -> properties.seeds().stream().map(Address::parse).toList());
-    return ThisMachine.listenAddresses(seeds, ThisMachine::sourceFor);
+    List<Address> parsed = check("dcore.seeds", () -> seeds.stream().map(Address::parse).toList());
+    return ThisMachine.listenAddresses(parsed, ThisMachine::sourceFor);
   }
 
   private Place place(String bind) {
-    String given = properties.name();
-    String directory = properties.dataDirectory();
-    if (given == null
-        && directory == null
-        && properties.bind() == null
-        && properties.seeds().isEmpty()) {
+    String given = properties.text("name");
+    if (given == null && directory == null && properties.text("bind") == null && seeds.isEmpty()) {
       LOG.warn("dcore.data-directory is not set, so the data is deleted at shutdown");
       String unique = UUID.randomUUID().toString().substring(0, 8);
       return new Place(bind, "local-" + unique, temporary.path());
@@ -127,12 +141,7 @@ final class MemberStart {
     int port = check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
     String name = given != null ? given : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
     check("dcore.name", () -> MemberName.require("a name", name));
-    return new Place(
-        bind,
-        name,
-        check(
-            "dcore.data-directory",
-            () -> directory == null ? Path.of(".dcore", name) : Path.of(directory)));
+    return new Place(bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
   }
 
   private NodeBuilder builder(Place place) {
@@ -141,27 +150,41 @@ final class MemberStart {
             .name(place.name())
             .bind(place.bind())
             .dataDirectory(place.directory())
-            .transport(properties.transport())
-            .insecure(properties.insecure());
-    set("cluster", properties.cluster(), it -> node.cluster(MemberName.require("a label", it)));
-    set("seeds", properties.seeds().toArray(String[]::new), node::seeds);
-    set("advertise", properties.advertise(), node::advertise);
-    set("storage-engine", properties.storageEngine(), node::storageEngine);
+            .insecure(properties.flag("insecure"));
+    set("transport", properties.keyword("transport"), it -> node.transport(transport(it)));
+    set(
+        "cluster",
+        properties.text("cluster"),
+        it -> node.cluster(MemberName.require("a label", it)));
+    set("seeds", seeds.toArray(String[]::new), node::seeds);
+    set("advertise", properties.text("advertise"), node::advertise);
+    set("storage-engine", properties.keyword("storage-engine"), node::storageEngine);
     set("tags", properties.tags(), it -> node.tags(Metadata.of(it).asMap()));
-    set("admin", properties.admin(), NodeBuilder::listenAddress);
-    set("admin", properties.admin(), node::admin);
-    set("credentials", properties.credentials(), it -> node.credentials(Path.of(it)));
-    set("join-token", properties.joinToken(), node::joinToken);
-    set("stop-timeout", properties.stopTimeout(), node::stopTimeout);
-    int expect = Objects.requireNonNullElse(properties.expect(), usesRaft() ? 1 : 0);
-    set("expect", expect == 0 ? null : expect, node::expect);
-    String[] endpoints = properties.endpoints().toArray(String[]::new);
+    set("admin", properties.text("admin"), NodeBuilder::listenAddress);
+    set("admin", properties.text("admin"), node::admin);
+    set("credentials", credentials, node::credentials);
+    set("join-token", properties.text("join-token"), node::joinToken);
+    set(
+        "stop-timeout",
+        properties.get("stop-timeout", StartProperties::duration),
+        node::stopTimeout);
+    int voters = Objects.requireNonNullElse(expect, usesRaft() ? 1 : 0);
+    set("expect", voters == 0 ? null : voters, node::expect);
+    String[] endpoints = properties.addresses("endpoints").toArray(String[]::new);
     set(
         "coordinator",
-        usesRaft() ? null : properties.coordinator(),
+        usesRaft() ? null : properties.keyword("coordinator"),
         it -> node.coordinator(Coordinators.named(it, endpoints)));
-    customizer.customize(node);
+    customizer.accept(node);
     return node;
+  }
+
+  private static TransportKind transport(String name) {
+    return Stream.of(TransportKind.values())
+        .filter(each -> each.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("it is not in " + List.of(TransportKind.values())));
   }
 
   private static <T> void set(String property, @Nullable T value, Function<T, Object> setter) {
@@ -185,16 +208,15 @@ final class MemberStart {
     if (bind.isUnresolved()) {
       return refused(failure, "correct dcore.bind");
     }
-    if (bind.getAddress().isAnyLocalAddress() && properties.advertise() == null) {
+    if (bind.getAddress().isAnyLocalAddress() && properties.text("advertise") == null) {
       return refused(failure, "set dcore.advertise");
     }
-    String credentials = properties.credentials();
-    if (properties.joinToken() != null && properties.seeds().isEmpty()) {
+    if (properties.text("join-token") != null && seeds.isEmpty()) {
       return refused(failure, "set dcore.seeds to a member that accepts dcore.join-token");
     }
-    if (properties.joinToken() == null
+    if (properties.text("join-token") == null
         && credentials != null
-        && !Credentials.areIn(Path.of(credentials))) {
+        && !Credentials.areIn(credentials)) {
       return refused(failure, "set dcore.credentials to the path of a directory with PEM files");
     }
     if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(place)) {
@@ -207,10 +229,10 @@ final class MemberStart {
   }
 
   private boolean lacksCertificate(Place place) {
-    return !properties.insecure()
-        && !properties.seeds().isEmpty()
-        && properties.credentials() == null
-        && properties.joinToken() == null
+    return !properties.flag("insecure")
+        && !seeds.isEmpty()
+        && credentials == null
+        && properties.text("join-token") == null
         && !Credentials.areIn(place.directory().resolve(Credentials.DIRECTORY));
   }
 

@@ -1,0 +1,34 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.node.properties.Misconfigured;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.ClassUtils;
+
+/// Provides the properties and the elections. Each auto-configuration that needs them imports this
+/// one, so that an application can exclude any of the others.
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(DcoreProperties.class)
+class ElectionsConfiguration {
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor dcoreTypedValues() {
+    return TypedValues::new;
+  }
+
+  /// @param all makes Spring close this bean before them
+  @Bean
+  Elections dcoreElections(
+      DcoreProperties properties, ObjectProvider<Dcore> primary, List<Dcore> all) {
+    if (!properties.leader().roles().isEmpty()
+        && !ClassUtils.isPresent("org.springframework.integration.leader.Candidate", null)) {
+      throw new Misconfigured(
+          "dcore.leader.roles needs Spring Integration", "add spring-boot-starter-integration");
+    }
+    return new Elections(primary.getIfUnique(), properties);
+  }
+}

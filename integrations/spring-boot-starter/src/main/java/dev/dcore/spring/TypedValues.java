@@ -1,0 +1,67 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.properties.StartProperties;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.ClassUtils;
+
+/// Binds the booleans, numbers, enums and durations below `dcore` as people write them: empty,
+/// quoted, with a blank, or as `1m30s`. The application's other properties keep Spring's rules.
+final class TypedValues extends AbstractBindHandler {
+  private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("dcore");
+
+  /// The types of the properties that are being bound without a conversion.
+  private final Map<ConfigurationPropertyName, Class<?>> types = new HashMap<>();
+
+  TypedValues(BindHandler parent) {
+    super(parent);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // onSuccess returns a T again.
+  public <T> @Nullable Bindable<T> onStart(
+      ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+    Class<?> type = target.getType().toClass();
+    if (PREFIX.isAncestorOf(name)
+        && (ClassUtils.isPrimitiveOrWrapper(type) || type.isEnum() || type == Duration.class)) {
+      types.put(name, ClassUtils.resolvePrimitiveIfNecessary(type));
+      return super.onStart(name, (Bindable<T>) Bindable.of(Object.class), context);
+    }
+    return super.onStart(name, target, context);
+  }
+
+  /// @return null for an empty value, which selects the default
+  @Override
+  public @Nullable Object onSuccess(
+      ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+    Object bound = super.onSuccess(name, target, context, result);
+    Class<?> type = types.remove(name);
+    if (type == null || bound == null) {
+      return bound;
+    }
+    String text = StartProperties.unquoted(bound.toString());
+    if (text.isEmpty()) {
+      return null;
+    }
+    return type == Duration.class
+        ? duration(text)
+        : ApplicationConversionService.getSharedInstance().convert(text, type);
+  }
+
+  private static Duration duration(String text) {
+    try {
+      return DurationStyle.detectAndParse(text);
+    } catch (IllegalArgumentException _) {
+      return StartProperties.duration(text);
+    }
+  }
+}

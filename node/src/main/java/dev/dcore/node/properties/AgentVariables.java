@@ -1,0 +1,90 @@
+package dev.dcore.node.properties;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The environment variables of `dcore agent` whose names are not those of properties. People copy
+/// them from an agent's container, where `DCORE_NAME` and `DCORE_EXPECT` work as they are.
+final class AgentVariables {
+  private static final Logger LOG = LoggerFactory.getLogger(AgentVariables.class);
+
+  private static final String DATA_DIR = "DCORE_DATA_DIR";
+
+  private static final List<Map.Entry<String, String>> PROPERTIES =
+      List.of(
+          Map.entry(DATA_DIR, "data-directory"),
+          Map.entry("DCORE_JOIN", "seeds"),
+          Map.entry("DCORE_JOIN_DNS", "seeds"),
+          Map.entry("DCORE_STATE", "storage-engine"),
+          Map.entry("DCORE_TAG", "tags"));
+
+  private static final List<String> WITHOUT_PROPERTY =
+      List.of(
+          "DCORE_AUTHORITY_DIR",
+          "DCORE_CERTIFICATE_HOST",
+          "DCORE_CONFIG",
+          "DCORE_CRDT_REPLICAS",
+          "DCORE_ELECTION_TIMEOUT",
+          "DCORE_HISTORY",
+          "DCORE_HISTORY_SIZE",
+          "DCORE_JOIN_FILE",
+          "DCORE_MEMORY",
+          "DCORE_PROTECTION",
+          "DCORE_VOTERS");
+
+  private AgentVariables() {}
+
+  /// Returns the properties, with the variables in place of those that are not set.
+  static StartProperties fill(
+      StartProperties properties, Function<String, @Nullable String> environment) {
+    Function<String, String> variables =
+        name -> Objects.requireNonNullElse(environment.apply(name), "").strip();
+    WITHOUT_PROPERTY.stream()
+        .filter(name -> !variables.apply(name).isEmpty())
+        .forEach(name -> LOG.warn("{} is ignored, because only an agent has that option", name));
+    StartProperties filled = properties;
+    for (Map.Entry<String, String> each : PROPERTIES) {
+      String value = variables.apply(each.getKey());
+      if (value.isEmpty()) {
+        continue;
+      }
+      StartProperties next = filled.with(each.getValue(), value);
+      if (filled.isSet(each.getValue())) {
+        LOG.warn("{} is ignored, because dcore.{} is set", each.getKey(), each.getValue());
+      } else if (each.getKey().equals(DATA_DIR) && strandsData(next)) {
+        LOG.warn("{} is ignored until you move the member's data there from .dcore", DATA_DIR);
+      } else {
+        filled = next;
+      }
+    }
+    return filled;
+  }
+
+  /// Earlier releases ignored the variable, and used the default directory.
+  private static boolean strandsData(StartProperties properties) {
+    Path directory = properties.path("data-directory");
+    String name = properties.text("name");
+    return directory != null
+        && children(directory).allMatch("lost+found"::equals)
+        && children(MemberStart.DIRECTORIES)
+            .anyMatch(
+                each ->
+                    name == null
+                        ? each.replaceFirst("-\\d+$", "").equals(ThisMachine.hostName())
+                            || each.equals(ThisMachine.hostName())
+                        : each.equals(name));
+  }
+
+  private static Stream<String> children(Path directory) {
+    String[] names = new File(directory.toString()).list();
+    return names == null ? Stream.empty() : Stream.of(names);
+  }
+}

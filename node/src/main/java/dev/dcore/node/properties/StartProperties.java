@@ -1,0 +1,229 @@
+package dev.dcore.node.properties;
+
+import static dev.dcore.node.properties.Misconfigured.check;
+
+import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.base.TypedText;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The properties below `dcore.`, as people write them. Names here have no prefix. An empty value
+/// counts as absent, and an invalid one throws [Misconfigured] when it is read. Immutable.
+public final class StartProperties {
+  private static final Logger LOG = LoggerFactory.getLogger(StartProperties.class);
+
+  /// The default of `cluster`.
+  public static final String CLUSTER = "dcore";
+
+  /// The default of `coordinator`.
+  public static final String RAFT = "raft";
+
+  /// Each tag is a property with this prefix. `tags` itself is a list of `NAME=VALUE`.
+  public static final String TAG = "tags.";
+
+  /// The properties that only a member has.
+  static final List<String> OF_MEMBER =
+      List.of(
+          "admin",
+          "advertise",
+          "bind",
+          "cluster",
+          "coordinator",
+          "credentials",
+          "data-directory",
+          "endpoints",
+          "expect",
+          "join-token",
+          "seeds",
+          "storage-engine",
+          "tags",
+          "transport");
+
+  private static final List<String> OF_CLIENT =
+      List.of("client.agents", "client.authority", "client.directory", "client.token");
+
+  /// All names, except those of single tags.
+  public static final List<String> NAMES =
+      Stream.of(OF_MEMBER, OF_CLIENT, List.of("insecure", "name", "stop-timeout"))
+          .flatMap(List::stream)
+          .toList();
+
+  private static final Map<String, String> DEFAULTS =
+      Map.of("cluster", CLUSTER, "coordinator", RAFT, "transport", "tcp");
+
+  private static final Pattern QUOTED =
+      Pattern.compile("([\"'])((?:(?!\\1).)*+)\\1", Pattern.DOTALL);
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
+
+  private final SortedMap<String, String> values;
+
+  public StartProperties(Map<String, String> values) {
+    this.values = new TreeMap<>(values);
+  }
+
+  /// Returns a copy with another value.
+  StartProperties with(String name, String value) {
+    StartProperties copy = new StartProperties(values);
+    copy.values.put(name, value);
+    return copy;
+  }
+
+  /// Whether the properties describe a client instead of a member.
+  public boolean isClient() {
+    return OF_CLIENT.stream().anyMatch(this::isSet);
+  }
+
+  /// Whether a property differs from its default.
+  boolean isSet(String name) {
+    String value = unquoted(values.getOrDefault(name, ""));
+    return (!value.isEmpty() && !value.equalsIgnoreCase(DEFAULTS.get(name)))
+        || (name.equals("tags") && !singleTags().isEmpty());
+  }
+
+  /// Returns the value, or else the default, or null.
+  public @Nullable String text(String name) {
+    String value = resolved(name, unquoted(values.getOrDefault(name, "")));
+    return value.isEmpty() ? DEFAULTS.get(name) : value;
+  }
+
+  /// Converts a value that is present. The converter throws [IllegalArgumentException].
+  public <T> @Nullable T get(String name, Function<String, T> converter) {
+    String value = text(name);
+    return value == null ? null : check("dcore." + name, () -> converter.apply(value));
+  }
+
+  @Nullable String keyword(String name) {
+    return get(name, value -> value.toLowerCase(Locale.ROOT));
+  }
+
+  boolean flag(String name) {
+    return switch (Objects.requireNonNullElse(keyword(name), "false")) {
+      case "true", "yes", "on", "1" -> true;
+      case "false", "no", "off", "0" -> false;
+      default -> throw new Misconfigured("dcore." + name + " is invalid", "write true or false");
+    };
+  }
+
+  List<String> addresses(String name) {
+    return elements(List.of(Objects.requireNonNullElse(text(name), "").split("[\\s,;]+")));
+  }
+
+  /// Understands `~` and `file:`, which no shell has replaced. Earlier releases took the text
+  /// literally, so a directory of that very name may have the member's data.
+  @Nullable Path path(String name) {
+    String typed = values.getOrDefault(name, "").strip();
+    if (isSet(name) && Files.exists(check("dcore." + name, () -> Path.of(typed)))) {
+      if (!typed.equals(expanded(unquoted(typed))) || PLACEHOLDER.matcher(typed).find()) {
+        LOG.warn("dcore.{} is taken literally, because {} exists", name, typed);
+      }
+      return Path.of(typed);
+    }
+    return get(name, value -> Path.of(expanded(value)));
+  }
+
+  private static String expanded(String path) {
+    if (path.equals("~") || path.startsWith("~/")) {
+      return System.getProperty("user.home") + path.substring(1);
+    }
+    if (path.startsWith("file:/")) {
+      return Path.of(URI.create(path.replace(" ", "%20"))).toString();
+    }
+    return path.replaceFirst("^file:", "");
+  }
+
+  Map<String, String> tags() {
+    Map<String, String> tags = new TreeMap<>();
+    for (String pair : elements(List.of(values.getOrDefault("tags", "").split("[,\\n]")))) {
+      addPair(tags, pair);
+    }
+    SortedMap<String, String> single = singleTags();
+    // YAML numbers the elements of a list: [zone=a] is 0=zone=a, and [zone: a] is 0.zone=a.
+    boolean listed =
+        single.keySet().stream().allMatch(key -> key.matches("\\d+(\\..+)?"))
+            && single.keySet().stream().anyMatch(key -> key.matches("0(\\..+)?"));
+    single.forEach(
+        (key, value) -> {
+          if (listed && !key.contains(".")) {
+            addPair(tags, unquoted(value));
+          } else {
+            tags.put(listed ? key.substring(key.indexOf('.') + 1) : key, unquoted(value));
+          }
+        });
+    tags.forEach((key, value) -> resolved(TAG + key, value));
+    return tags;
+  }
+
+  private SortedMap<String, String> singleTags() {
+    SortedMap<String, String> tags = new TreeMap<>();
+    values
+        .subMap(TAG, TAG + Character.MAX_VALUE)
+        .forEach((name, value) -> tags.put(name.substring(TAG.length()), value));
+    return tags;
+  }
+
+  private static void addPair(Map<String, String> tags, String pair) {
+    String[] parts = pair.split("=", 2);
+    if (parts.length < 2) {
+      throw new Misconfigured("dcore.tags lists " + pair + " without a value", "write NAME=VALUE");
+    }
+    tags.put(TypedText.word(parts[0]), unquoted(parts[1]));
+  }
+
+  /// Removes blanks and a pair of quotes, which properties files and `--env-file` keep.
+  public static String unquoted(String typed) {
+    String text = TypedText.word(typed);
+    Matcher quoted = QUOTED.matcher(text);
+    return quoted.matches() ? TypedText.word(quoted.group(2)) : text;
+  }
+
+  /// Cleans a list that was split at its commas, with quotes around each element or around all.
+  public static List<String> elements(List<String> typed) {
+    String joined = String.join("\n", typed);
+    return unquoted(joined)
+        .lines()
+        .map(StartProperties::unquoted)
+        .filter(each -> !each.isEmpty())
+        .toList();
+  }
+
+  /// Returns the value, unless it still has a placeholder. Spring keeps one whose variable is
+  /// missing.
+  public static String resolved(String name, String value) {
+    Matcher placeholder = PLACEHOLDER.matcher(value);
+    if (placeholder.find()) {
+      throw new Misconfigured(
+          "dcore." + name + " has the unresolved placeholder " + placeholder.group(),
+          "set that variable, or correct the property");
+    }
+    return value;
+  }
+
+  /// Parses `1m30s`, `1.5m`, `30 s` or `PT30S`. As in Spring, a number alone is in milliseconds.
+  ///
+  /// @throws IllegalArgumentException for any other text
+  public static Duration duration(String typed) {
+    String text = typed.replace(" ", "").toLowerCase(Locale.ROOT);
+    try {
+      return TypedSpan.duration(text.matches("[\\d.]+") ? text + "ms" : text)
+          .orElseGet(() -> Duration.parse(text));
+    } catch (DateTimeParseException _) {
+      throw new IllegalArgumentException(typed + " is not a duration such as 500ms or 1m30s");
+    }
+  }
+}
