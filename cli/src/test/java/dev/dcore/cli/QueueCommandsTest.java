@@ -67,7 +67,11 @@ class QueueCommandsTest {
     succeeds("put", "dead", "{\"a\": 1}", "--attempts", "1");
     JsonObject taken = JsonObject.parse(succeeds("take", "dead", "--json")).list("jobs").getFirst();
     assertEquals("{\"a\": 1}", taken.exact("body"));
-    succeeds("release", "dead", taken.text("receipt"));
+    String failure = "no route\n\tto \u001b[1m \"host\"";
+    succeeds("release", "dead", taken.text("receipt"), "--failure", failure);
+    assertTrue(succeeds("list", "dead", "--dead").endsWith("no route to ?[1m \"host\"\n"));
+    JsonObject dead = JsonObject.parse(succeeds("list", "dead", "--json")).list("jobs").getFirst();
+    assertEquals(failure, dead.exact("failure"));
     assertTrue(succeeds("list").contains("dead"));
 
     assertEquals("retried 1 job\n", succeeds("retry", "dead", "--dead"));
@@ -75,6 +79,14 @@ class QueueCommandsTest {
     assertEquals("deleted 1 job\n", succeeds("delete", "dead", taken.number("job") + ""));
     run("delete", "dead").is(2, "--dead");
     run("put", "dead", "x", "--attempts", "0").is(2, "attempts");
+  }
+
+  @Test
+  void deadJobKeepsTheExitCodeOfItsCommand() {
+    succeeds("put", "exit", "x", "--attempts", "1");
+    succeeds("work", "exit", "--idle", "100ms", "--", "sh", "-c", "exit 7");
+    assertTrue(succeeds("list", "exit").endsWith("the command failed with exit code 7\n"));
+    succeeds("delete", "exit", "--all");
   }
 
   @Test

@@ -58,6 +58,11 @@ public abstract class Job<T> {
   /// @return as for [#ack]
   public abstract CompletableFuture<Boolean> release(Duration delay);
 
+  /// Like [#release(Duration)], and records why the attempt failed ([JobQueue#lastFailure]).
+  public CompletableFuture<Boolean> release(Duration delay, String failure) {
+    return release(delay);
+  }
+
   /// Returns the job to the queue immediately, without counting the attempt ([JobQueue#giveBack]).
   ///
   /// @return as for [#ack]

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.queue.QueueAnswer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// A durable job queue in the replicated store. Each job goes to one worker at a time, until a
@@ -100,6 +101,11 @@ public abstract class JobQueue<T> {
   /// @return as for [#ack]
   public abstract CompletableFuture<Boolean> release(String receipt, Duration delay);
 
+  /// Like [#release(String, Duration)], and records why the attempt failed ([#lastFailure]).
+  public CompletableFuture<Boolean> release(String receipt, Duration delay, String failure) {
+    return release(receipt, delay);
+  }
+
   /// Returns a job to the queue without counting the attempt. Use this when the job is not at
   /// fault, for example because the worker is stopping or cannot run any job.
   ///
@@ -122,6 +128,17 @@ public abstract class JobQueue<T> {
   /// @param after [QueueAnswer.Jobs#last] of the previous page, or empty for the first page
   /// @param limit the maximum number of jobs, up to 1,000
   public abstract CompletableFuture<QueueAnswer.Jobs> list(boolean dead, byte[] after, int limit);
+
+  /// Returns why a job last failed: the exception of its handler or of decoding its body, the text
+  /// that was passed to `release`, or that its visibility timeout has expired. The text is cut to
+  /// 1,000 bytes, and stays until the job is done, deleted or requeued with [#retry].
+  ///
+  /// @param job the job's number
+  /// @return empty if there is no such job, or no failure was recorded. None is recorded while the
+  ///   store is full, or while replicas of release 0.3 remain
+  public CompletableFuture<Optional<String>> lastFailure(long job) {
+    throw new UnsupportedOperationException("lastFailure");
+  }
 
   /// Requeues a dead job and resets its attempts.
   ///

@@ -535,6 +535,32 @@ abstract class DcoreContract {
     assertThrows(IllegalArgumentException.class, () -> topic.subscribe("", (_, _) -> {}));
   }
 
+  @Test
+  void jobKeepsTheFailureOfItsHandlerOrOfItsBody() throws Exception {
+    JobQueue<Price> prices = at(1).queue(own("failing"), Price.class);
+    JobOptions once = new JobOptions("", Duration.ZERO, 1);
+    long thrown = prices.put(new Price("tea", 1), once).get();
+    long unreadable = at(1).queue(own("failing"), String.class).put("no price", once).get();
+    long last = prices.put(new Price("last", 1), once).get();
+    BlockingQueue<Long> reached = new LinkedBlockingQueue<>();
+    JobHandler<Price> handler =
+        (price, job) -> {
+          if (price.item().equals("tea")) {
+            throw new IllegalStateException("€".repeat(900), new ArithmeticException("root"));
+          }
+          reached.add(job.number());
+        };
+    try (Subscription _ = prices.work(handler)) {
+      assertEquals(last, next(reached));
+    }
+
+    String failure = prices.lastFailure(thrown).get().orElseThrow();
+    String expected = "java.lang.IllegalStateException: €+…; caused by .*ArithmeticException: root";
+    assertTrue(failure.matches(expected), failure);
+    assertTrue(prices.lastFailure(unreadable).get().orElseThrow().contains("Price"));
+    assertEquals(Optional.empty(), prices.lastFailure(last).get());
+  }
+
   // -------------------------------------------------------------------------------- durable topics
 
   @Test

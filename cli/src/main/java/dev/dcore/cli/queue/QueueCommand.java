@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -255,10 +256,16 @@ public final class QueueCommand extends CommandGroup {
         description = "Delay before a worker can take the job again.")
     private Duration delay = Duration.ZERO;
 
+    @Option(
+        names = "--failure",
+        paramLabel = "TEXT",
+        description = "Why the attempt failed. `dcore queue list` shows it.")
+    private @Nullable String failure;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       QueueApi.Released answer =
-          agents.callStore(QueueApi.RELEASE, new QueueApi.Release(attempt(), delay, true));
+          agents.callStore(QueueApi.RELEASE, new QueueApi.Release(attempt(), delay, true, failure));
       return print(answer, answer.released(), "released");
     }
   }
@@ -321,7 +328,9 @@ public final class QueueCommand extends CommandGroup {
         return output.lines(agents.callStore(QueueApi.QUEUES, list), ListJobs::queues);
       }
       var list = new QueueApi.ListJobs(queue, dead, after, limit);
-      return output.lines(agents.callStore(QueueApi.JOBS, list), ListJobs::jobs);
+      QueueApi.JobPage page = agents.callStore(QueueApi.JOBS, list);
+      // The original still has the line breaks of failures, which become spaces.
+      return output.lines(page, shown -> jobs(page.jobs(), shown.next()));
     }
 
     private static String queues(QueueApi.QueuePage listed) {
@@ -346,13 +355,13 @@ public final class QueueCommand extends CommandGroup {
           + (listed.more() ? "there are more: continue with --after " + last + "\n" : "");
     }
 
-    private static String jobs(QueueApi.JobPage listed) {
-      List<QueueApi.Listed> jobs = listed.jobs();
+    private static String jobs(List<QueueApi.Listed> jobs, @Nullable String next) {
       if (jobs.isEmpty()) {
         return "no jobs found\n";
       }
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("JOB", "STATE", "ATTEMPT", "AGE", "DUE", "BODY"));
+      boolean failed = jobs.stream().anyMatch(job -> job.failure() != null);
+      rows.add(List.of("JOB", "STATE", "ATTEMPT", "AGE", "DUE", "BODY", failed ? "FAILURE" : ""));
       for (QueueApi.Listed job : jobs) {
         long due = job.dueMillis();
         rows.add(
@@ -362,9 +371,9 @@ public final class QueueCommand extends CommandGroup {
                 job.attempt() + " of " + job.attempts(),
                 seconds(job.ageMillis()),
                 due == 0 ? "-" : "in " + seconds(due),
-                body(job)));
+                body(job),
+                Objects.requireNonNullElse(job.failure(), "").replaceAll("\\s+", " ")));
       }
-      String next = listed.next();
       return Output.table(rows)
           + (next == null ? "" : "there are more: continue with --after " + next + "\n");
     }

@@ -150,7 +150,7 @@ final class WorkCommand extends QueueCommand.OfQueue implements Worker.Runner<Co
       return Worker.Outcome.CUT_SHORT;
     }
     System.err.println("dcore: job " + job.receipt() + " failed with exit code " + exitCode);
-    return Worker.Outcome.FAILED;
+    return new Worker.Outcome.Failed("the command failed with exit code " + exitCode);
   }
 
   /// The command reads its job from a file that is complete before it starts. From a pipe it would

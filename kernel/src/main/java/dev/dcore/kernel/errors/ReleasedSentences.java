@@ -18,6 +18,7 @@ final class ReleasedSentences {
           entry("this node does not know the command", ErrorCode.UNSUPPORTED),
           entry("a command cannot be read", ErrorCode.UNSUPPORTED),
           entry("a command to a queue cannot be read", ErrorCode.UNSUPPORTED),
+          entry("a question about queues cannot be read", ErrorCode.INVALID_ARGUMENT),
           entry("the store is full", ErrorCode.STORE_FULL),
           entry("the store has no room for more", ErrorCode.STORE_FULL),
           entry("the replicated store has not begun", ErrorCode.UNAVAILABLE),

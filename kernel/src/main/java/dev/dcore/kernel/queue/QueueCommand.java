@@ -32,6 +32,10 @@ public sealed interface QueueCommand {
   /// @param delayNanos time before the next worker may take it
   record Release(String queue, long number, long taken, long delayNanos) implements QueueCommand {}
 
+  /// As [Release], and records why the attempt failed. Replicas of release 0.3 do not know it.
+  record Fail(String queue, long number, long taken, long delayNanos, String failure)
+      implements QueueCommand {}
+
   /// Lets a worker keep a job.
   ///
   /// @param nanos the time from now on after which other workers may take it

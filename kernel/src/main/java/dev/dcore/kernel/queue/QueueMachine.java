@@ -40,6 +40,9 @@ public final class QueueMachine implements StateMachine {
   /// Number of times that a job can be taken. A job that fails so often does not get better.
   public static final int ATTEMPTS_MAX = 1_000;
 
+  /// A job's last failure, in UTF-8. Those of a page of jobs fit into one answer.
+  public static final int FAILURE_BYTES_MAX = 1_000;
+
   /// Jobs that one question counts: some tens of milliseconds.
   static final int COUNTED_MAX = 100_000;
 
@@ -50,6 +53,11 @@ public final class QueueMachine implements StateMachine {
   private static final int CANCELLATIONS_VERSION = 2;
 
   private static final String COMMAND = "a command to a queue";
+
+  private static final Refusal NOT_UPGRADED =
+      new Refusal(
+          ErrorCode.UNSUPPORTED,
+          "not all agents of the store support this command yet; upgrade all of them");
 
   @Override
   public int version() {
@@ -85,6 +93,7 @@ public final class QueueMachine implements StateMachine {
           case QueueCommand.Take take -> queues.take(take);
           case QueueCommand.Ack ack -> queues.ack(ack);
           case QueueCommand.Release release -> queues.release(release);
+          case QueueCommand.Fail fail -> queues.fail(fail);
           case QueueCommand.Extend extend -> queues.extend(extend);
           case QueueCommand.Retry retry -> queues.retry(retry);
           case QueueCommand.Delete delete -> queues.delete(delete);
@@ -102,20 +111,39 @@ public final class QueueMachine implements StateMachine {
     QueueQuestion asked =
         QueueMessages.QUESTIONS.decodeOrThrow(
             question, "a question about queues", UnknownQuery::new);
-    return QueueMessages.ANSWERS.encode(
-        switch (asked) {
-          case QueueQuestion.Jobs jobs -> jobs(jobs, state, nowNanos);
-          case QueueQuestion.Queues queues -> queues(queues, state, nowNanos);
-        });
+    return switch (asked) {
+      case QueueQuestion.Jobs jobs -> QueueMessages.ANSWERS.encode(jobs(jobs, state, nowNanos));
+      case QueueQuestion.Queues queues ->
+          QueueMessages.ANSWERS.encode(queues(queues, state, nowNanos));
+      case QueueQuestion.Failures failures ->
+          QueueMessages.FAILURES.encode(failures(failures, state, nowNanos));
+    };
   }
 
-  private static QueueAnswer jobs(QueueQuestion.Jobs question, StateHistory state, long nowNanos)
-      throws UnknownQuery {
-    String queue = question.queue();
+  private static String asked(String queue) throws UnknownQuery {
     String refusal = NamedRules.name("a queue's name", queue);
     if (!refusal.isEmpty()) {
       throw new UnknownQuery(refusal);
     }
+    return queue;
+  }
+
+  private static JobFailures failures(
+      QueueQuestion.Failures question, StateHistory state, long nowNanos) throws UnknownQuery {
+    String queue = asked(question.queue());
+    return new JobFailures(
+        question.jobs().stream()
+            .limit(JOBS_OF_PAGE)
+            .flatMap(
+                job ->
+                    QueueState.lastFailure(state, queue, job, nowNanos).stream()
+                        .map(text -> new JobFailures.Failure(job, text)))
+            .toList());
+  }
+
+  private static QueueAnswer jobs(QueueQuestion.Jobs question, StateHistory state, long nowNanos)
+      throws UnknownQuery {
+    String queue = asked(question.queue());
     byte[] all = NamedRules.keys(QueueState.ORDER, queue);
     KeyRange range =
         question.dead() ? QueueState.due(queue, true, nowNanos) : KeyRange.ofPrefix(all);
@@ -177,9 +205,7 @@ public final class QueueMachine implements StateMachine {
 
   private static Refusal refusalOf(QueueCancellation decoded, StateReader state) {
     if (!NamedMachines.replicasAreUpgraded(state)) {
-      return new Refusal(
-          ErrorCode.UNSUPPORTED,
-          "not all agents of the store support this command yet; upgrade all of them");
+      return NOT_UPGRADED;
     }
     Refusal name = invalid(NamedRules.name("a queue's name", decoded.queue()));
     return name.isEmpty() && decoded instanceof QueueCancellation.GiveBack back
@@ -200,6 +226,7 @@ public final class QueueMachine implements StateMachine {
               : invalid(NamedRules.time("the time for a job", 1, take.nanos()));
       case QueueCommand.Release release ->
           invalid(NamedRules.time("a delay", 0, release.delayNanos()));
+      case QueueCommand.Fail fail -> refusal(fail, state);
       case QueueCommand.Extend extend ->
           invalid(NamedRules.time("the time for a job", 1, extend.nanos()));
       case QueueCommand.Ack _, QueueCommand.Retry _, QueueCommand.Delete _ -> Refusal.NONE;
@@ -230,6 +257,23 @@ public final class QueueMachine implements StateMachine {
                 state,
                 "let workers finish some, or delete dead ones"))
         : refusal;
+  }
+
+  private static Refusal refusal(QueueCommand.Fail fail, StateReader state) {
+    if (!NamedMachines.replicasAreAfter03(state)) {
+      return NOT_UPGRADED;
+    }
+    int bytes = Bytes.utf8(fail.failure()).length;
+    if (bytes > FAILURE_BYTES_MAX) {
+      return new Refusal(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the failure has " + bytes + " bytes; the limit is " + FAILURE_BYTES_MAX);
+    }
+    Refusal delay = invalid(NamedRules.time("a delay", 0, fail.delayNanos()));
+    return delay.isEmpty()
+        ? new Refusal(
+            ErrorCode.STORE_FULL, NamedRules.room("failures", bytes, 1, state, "delete dead jobs"))
+        : delay;
   }
 
   private static Refusal invalid(String sentence) {

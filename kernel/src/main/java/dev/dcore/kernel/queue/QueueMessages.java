@@ -30,6 +30,9 @@ public final class QueueMessages {
                       in.number(7),
                       in.number(8)));
 
+  private static final RecordCodec<Long> NUMBER =
+      RecordCodec.<Long>of("number").number(1, number -> number).build(in -> in.number(1));
+
   private static final RecordCodec<QueueCommand.Put> PUT =
       RecordCodec.<QueueCommand.Put>of("put")
           .text(1, QueueCommand.Put::queue)
@@ -65,9 +68,10 @@ public final class QueueMessages {
           .plain(5, "extend", QueueCommand.Extend.class)
           .plain(6, "retry", QueueCommand.Retry.class)
           .plain(7, "delete", QueueCommand.Delete.class)
+          .plain(10, "fail", QueueCommand.Fail.class)
           .typed();
 
-  /// Their codes continue those of [#COMMANDS].
+  /// Their codes are those that [#COMMANDS] leaves free.
   public static final MessageTable.Typed<QueueCancellation> CANCELLATIONS =
       new MessageTable.Builder<QueueCancellation>()
           .plain(8, "give back", QueueCancellation.GiveBack.class)
@@ -78,6 +82,7 @@ public final class QueueMessages {
       new MessageTable.Builder<QueueQuestion>()
           .plain(1, "jobs", QueueQuestion.Jobs.class)
           .plain(2, "queues", QueueQuestion.Queues.class)
+          .plain(3, "failures", QueueQuestion.Failures.class, NUMBER)
           .typed();
 
   public static final MessageTable.Typed<QueueAnswer> ANSWERS =
@@ -106,6 +111,11 @@ public final class QueueMessages {
           .plain(4, "jobs", QueueAnswer.Jobs.class, JOB)
           .plain(5, "queues", QueueAnswer.Queues.class)
           .typed();
+
+  /// The answer to [QueueQuestion.Failures]. It is no [QueueAnswer], because users' switches over
+  /// that type must stay exhaustive. Its code continues those of [#ANSWERS].
+  public static final MessageTable.Typed<JobFailures> FAILURES =
+      new MessageTable.Builder<JobFailures>().plain(6, "failures", JobFailures.class).typed();
 
   private QueueMessages() {}
 }

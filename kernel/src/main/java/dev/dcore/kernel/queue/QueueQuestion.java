@@ -1,6 +1,7 @@
 package dev.dcore.kernel.queue;
 
 import dev.dcore.kernel.annotations.Internal;
+import java.util.List;
 
 /// Questions about queues.
 @Internal
@@ -17,4 +18,11 @@ public sealed interface QueueQuestion {
   /// @param after the name before the first, or empty
   /// @param limit how many at most
   record Queues(String after, int limit) implements QueueQuestion {}
+
+  /// The last failure of each of these jobs, of which there are at most as many as a page has.
+  record Failures(String queue, List<Long> jobs) implements QueueQuestion {
+    public Failures {
+      jobs = List.copyOf(jobs);
+    }
+  }
 }

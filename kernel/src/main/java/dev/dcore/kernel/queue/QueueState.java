@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// j queue 00 number:8           a job                                       (QueuedJob)
 /// o queue 00 last:1 due:8 number:8     the order in which jobs are given out; 01 while taken.
 ///                                      Last is 01 after the last attempt: dead when due
+/// e queue 00 number:8           the last failure that a worker reported, in UTF-8
 /// i queue 00 id                 number:8 of the job with this id
 /// f slot:4                      the key of an id whose job is finished
 /// n                             slot:4 for the next of those
@@ -42,6 +44,7 @@ final class QueueState {
 
   private static final byte JOB = 'j';
   static final byte ORDER = 'o';
+  private static final byte FAILURE = 'e';
   private static final byte ID = 'i';
   private static final byte FINISHED = 'f';
   private static final byte[] NEXT_SLOT = {'n'};
@@ -77,6 +80,10 @@ final class QueueState {
         .putLong(dueNanos)
         .putLong(number)
         .array();
+  }
+
+  private static byte[] failure(String queue, long number) {
+    return Bytes.joined(NamedRules.keys(FAILURE, queue), Bytes.ofLong(number));
   }
 
   private static byte[] id(String queue, String id) {
@@ -115,6 +122,16 @@ final class QueueState {
   static @Nullable QueuedJob find(StateReader state, String queue, long number) {
     byte[] found = state.get(job(queue, number));
     return found == null ? null : QueueMessages.JOB.decodeOwn(found, "a job");
+  }
+
+  /// An expired visibility timeout is not stored, because no command marks it.
+  static Optional<String> lastFailure(StateReader state, String queue, long number, long nowNanos) {
+    QueuedJob job = find(state, queue, number);
+    if (job != null && job.taken() != 0 && job.dueNanos() <= nowNanos) {
+      return Optional.of("the visibility timeout expired before the worker finished the job");
+    }
+    return Optional.ofNullable(state.get(failure(queue, number)))
+        .map(text -> new String(text, StandardCharsets.UTF_8));
   }
 
   /// Jobs whose time has come, those first that have been due for the longest.
@@ -247,6 +264,14 @@ final class QueueState {
     return change(release.queue(), release.number(), release.taken(), job -> job.free(due));
   }
 
+  QueueAnswer fail(QueueCommand.Fail fail) {
+    if (held(fail.queue(), fail.number(), fail.taken()) != null) {
+      var _ = state.overwrite(failure(fail.queue(), fail.number()), Bytes.utf8(fail.failure()));
+    }
+    return release(
+        new QueueCommand.Release(fail.queue(), fail.number(), fail.taken(), fail.delayNanos()));
+  }
+
   QueueAnswer giveBack(QueueCancellation.GiveBack back) {
     long due = after(state.nowNanos(), back.delayNanos());
     return change(back.queue(), back.number(), back.taken(), job -> job.givenBack(due));
@@ -260,7 +285,10 @@ final class QueueState {
   QueueAnswer retry(QueueCommand.Retry retry) {
     List<QueuedJob> dead = chosen(retry.queue(), retry.number());
     dead.removeIf(job -> job.state(state.nowNanos()) != QueuedJob.State.DEAD);
-    dead.forEach(job -> replace(retry.queue(), job, job.anew(state.nowNanos())));
+    for (QueuedJob job : dead) {
+      replace(retry.queue(), job, job.anew(state.nowNanos()));
+      boolean _ = state.erase(failure(retry.queue(), job.number()));
+    }
     return new QueueAnswer.Changed(dead.size());
   }
 
@@ -335,6 +363,7 @@ final class QueueState {
   private void remove(String queue, QueuedJob job) {
     boolean there = state.erase(order(queue, job)) && state.erase(job(queue, job.number()));
     Invariant.check(there, "a job is in the order");
+    boolean _ = state.erase(failure(queue, job.number()));
   }
 
   private void keepFinished(byte[] id) {

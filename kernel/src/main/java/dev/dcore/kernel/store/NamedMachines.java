@@ -219,6 +219,11 @@ public final class NamedMachines implements StateMachine {
     return state instanceof StateHistory history && history.storeVersion() >= 3;
   }
 
+  /// As [#replicasAreUpgraded], for a release later than 0.3, which lacks version 5.
+  public static boolean replicasAreAfter03(StateReader state) {
+    return state instanceof StateHistory history && history.storeVersion() >= 5;
+  }
+
   private static String feature(String name, int version) {
     return name + "/" + version;
   }

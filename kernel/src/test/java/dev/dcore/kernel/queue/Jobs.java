@@ -68,10 +68,20 @@ final class Jobs {
 
   /// @param storeVersion what the leader allows first
   Refusal refusal(QueueCancellation command, int storeVersion) throws Exception {
+    return refusalAt(storeVersion, QueueMessages.CANCELLATIONS.encode(command));
+  }
+
+  Refusal refusalAt(int storeVersion, byte[] command) throws Exception {
     byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(storeVersion)).encode();
     var _ = machine.state().apply(machine.state().position() + 1, entry);
-    return new QueueMachine()
-        .codedRefusal(QueueMessages.CANCELLATIONS.encode(command), machine.state().reader());
+    return new QueueMachine().codedRefusal(command, machine.state().reader());
+  }
+
+  List<String> failures(long job) throws Exception {
+    byte[] question = QueueMessages.QUESTIONS.encode(new QueueQuestion.Failures("q", List.of(job)));
+    return QueueMessages.FAILURES.decode(query(question)).failures().stream()
+        .map(JobFailures.Failure::text)
+        .toList();
   }
 
   /// @return the time in the notice that a waiting worker gets

@@ -1,7 +1,11 @@
 package dev.dcore.kernel.queue;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.dcore.kernel.wire.Golden;
 import dev.dcore.kernel.wire.QueueSamples;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What is in a log and in a state is read for ever.
@@ -18,5 +22,11 @@ class QueueBytesTest {
     Golden.check(
         "queue-question-", QueueMessages.QUESTIONS, QueueSamples.questions(), QueueQuestion.class);
     Golden.check("queue-answer-", QueueMessages.ANSWERS, QueueSamples.answers(), QueueAnswer.class);
+    assertEquals(
+        "060a0908ac021204676f6e65",
+        HexFormat.of()
+            .formatHex(
+                QueueMessages.FAILURES.encode(
+                    new JobFailures(List.of(new JobFailures.Failure(300, "gone"))))));
   }
 }

@@ -148,6 +148,38 @@ class QueueMachineTest {
     assertFalse(jobs.ack(9, last));
   }
 
+  private static QueueCommand fail(QueuedJob job, String failure) {
+    return new QueueCommand.Fail("q", job.number(), job.taken(), 0, failure);
+  }
+
+  @Test
+  void jobKeepsItsLastFailureUntilItIsRetriedOrDone() throws Exception {
+    long number = jobs.put(1, "a", 2);
+    QueuedJob first = jobs.take(1, 1, 1).getFirst();
+    assertEquals(1, jobs.changed(1, fail(first, "first")));
+    QueuedJob second = jobs.take(1, 1, 1).getFirst();
+    assertEquals(0, jobs.changed(1, fail(first, "late")));
+    assertEquals(List.of("first"), jobs.failures(number));
+
+    assertEquals(List.of(), jobs.take(3, 1, 1));
+    assertTrue(jobs.failures(number).getFirst().contains("visibility timeout expired"));
+    assertEquals(1, jobs.changed(3, fail(second, "second")));
+    assertEquals(List.of("second"), jobs.failures(dead().getFirst().number()));
+
+    assertEquals(1, jobs.changed(3, new QueueCommand.Retry("q", number)));
+    assertEquals(List.of(), jobs.failures(number));
+    assertEquals(1, jobs.changed(3, fail(jobs.take(3, 1, 1).getFirst(), "third")));
+    assertTrue(jobs.ack(3, jobs.take(3, 1, 1).getFirst()));
+    assertEquals(List.of(), jobs.failures(number));
+  }
+
+  @Test
+  void failureIsRefusedWhileAReplicaOfRelease03Remains() throws Exception {
+    byte[] fail = QueueMessages.COMMANDS.encode(new QueueCommand.Fail("q", 1, 2, 0, "why"));
+    assertEquals(ErrorCode.UNSUPPORTED, jobs.refusalAt(4, fail).code());
+    assertEquals("", jobs.refusalAt(5, fail).sentence());
+  }
+
   private List<QueuedJob> dead() {
     return jobs.ask(new QueueQuestion.Jobs("q", true, NOTHING, 9), QueueAnswer.Jobs.class).jobs();
   }

@@ -62,7 +62,10 @@ class QueueModelTest {
       case 0, 1, 2, 3 ->
           new QueueCommand.Put("q", "", new byte[3], nanos / 4 * 4, 1 + choice.below(3));
       case 4, 5, 6 -> new QueueCommand.Take("q", 1 + choice.below(4), nanos + SECOND);
-      case 7 -> new QueueCommand.Release("q", job.number(), job.taken(), nanos);
+      case 7 ->
+          job.number() % 2 == 0
+              ? new QueueCommand.Release("q", job.number(), job.taken(), nanos)
+              : new QueueCommand.Fail("q", job.number(), job.taken(), nanos, "no route");
       case 8 -> new QueueCommand.Extend("q", job.number(), job.taken(), nanos + SECOND);
       case 9 -> new QueueCommand.Retry("q", choice.below(2) * job.number());
       case 10 -> new QueueCommand.Delete("q", choice.chance(0.2) ? 0 : job.number());
@@ -84,6 +87,8 @@ class QueueModelTest {
               held(number, by).stream().filter(job -> model.remove(job.number()) != null).count());
       case QueueCommand.Release(String _, long number, long by, long delay) ->
           set(held(number, by).stream().map(job -> job.free(now + delay)).toList());
+      case QueueCommand.Fail(String queue, long number, long by, long delay, String _) ->
+          expected(new QueueCommand.Release(queue, number, by, delay));
       case QueueCommand.Extend(String _, long number, long by, long nanos) ->
           set(held(number, by).stream().map(job -> job.due(now + nanos)).toList());
       case QueueCommand.Retry(String _, long number) ->

@@ -24,6 +24,7 @@ public final class QueueSamples {
     all.put("take", new QueueCommand.Take("jobs", 10, 30 * SECOND));
     all.put("ack", new QueueCommand.Ack("jobs", 300, 305));
     all.put("release", new QueueCommand.Release("jobs", 300, 305, SECOND));
+    all.put("fail", new QueueCommand.Fail("jobs", 300, 305, SECOND, "no route"));
     all.put("extend", new QueueCommand.Extend("jobs", 300, 305, SECOND));
     all.put("retry", new QueueCommand.Retry("jobs", 300));
     all.put("delete", new QueueCommand.Delete("jobs", 300));
@@ -40,6 +41,7 @@ public final class QueueSamples {
   public static Map<String, QueueQuestion> questions() {
     Map<String, QueueQuestion> all = new LinkedHashMap<>();
     all.put("jobs", new QueueQuestion.Jobs("jobs", true, BODY, 300));
+    all.put("failures", new QueueQuestion.Failures("jobs", List.of(300L, 301L)));
     all.put("queues", new QueueQuestion.Queues("jobs", 300));
     return all;
   }

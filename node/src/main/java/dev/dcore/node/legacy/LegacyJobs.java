@@ -66,9 +66,17 @@ public final class LegacyJobs implements JobPort {
     return call(port -> port.ack(queue, receipt));
   }
 
+  /// Agents of 0.2 and 0.3 refuse the parameter `failure`.
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
-    return call(port -> port.release(queue, receipt, delay));
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
+    return call(
+        port -> port.release(queue, receipt, delay, failure),
+        () ->
+            orElse(
+                operations.release(queue, receipt, delay, failure),
+                ErrorCode.INVALID_ARGUMENT,
+                () -> operations.release(queue, receipt, delay, null)));
   }
 
   /// Such an agent refuses the parameter `counted`. The attempt then counts, and the job is retried
@@ -87,7 +95,7 @@ public final class LegacyJobs implements JobPort {
   private CompletableFuture<Boolean> releaseAlive(String queue, Receipt receipt, Duration delay) {
     var retry = new QueueApi.Retry(queue, receipt.job());
     return operations
-        .release(queue, receipt, delay)
+        .release(queue, receipt, delay, null)
         .thenCompose(
             held ->
                 held

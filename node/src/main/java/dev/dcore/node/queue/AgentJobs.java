@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /// Queues by the operations of [QueueApi]: for commands, and for a client's waits.
 public record AgentJobs(StoreAgents agents) implements JobPort {
@@ -92,18 +93,20 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
   }
 
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
-    return release(queue, receipt, delay, true);
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
+    return release(
+        queue, receipt, delay, true, failure == null ? null : FailureText.bounded(failure));
   }
 
   @Override
   public CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay) {
-    return release(queue, receipt, delay, false);
+    return release(queue, receipt, delay, false, null);
   }
 
   private CompletableFuture<Boolean> release(
-      String queue, Receipt receipt, Duration delay, boolean counted) {
-    var release = new QueueApi.Release(attempt(queue, receipt), roundedUp(delay), counted);
+      String queue, Receipt receipt, Duration delay, boolean counted, @Nullable String failure) {
+    var release = new QueueApi.Release(attempt(queue, receipt), roundedUp(delay), counted, failure);
     return agents.submit(QueueApi.RELEASE, release).thenApply(QueueApi.Released::released);
   }
 

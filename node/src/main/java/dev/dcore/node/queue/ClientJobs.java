@@ -9,6 +9,7 @@ import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Queues as a client reaches them. Commands go to the store's port, in order and in batches. Only
 /// a wait for jobs takes a connection, one for each queue.
@@ -50,8 +51,9 @@ public final class ClientJobs implements JobPort {
   }
 
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
-    return store.release(queue, receipt, delay);
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
+    return store.release(queue, receipt, delay, failure);
   }
 
   @Override

@@ -104,7 +104,7 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
         return Worker.Outcome.CUT_SHORT;
       }
       LOG.warn("{} failed", job.in(queue), e);
-      return Worker.Outcome.FAILED;
+      return new Worker.Outcome.Failed(FailureText.of(e));
     } finally {
       synchronized (this) {
         attempts.remove(job.receipt());

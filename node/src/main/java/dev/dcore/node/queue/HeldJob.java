@@ -85,6 +85,11 @@ public final class HeldJob<T> extends Job<T> {
   }
 
   @Override
+  public CompletableFuture<Boolean> release(Duration delay, String failure) {
+    return queue.release(receipt(), delay, failure);
+  }
+
+  @Override
   public CompletableFuture<Boolean> giveBack() {
     return queue.giveBack(receipt(), Duration.ZERO);
   }

@@ -6,6 +6,7 @@ import dev.dcore.node.JobOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// What producers and workers do with queues: by the store's port ([StoreJobs]), or at an agent
 /// ([AgentJobs]), which waits on their behalf. Each call is one attempt, and fails as those of a
@@ -30,7 +31,11 @@ public interface JobPort {
   CompletableFuture<Boolean> ack(String queue, Receipt receipt);
 
   /// Gives a job back, for its next attempt.
-  CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay);
+  ///
+  /// @param failure why the attempt failed. It is dropped if the store is full, or if an agent of
+  ///   release 0.3 or earlier remains
+  CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure);
 
   /// As [#release], without counting the attempt. Release 0.2 counts every attempt; there the job
   /// is at least not left dead.

@@ -118,7 +118,9 @@ public final class QueueApi {
       @Param(
               value = "Whether the attempt counts. Pass false when the worker is shutting down.",
               orElse = "true")
-          boolean counted) {}
+          boolean counted,
+      @Param("Why the attempt failed. The job keeps the first 1,000 bytes as its last failure.")
+          @Nullable String failure) {}
 
   public record Released(
       @Field(flat = true) Origin origin, String queue, @Field(HELD) boolean released) {}
@@ -159,7 +161,9 @@ public final class QueueApi {
       int attempts,
       long ageMillis,
       @Field("The time until a worker can take the job.") long dueMillis,
-      byte[] body) {}
+      byte[] body,
+      @Field(value = "Why the job last failed, if that is known.", since = "0.4")
+          @Nullable String failure) {}
 
   public record Retry(
       String queue,
@@ -183,5 +187,5 @@ public final class QueueApi {
   public record Deleted(
       @Field(flat = true) Origin origin,
       String queue,
-      @Field("The number of jobs retried.") long deleted) {}
+      @Field("The number of jobs deleted.") long deleted) {}
 }

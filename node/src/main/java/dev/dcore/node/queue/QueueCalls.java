@@ -1,6 +1,10 @@
 package dev.dcore.node.queue;
 
+import static java.util.stream.Collectors.toMap;
+
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.queue.JobFailures;
+import dev.dcore.kernel.queue.JobFailures.Failure;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
@@ -9,6 +13,8 @@ import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.node.store.MachineCalls;
 import dev.dcore.node.store.StorePort;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// The state machine of queues.
@@ -40,6 +46,27 @@ public record QueueCalls(MachineCalls<QueueCommand, QueueQuestion, QueueAnswer> 
       String queue, boolean dead, byte[] after, int limit) {
     return machine.askLeader(
         new QueueQuestion.Jobs(queue, dead, after, limit), QueueAnswer.Jobs.class);
+  }
+
+  /// Returns the last failures of up to 1,000 jobs, by their numbers. A leader of release 0.3 or
+  /// earlier has none, and refuses the question as invalid.
+  CompletableFuture<Map<Long, String>> failures(String queue, List<Long> jobs) {
+    if (jobs.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return new MachineCalls<>(
+            machine.store(),
+            QueueMachine.NAME,
+            QueueMessages.COMMANDS,
+            QueueMessages.QUESTIONS,
+            QueueMessages.FAILURES)
+        .askLeader(new QueueQuestion.Failures(queue, jobs), JobFailures.class)
+        .thenApply(found -> found.failures().stream().collect(toMap(Failure::job, Failure::text)))
+        .exceptionallyCompose(
+            refusal ->
+                ErrorCode.of(refusal) == ErrorCode.INVALID_ARGUMENT
+                    ? CompletableFuture.completedFuture(Map.of())
+                    : CompletableFuture.failedFuture(refusal));
   }
 
   public static boolean isUnsupported(Throwable failure) {

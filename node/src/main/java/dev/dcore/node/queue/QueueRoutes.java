@@ -33,6 +33,7 @@ import dev.dcore.node.queue.QueueApi.Taken;
 import dev.dcore.node.store.StoreFeature;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,6 +41,9 @@ import java.util.concurrent.CompletableFuture;
 record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   /// The jobs of one page, as JSON.
   private static final int ANSWER_BYTES = 2 << 20;
+
+  /// The failures of one page's jobs.
+  private static final int FAILURES_BYTES = 1 << 20;
 
   void serve(Server server) {
     server.serve(QueueApi.PUT, this::put);
@@ -107,11 +111,18 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
   private Released release(Release release) throws RequestRefused {
     String name = release.attempt().queue();
     String receipt = receipt(release.attempt());
+    String failure = release.failure();
+    if (failure != null && !release.counted()) {
+      throw new RequestRefused(400, "give either failure or counted=false");
+    }
+    JobQueue<byte[]> queue = queue(name);
     boolean held =
         await(
-            release.counted()
-                ? queue(name).release(receipt, release.delay())
-                : queue(name).giveBack(receipt, release.delay()));
+            failure != null
+                ? queue.release(receipt, release.delay(), failure)
+                : release.counted()
+                    ? queue.release(receipt, release.delay())
+                    : queue.giveBack(receipt, release.delay()));
     return new Released(store.origin(), name, held);
   }
 
@@ -158,16 +169,19 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
     } catch (IllegalArgumentException _) {
       throw new RequestRefused(400, "after must be what next was in the page before");
     }
-    request.expectAnswer(ANSWER_BYTES);
+    request.expectAnswer(ANSWER_BYTES + FAILURES_BYTES);
     QueueAnswer.Jobs found = await(queue(list.queue()).list(list.dead(), last, list.limit()));
+    List<Long> attempted =
+        found.jobs().stream().filter(job -> job.attempts() > 0).map(QueuedJob::number).toList();
+    Map<Long, String> failures = await(queues.calls().failures(list.queue(), attempted));
     return new JobPage(
         store.origin(),
         list.queue(),
-        found.jobs().stream().map(job -> listed(job, found.nowNanos())).toList(),
+        found.jobs().stream().map(job -> listed(job, found.nowNanos(), failures)).toList(),
         Json.orNull(HexFormat.of().formatHex(found.last())));
   }
 
-  private static Listed listed(QueuedJob job, long nowNanos) {
+  private static Listed listed(QueuedJob job, long nowNanos, Map<Long, String> failures) {
     return new Listed(
         job.number(),
         job.state(nowNanos),
@@ -176,6 +190,7 @@ record QueueRoutes(QueueFeature feature, Queues queues, StoreFeature store) {
         job.attemptsMax(),
         (nowNanos - job.putNanos()) / 1_000_000,
         Math.max(0, job.dueNanos() - nowNanos) / 1_000_000,
-        job.body());
+        job.body(),
+        failures.get(job.number()));
   }
 }

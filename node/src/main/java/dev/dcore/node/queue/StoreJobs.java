@@ -3,6 +3,7 @@ package dev.dcore.node.queue;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCancellation;
 import dev.dcore.kernel.queue.QueueCommand;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Queues by the store's port. Of the workers that wait at one queue, the first watches it and asks
 /// for a job when there may be one; the others wait for their turn. So a job that arrives wakes one
@@ -146,10 +148,21 @@ final class StoreJobs implements JobPort {
   }
 
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
     long nanos = NANOSECONDS.convert(delay);
-    return held(
-        calls.change(new QueueCommand.Release(queue, receipt.job(), receipt.taken(), nanos)));
+    if (failure == null || failure.isBlank()) {
+      return held(
+          calls.change(new QueueCommand.Release(queue, receipt.job(), receipt.taken(), nanos)));
+    }
+    String text = FailureText.bounded(failure);
+    var fail = new QueueCommand.Fail(queue, receipt.job(), receipt.taken(), nanos, text);
+    return held(calls.change(fail))
+        .exceptionallyCompose(
+            refusal ->
+                QueueCalls.isUnsupported(refusal) || ErrorCode.of(refusal) == ErrorCode.STORE_FULL
+                    ? release(queue, receipt, delay, null)
+                    : CompletableFuture.failedFuture(refusal));
   }
 
   @Override
@@ -165,7 +178,7 @@ final class StoreJobs implements JobPort {
   }
 
   private CompletableFuture<Boolean> releaseAlive(String queue, Receipt receipt, Duration delay) {
-    return release(queue, receipt, delay)
+    return release(queue, receipt, delay, null)
         .thenCompose(
             held ->
                 held

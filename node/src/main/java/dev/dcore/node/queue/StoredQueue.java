@@ -20,6 +20,7 @@ import dev.dcore.node.store.OptimisticTransaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -81,7 +82,12 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> release(String receipt, Duration delay) {
-    return end(receipt, attempt -> queues.port().release(name, attempt, delay));
+    return end(receipt, attempt -> queues.port().release(name, attempt, delay, null));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> release(String receipt, Duration delay, String failure) {
+    return end(receipt, attempt -> queues.port().release(name, attempt, delay, failure));
   }
 
   @Override
@@ -97,6 +103,14 @@ public final class StoredQueue<T> extends JobQueue<T> {
   @Override
   public CompletableFuture<QueueAnswer.Jobs> list(boolean dead, byte[] after, int limit) {
     return queues.calls().list(name, dead, after.clone(), limit);
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> lastFailure(long job) {
+    return queues
+        .calls()
+        .failures(name, List.of(job))
+        .thenApply(failures -> Optional.ofNullable(failures.get(job)));
   }
 
   @Override

@@ -34,11 +34,17 @@ public final class Worker<X extends Exception> {
   public static final Duration VISIBILITY_MIN = Duration.ofSeconds(1);
 
   /// How an attempt ended.
-  public enum Outcome {
-    DONE,
-    FAILED,
+  public sealed interface Outcome {
+    Outcome DONE = new Done();
+    Outcome CUT_SHORT = new CutShort();
+
+    record Done() implements Outcome {}
+
+    /// @param failure what the job keeps as its last failure
+    record Failed(String failure) implements Outcome {}
+
     /// For a reason of the worker, not of the job.
-    CUT_SHORT
+    record CutShort() implements Outcome {}
   }
 
   /// The work on jobs.
@@ -216,9 +222,10 @@ public final class Worker<X extends Exception> {
     } finally {
       running = null;
       switch (outcome) {
-        case DONE -> end(() -> ackAndPoll(receipt, begun));
-        case FAILED -> end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt())));
-        case CUT_SHORT -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
+        case Outcome.Done _ -> end(() -> ackAndPoll(receipt, begun));
+        case Outcome.Failed(String failure) ->
+            end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt()), failure));
+        case Outcome.CutShort _ -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
       }
     }
     unsettled = null;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The calls of a worker whose queue has two jobs. It is closed while it runs the second.
@@ -143,7 +144,8 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   }
 
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
     throw new AssertionError("no job fails");
   }
 

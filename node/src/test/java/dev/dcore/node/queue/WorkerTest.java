@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -153,7 +154,8 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   @Override
-  public CompletableFuture<Boolean> release(String queue, Receipt receipt, Duration delay) {
+  public CompletableFuture<Boolean> release(
+      String queue, Receipt receipt, Duration delay, @Nullable String failure) {
     return ended("released");
   }
 

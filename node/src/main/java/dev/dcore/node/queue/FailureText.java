@@ -1,0 +1,46 @@
+package dev.dcore.node.queue;
+
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.node.base.Texts;
+import java.util.Arrays;
+
+/// The text that a job keeps of its last failure.
+final class FailureText {
+  /// A chain of causes can be a cycle.
+  private static final int CAUSES_MAX = 20;
+
+  private static final String CUT = "…";
+
+  private FailureText() {}
+
+  /// Names the exception, and its root cause unless the message already contains that.
+  static String of(Throwable failure) {
+    Throwable root = failure;
+    for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
+      root = root.getCause();
+    }
+    String text = failure.toString();
+    return text.contains(root.toString())
+        ? text
+        : cut(text, QueueMachine.FAILURE_BYTES_MAX / 2) + "; caused by " + root;
+  }
+
+  /// Shortens a text to what the store accepts.
+  static String bounded(String text) {
+    return cut(text, QueueMachine.FAILURE_BYTES_MAX);
+  }
+
+  /// Cuts between two characters. Half of a surrogate pair becomes a question mark.
+  private static String cut(String text, int bytesMax) {
+    byte[] utf8 = Bytes.utf8(text);
+    if (utf8.length <= bytesMax) {
+      return Texts.of(utf8);
+    }
+    int end = bytesMax - Bytes.utf8(CUT).length;
+    while ((utf8[end] & 0xC0) == 0x80) {
+      end--;
+    }
+    return Texts.of(Arrays.copyOf(utf8, end)) + CUT;
+  }
+}
