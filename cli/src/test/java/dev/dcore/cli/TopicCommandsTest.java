@@ -64,6 +64,21 @@ class TopicCommandsTest {
   }
 
   @Test
+  void subscriberSkipsOneMessageByItsNumber() {
+    KeptTopic<String> topic = agent.node().durableTopic("bad", String.class);
+    Stream.of("before", "poison", "after").forEach(each -> topic.publish(each).join());
+    topic.seek("r", 2).join();
+
+    run("topic", "skip", "bad", "2", "--subscriber", "x").is(1, "has no subscriber \"x\"");
+    run("topic", "skip", "bad", "4", "--subscriber", "r").is(1, "has no message 4");
+    assertEquals("skipped message 2\n", succeeds("topic", "skip", "bad", "2", "--subscriber", "r"));
+    run("topic", "skip", "bad", "2", "--subscriber", "r").is(1, "already past message 2");
+
+    assertTrue(succeeds("subscribe", "bad", "--as", "r", "--idle", "100ms").startsWith("3: "));
+    topic.delete().join();
+  }
+
+  @Test
   void topicThatIsMadeAnewIsReadFromItsBeginning() {
     KeptTopic<byte[]> topic = agent.node().durableTopic("anew", byte[].class);
     topic.publish(new byte[] {'a'}).join();

@@ -91,7 +91,27 @@ public abstract class KeptTopic<T> {
   /// @param to the publication time; [Instant#EPOCH] for the oldest retained message
   public abstract CompletableFuture<Void> seek(String subscriber, Instant to);
 
-  /// @deprecated Use [#seek].
+  /// Like [#seek(String, Instant)], to the message with this number. If the topic does not retain
+  /// it, the subscriber continues with the next one that it does.
+  public CompletableFuture<Void> seek(String subscriber, long number) {
+    throw new UnsupportedOperationException("seek");
+  }
+
+  /// Moves a subscriber past a message that its handler keeps failing on. It never skips another
+  /// message and never moves the subscriber back, so it is safe to repeat. If the handler is
+  /// running, it is interrupted.
+  ///
+  /// The future fails with [dev.dcore.kernel.errors.ErrorCode#FAILED_PRECONDITION] if the
+  /// subscriber has not reached the message, with [dev.dcore.kernel.errors.ErrorCode#NOT_FOUND] if
+  /// either of them does not exist, and as unsupported while replicas of release 0.3 remain.
+  ///
+  /// @param number the message's number ([KeptMessage#number])
+  /// @return false if the subscriber is already past the message
+  public CompletableFuture<Boolean> skip(String subscriber, long number) {
+    throw new UnsupportedOperationException("skip");
+  }
+
+  /// @deprecated Use [#seek(String, Instant)].
   @Deprecated(since = "0.3")
   @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency of users.
   public CompletableFuture<Void> move(String subscriber, Instant to) {

@@ -215,6 +215,8 @@ final class ClusterScenario {
         "POST /v1/topic/read" + reports + "&handled=0&reader=" + reader, ".messages[].body string");
     n1.ask("GET /v1/topic/messages?topic=prices&from=0", ".messages[].body string");
     dcore.run("subscribe prices --from=1h --idle=300ms", ".body string");
+    dcore.run("topic skip prices 1 --subscriber=reports");
+    n1.ask("POST /v1/topic/skip" + reports + "&number=1");
     dcore.run("topic keep prices --time=1h");
     n1.ask("POST /v1/topic/keep?topic=prices&time=7200000");
     dcore.run("topic list");

@@ -27,11 +27,12 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       TopicCommand.ListTopics.class,
       TopicCommand.Keep.class,
+      TopicCommand.Skip.class,
       TopicCommand.Delete.class
     })
 public final class TopicCommand extends CommandGroup {
   TopicCommand() {
-    super("choose a command: list, keep or delete");
+    super("choose a command: list, retention, skip or delete");
   }
 
   /// `dcore topic list`.
@@ -125,6 +126,38 @@ public final class TopicCommand extends CommandGroup {
           new TopicApi.Retention(
               topic, time == null ? Duration.ZERO : time, size == null ? 0 : size);
       return output.line(agents.callStore(TopicApi.RETENTION, retention), _ -> "changed");
+    }
+  }
+
+  /// `dcore topic skip`.
+  @Command(
+      name = "skip",
+      description = {
+        "Moves a subscriber past a message that it keeps failing on.",
+        "Exits 1 if that is not the subscriber's next message."
+      })
+  static final class Skip extends AskingCommand {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
+    private String topic = "";
+
+    @Parameters(index = "1", paramLabel = "NUMBER", description = "Number of the message.")
+    private long number;
+
+    @Option(
+        names = "--subscriber",
+        required = true,
+        paramLabel = "NAME",
+        description = "Name of the subscriber.")
+    private String subscriber = "";
+
+    @Override
+    public Integer call() throws CommandFailed, InterruptedException {
+      TopicApi.Skipped answer =
+          agents.callStore(TopicApi.SKIP, new TopicApi.Skip(topic, subscriber, number));
+      if (!answer.skipped() && !output.json()) {
+        throw new CommandFailed("\"" + subscriber + "\" is already past message " + number);
+      }
+      return output.line(answer, _ -> "skipped message " + number) + (answer.skipped() ? 0 : 1);
     }
   }
 

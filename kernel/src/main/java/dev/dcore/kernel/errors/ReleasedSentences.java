@@ -16,6 +16,7 @@ final class ReleasedSentences {
           entry("it has no handler for \"", ErrorCode.UNSUPPORTED),
           entry("not all voters ", ErrorCode.UNSUPPORTED),
           entry("this node does not know the command", ErrorCode.UNSUPPORTED),
+          entry("a command to a topic cannot be read", ErrorCode.UNSUPPORTED),
           entry("a command cannot be read", ErrorCode.UNSUPPORTED),
           entry("a command to a queue cannot be read", ErrorCode.UNSUPPORTED),
           entry("a question about queues cannot be read", ErrorCode.INVALID_ARGUMENT),

@@ -30,6 +30,10 @@ public sealed interface TopicCommand {
   /// Moves a subscriber to another message. Its reader must start over.
   record Move(String topic, String subscriber, long next) implements TopicCommand {}
 
+  /// Moves a subscriber past one message, if that is its next one. Its reader must start over.
+  /// Replicas of release 0.3 do not know this command.
+  record Skip(String topic, String subscriber, long number) implements TopicCommand {}
+
   /// Says how long messages are kept.
   ///
   /// @param nanos 0 leaves it as it is

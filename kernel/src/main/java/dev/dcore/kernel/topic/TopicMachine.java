@@ -81,7 +81,8 @@ public final class TopicMachine implements StateMachine {
 
   @Override
   public int versionOf(byte[] command) {
-    return Arrays.equals(command, UPGRADE) ? 2 : 1;
+    boolean skips = command.length > 0 && command[0] == TopicMessages.SKIP;
+    return skips || Arrays.equals(command, UPGRADE) ? 2 : 1;
   }
 
   @Override
@@ -97,6 +98,7 @@ public final class TopicMachine implements StateMachine {
           case TopicCommand.Publish publish -> topics.publish(publish);
           case TopicCommand.Follow follow -> topics.follow(follow);
           case TopicCommand.Move move -> topics.move(move);
+          case TopicCommand.Skip skip -> topics.skip(skip);
           case TopicCommand.Keep keep -> topics.keep(keep);
           case TopicCommand.Trim(String topic) -> topics.trim(topic);
           case TopicCommand.Delete delete -> topics.delete(delete);
@@ -255,6 +257,7 @@ public final class TopicMachine implements StateMachine {
         yield time.isEmpty() ? subscriber(follow.topic(), follow.subscriber(), state) : time;
       }
       case TopicCommand.Move move -> subscriber(move.topic(), move.subscriber(), state);
+      case TopicCommand.Skip skip -> refusal(skip, state);
       case TopicCommand.Keep keep -> refusal(keep, state);
       case TopicCommand.Trim _, TopicCommand.Delete _ -> Refusal.NONE;
     };
@@ -270,7 +273,7 @@ public final class TopicMachine implements StateMachine {
       case TopicCommand.Follow follow -> state.era() > 0 || recordsLease(follow, state);
       case TopicCommand.Move move -> dismisses(move.topic(), move.subscriber(), state);
       case TopicCommand.Delete delete -> dismisses(delete.topic(), delete.subscriber(), state);
-      case TopicCommand.Keep _, TopicCommand.Trim _ -> false;
+      case TopicCommand.Skip _, TopicCommand.Keep _, TopicCommand.Trim _ -> false;
     };
   }
 
@@ -318,6 +321,34 @@ public final class TopicMachine implements StateMachine {
             ErrorCode.STORE_FULL,
             "the store has no room for more subscribers: let topics keep less, or delete keys")
         : refusal;
+  }
+
+  private static Refusal refusal(TopicCommand.Skip skip, StateReader state) {
+    if (!NamedMachines.replicasAreAfter03(state)) {
+      return new Refusal(
+          ErrorCode.UNSUPPORTED, "not all agents of the store support this command yet");
+    }
+    Refusal name = invalid(NamedRules.name("a subscriber's name", skip.subscriber()));
+    if (!name.isEmpty()) {
+      return name;
+    }
+    TopicRecord topic = TopicState.find(state, skip.topic());
+    TopicSubscriber subscriber = TopicState.find(state, skip.topic(), skip.subscriber());
+    String lacks = "the topic \"" + skip.topic() + "\" has no ";
+    if (topic == null || subscriber == null) {
+      return new Refusal(ErrorCode.NOT_FOUND, lacks + "subscriber \"" + skip.subscriber() + "\"");
+    }
+    if (skip.number() < 1 || skip.number() >= topic.next()) {
+      return new Refusal(ErrorCode.NOT_FOUND, lacks + "message " + skip.number());
+    }
+    long next =
+        TopicState.retainedFrom(state, skip.topic(), subscriber.next()).orElse(topic.next());
+    return next >= skip.number()
+        ? Refusal.NONE
+        : new Refusal(
+            ErrorCode.FAILED_PRECONDITION,
+            "the subscriber's next message is %s, so it cannot skip %s yet"
+                .formatted(next, skip.number()));
   }
 
   private static Refusal refusal(TopicCommand.Keep keep, StateReader state) {

@@ -44,6 +44,9 @@ public final class TopicMessages {
   static final RecordCodec<TopicSubscriber> SUBSCRIBER =
       RecordCodec.plain("subscriber", TopicSubscriber.class);
 
+  /// The type of [TopicCommand.Skip], which is the first byte of its encoding.
+  static final int SKIP = 8;
+
   public static final MessageTable.Typed<TopicCommand> COMMANDS =
       new MessageTable.Builder<TopicCommand>()
           .add(
@@ -60,6 +63,7 @@ public final class TopicMessages {
           .plain(4, "keep", TopicCommand.Keep.class)
           .plain(5, "trim", TopicCommand.Trim.class)
           .plain(6, "delete", TopicCommand.Delete.class)
+          .plain(SKIP, "skip", TopicCommand.Skip.class)
           // 7 is TopicMachine.upgrade().
           .typed();
 

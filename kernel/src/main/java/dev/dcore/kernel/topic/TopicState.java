@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,13 @@ final class TopicState {
         .filter(each -> !isTopic(each.key()))
         .anyMatch(
             each -> read(TopicMessages.SUBSCRIBER, each.value()).untilNanos() > state.nowNanos());
+  }
+
+  /// The number of the first retained message from this number on, or empty if there is none yet.
+  static OptionalLong retainedFrom(StateReader state, String topic, long number) {
+    return state.list(from(topic, number), 1, Order.ASCENDING).stream()
+        .mapToLong(batch -> Math.max(number, read(TopicMessages.BATCH, batch.value()).first()))
+        .findFirst();
   }
 
   static boolean isUpgraded(StateReader state) {
@@ -295,6 +303,19 @@ final class TopicState {
         before == null || state.version() < 2
             ? new TopicSubscriber(move.subscriber(), next, 0, 0)
             : before.dismissed(next));
+    return new TopicAnswer.Changed(true, false);
+  }
+
+  /// Also changes to version 2, in which a dismissed reader keeps others away until it has stopped.
+  TopicAnswer skip(TopicCommand.Skip skip) {
+    var _ = upgrade();
+    TopicSubscriber before = find(state, skip.topic(), skip.subscriber());
+    if (before == null
+        || !retainedFrom(state, skip.topic(), before.next())
+            .equals(OptionalLong.of(skip.number()))) {
+      return new TopicAnswer.Changed(false, false);
+    }
+    write(skip.topic(), before.dismissed(skip.number() + 1));
     return new TopicAnswer.Changed(true, false);
   }
 

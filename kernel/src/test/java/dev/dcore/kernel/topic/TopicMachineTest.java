@@ -223,6 +223,28 @@ class TopicMachineTest {
   }
 
   @Test
+  void skipPassesOnlyTheNextMessageAndWaitsForTheReader() throws UnknownCommand {
+    long _ = publish(1, "a", "b", "c");
+    long reader = follow(1, 0, 1, 10).reader();
+    TopicCommand skip = new TopicCommand.Skip("t", "s", 2);
+    apply(new Operation.AllowVersion(4));
+    assertTrue(refusal(skip, ".topic/2").contains("not all agents"));
+    apply(new Operation.AllowVersion(5));
+    assertTrue(refusal(skip, ".topic/2").contains("next message is 1"));
+    assertEquals(new TopicAnswer.Changed(false, false), topics.apply(2, skip));
+
+    assertEquals(2, follow(2, reader, 2, 10).next());
+    assertEquals("", refusal(skip, ".topic/2"));
+    assertEquals(new TopicAnswer.Changed(true, false), topics.apply(2, skip));
+    assertEquals(0, follow(3, 0, 1, 10).reader(), "the dismissed reader may still run");
+    var _ = follow(3, reader, 2, 0);
+
+    assertEquals(4, follow(4, follow(4, 0, 1, 10).reader(), 4, 10).next());
+    assertEquals(new TopicAnswer.Changed(false, false), topics.apply(4, skip));
+    assertEquals(4, listed().getFirst().subscribers().getFirst().next());
+  }
+
+  @Test
   void numbersJumpWithEachRestoreAndStillCountMessages() throws UnknownCommand {
     upgrade();
     var _ = topics.apply(1, new TopicCommand.Keep("t", 10 * SECOND, 0));

@@ -93,9 +93,17 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public CompletableFuture<Void> seek(String subscriber, Instant to) {
-    return find(to)
-        .thenCompose(number -> change(new TopicCommand.Move(name, subscriber, number)))
-        .thenApply(_ -> null);
+    return find(to).thenCompose(number -> seek(subscriber, number));
+  }
+
+  @Override
+  public CompletableFuture<Void> seek(String subscriber, long number) {
+    return change(new TopicCommand.Move(name, subscriber, number)).thenApply(_ -> null);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> skip(String subscriber, long number) {
+    return topics.skip(new TopicCommand.Skip(name, Topics.subscriber(subscriber), number));
   }
 
   @Override

@@ -49,6 +49,11 @@ public final class TopicApi {
           .takes(Seek.class)
           .returns(Changed.class);
 
+  public static final Endpoint<Skip, Skipped> SKIP =
+      Endpoint.post("/v1/topic/skip", "Moves a subscriber past its next message.")
+          .takes(Skip.class)
+          .returns(Skipped.class);
+
   public static final Endpoint<Scan, ScanPage> MESSAGES =
       Endpoint.get("/v1/topic/messages", "Returns a topic's messages without using a subscriber.")
           .takes(Scan.class)
@@ -138,6 +143,21 @@ public final class TopicApi {
 
   public record Seek(
       String topic, String subscriber, @Param(value = FROM, orElse = "0") Instant from) {}
+
+  public record Skip(
+      String topic,
+      String subscriber,
+      @Param(
+              value = "The number of the message. Fails if the subscriber has not reached it.",
+              min = 1,
+              max = NUMBER_MAX,
+              refusal = "number must be the number of a message")
+          long number) {}
+
+  public record Skipped(
+      @Field(flat = true) Origin origin,
+      String topic,
+      @Field("False if the subscriber is already past the message.") boolean skipped) {}
 
   public record Scan(
       String topic,

@@ -26,6 +26,8 @@ import dev.dcore.node.topics.TopicApi.Retention;
 import dev.dcore.node.topics.TopicApi.Scan;
 import dev.dcore.node.topics.TopicApi.ScanPage;
 import dev.dcore.node.topics.TopicApi.Seek;
+import dev.dcore.node.topics.TopicApi.Skip;
+import dev.dcore.node.topics.TopicApi.Skipped;
 import dev.dcore.node.topics.TopicApi.Subscriber;
 import dev.dcore.node.topics.TopicApi.TopicPage;
 import dev.dcore.node.topics.TopicPort.Cursor;
@@ -51,6 +53,7 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
     server.serve(TopicApi.READ, this::read);
     server.serve(TopicApi.RELEASE, this::release);
     server.serve(TopicApi.SEEK, this::seek);
+    server.serve(TopicApi.SKIP, this::skip);
     server.serve(TopicApi.MESSAGES, this::scan);
     server.serve(TopicApi.RETENTION, this::retention);
     server.serve(TopicApi.TOPICS, this::list);
@@ -117,6 +120,11 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
   private Changed seek(Seek seek) throws RequestRefused {
     await(topic(seek.topic()).seek(Topics.subscriber(seek.subscriber()), seek.from()));
     return new Changed(store.origin(), seek.topic());
+  }
+
+  private Skipped skip(Skip skip) throws RequestRefused {
+    boolean skipped = await(topic(skip.topic()).skip(skip.subscriber(), skip.number()));
+    return new Skipped(store.origin(), skip.topic(), skipped);
   }
 
   private ScanPage scan(Scan scan, Request request) throws RequestRefused, InterruptedException {

@@ -1,10 +1,13 @@
 package dev.dcore.node.topics;
 
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.kernel.topic.TopicMessages;
 import dev.dcore.node.Group;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Subscription;
@@ -30,6 +33,12 @@ import org.slf4j.LoggerFactory;
 /// What the [KeptTopic]s of one node or client share. Thread-safe.
 public final class Topics {
   private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
+
+  /// A reader saves its progress about a second after its handler first fails. A skip waits for
+  /// that with these retries.
+  private static final int SKIP_RETRIES = 12;
+
+  private static final Duration SKIP_PAUSE = Duration.ofMillis(250);
 
   private final TopicPort port;
   private final TopicCalls calls;
@@ -131,6 +140,28 @@ public final class Topics {
         () -> {
           port.release(progress, Group.TIMEOUT);
           return null;
+        });
+  }
+
+  /// Skips a message, on another thread. The command upgrades the topics itself.
+  CompletableFuture<Boolean> skip(TopicCommand.Skip skip) {
+    return scheduler.supply(
+        () -> {
+          for (int retries = 0; ; retries++) {
+            try {
+              return Failures.join(calls.machine().submit(skip, TopicAnswer.Changed.class))
+                  .changed();
+            } catch (DcoreException e) {
+              if (e.code() == ErrorCode.UNSUPPORTED) {
+                throw new GroupFailed(
+                    e.code(), "a message can be skipped only when all agents are upgraded");
+              }
+              if (e.code() != ErrorCode.FAILED_PRECONDITION || retries == SKIP_RETRIES) {
+                throw e;
+              }
+              scheduler.sleep(SKIP_PAUSE);
+            }
+          }
         });
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import dev.dcore.node.Job;
 import dev.dcore.node.JobHandler;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptHandler;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
@@ -74,6 +76,29 @@ final class RedeliveryTest {
     for (int millis : new int[] {1, 50}) {
       Duration wait = Duration.ofMillis(millis);
       assertEquals(List.of(), queue.take(1, LONG, wait).get(30, TimeUnit.SECONDS));
+    }
+  }
+
+  @Test
+  void subscriberSkipsOnlyTheMessageThatItFailsOn() throws Exception {
+    KeptTopic<String> topic = at(1).durableTopic("poisoned", String.class);
+    for (String each : List.of("before", "poison", "after")) {
+      var _ = topic.publish(each).get();
+    }
+    CompletableFuture<Long> poison = new CompletableFuture<>();
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    KeptHandler<String> handler =
+        (text, message) -> {
+          if (text.equals("poison")) {
+            poison.complete(message.number());
+            throw new IllegalArgumentException(text);
+          }
+          seen.add(text);
+        };
+    try (Subscription _ = topic.subscribe("r", handler)) {
+      assertTrue(topic.skip("r", poison.get()).get());
+      assertEquals(List.of("before", "after"), List.of(seen.take(), seen.take()));
+      assertFalse(topic.skip("r", poison.get()).get());
     }
   }
 
