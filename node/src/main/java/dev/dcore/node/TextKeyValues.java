@@ -94,6 +94,8 @@ public abstract class TextKeyValues {
   ///
   /// @param work may read and write up to 128 keys, and add up to 1,000 jobs and messages. If it
   ///   throws, nothing is written and the exception propagates
+  /// @throws IllegalStateException if this call is nested in another transaction's work, and writes
+  ///   a key that the other has read in a second attempt too. A nested call commits on its own
   /// @throws GroupFailed if the store fails, or conflicts with other programs persist for
   ///   [Group#TIMEOUT]. This program's own transactions take turns, and that wait does not count
   public abstract <T, X extends Exception> T transact(Work<T, X> work)

@@ -138,6 +138,30 @@ class TextTransactionTest {
   }
 
   @Test
+  void nestingIsRefusedOnlyIfTheOuterTransactionCouldNeverCommit() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(1, node -> node.transport(TransportKind.IN_PROCESS))) {
+      Node node = cluster.node(1);
+      TextKeyValues store = node.keyValues();
+      TextKeyValues.Work<Integer, Exception> endless =
+          outer -> increment(outer, "a") + node.keyValues().transact(in -> increment(in, "a"));
+      var refusal = assertThrows(IllegalStateException.class, () -> store.transact(endless));
+      assertTrue(refusal.getMessage().contains("nested transact keeps writing the key \"a\""));
+
+      int _ =
+          store.transact(
+              outer -> {
+                if (outer.get("initialized").isEmpty()) {
+                  int _ = store.transact(inner -> increment(inner, "initialized"));
+                }
+                int _ = store.transact(inner -> increment(inner, "read later"));
+                return increment(outer, "read later");
+              });
+      assertEquals("{a=1, initialized=1, read later=3}", store.list("").toString());
+    }
+  }
+
+  @Test
   void aTransactionReadsWhatItWroteAndIsOfNoUseAfterwards() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(1, node -> node.transport(TransportKind.IN_PROCESS))) {

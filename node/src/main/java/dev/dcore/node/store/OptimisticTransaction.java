@@ -22,17 +22,26 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction with optimistic concurrency control. An attempt buffers its writes and records the
 /// revision of each key that it reads. The commit succeeds only if none of those keys has changed,
 /// so transactions are serializable even though their reads may be stale. After a conflict, the
 /// next attempt queues in [HotKeys].
+///
+/// A nested transaction commits on its own. If it writes a key that an enclosing one has read, that
+/// one conflicts and runs again. This is harmless once, as when a missing key is initialized. A
+/// second time it would repeat without end, so it is refused.
 public final class OptimisticTransaction extends TextTransaction {
   /// After this many conflicts, the transaction may time out, and also queues for keys that it only
   /// reads. It does not queue for them earlier, so that one rare write does not serialize many
   /// readers.
   private static final int CONFLICTS_TOLERATED = 3;
 
+  /// The innermost transaction of this thread, in any store.
+  private static final ThreadLocal<@Nullable OptimisticTransaction> CURRENT = new ThreadLocal<>();
+
+  private final @Nullable OptimisticTransaction outer = CURRENT.get();
   private final StoredKeyValues store;
   private final HotKeys.Turns turns;
   private final MachineSteps steps;
@@ -49,6 +58,10 @@ public final class OptimisticTransaction extends TextTransaction {
   /// The write set of this attempt; empty for a deletion.
   private final Map<String, Optional<String>> written = new TreeMap<>();
 
+  /// The keys that a nested transaction wrote after an attempt had read them, each with the value
+  /// of [#conflicts] in that attempt.
+  private final Map<String, Integer> overwritten = new TreeMap<>();
+
   private int conflicts;
   private long deadlineNanos;
   private volatile boolean ended;
@@ -58,6 +71,7 @@ public final class OptimisticTransaction extends TextTransaction {
     this.store = store;
     this.turns = store.hotKeys().new Turns();
     this.deadlineNanos = store.scheduler().nanoTime() + Group.TIMEOUT.toNanos();
+    CURRENT.set(this);
   }
 
   @Override
@@ -118,6 +132,7 @@ public final class OptimisticTransaction extends TextTransaction {
       written.clear();
       steps.clear();
     }
+    enclosing().forEach(each -> written.keySet().forEach(each::requireNotOverwrittenAgain));
     if (conflicts == 0) {
       // Committing now would overtake the queued transactions and make them conflict.
       contended.addAll(store.hotKeys().among(read.stream().filter(written::containsKey).toList()));
@@ -140,11 +155,42 @@ public final class OptimisticTransaction extends TextTransaction {
     KvAnswer.Decided decided = decide(compares, writes, reads);
     if (decided.succeeded()) {
       written.forEach((key, value) -> cache.put(key, item(key, value, decided.revision())));
+      enclosing().forEach(each -> written.keySet().forEach(key -> each.onNestedWrite(key, this)));
     } else {
       onConflict(decided);
     }
     turns.committed(cache, store.scheduler().nanoTime() - began);
     return decided.succeeded();
+  }
+
+  /// Returns the transactions on the same store within whose work this one runs.
+  private List<OptimisticTransaction> enclosing() {
+    List<OptimisticTransaction> all = new ArrayList<>();
+    for (OptimisticTransaction each = outer; each != null; each = each.outer) {
+      if (each.store.equals(store)) {
+        all.add(each);
+      }
+    }
+    return all;
+  }
+
+  private void requireNotOverwrittenAgain(String key) {
+    if (read.contains(key) && overwritten.getOrDefault(key, conflicts) < conflicts) {
+      throw new IllegalStateException(
+          "a nested transact keeps writing the key \""
+              + key
+              + "\", which the enclosing transaction has read, so that one can never commit; pass"
+              + " the enclosing transaction instead of calling transact again");
+    }
+  }
+
+  private void onNestedWrite(String key, OptimisticTransaction nested) {
+    if (read.contains(key)) {
+      overwritten.putIfAbsent(key, conflicts);
+    } else {
+      // A stale read of the key would conflict, and repeat the nested transaction.
+      cache.put(key, Objects.requireNonNull(nested.cache.get(key)));
+    }
   }
 
   /// @param reads only save a round trip after a conflict, so they are dropped if they exceed a
@@ -203,6 +249,7 @@ public final class OptimisticTransaction extends TextTransaction {
 
   void end() {
     ended = true;
+    CURRENT.set(outer);
     turns.close();
   }
 
