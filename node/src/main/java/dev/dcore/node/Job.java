@@ -52,6 +52,17 @@ public abstract class Job<T> {
   /// transaction's writes therefore take effect exactly once, however often the job is attempted.
   public abstract void ackIn(TextTransaction transaction);
 
+  /// Like [#ackIn], and enqueues a successor that inherits this job's ID and its maximum number of
+  /// attempts. Use this for a recurring job: a `put` with the ID of a completed job is a duplicate,
+  /// and adds nothing. Do not also call [#ackIn].
+  ///
+  /// @param delay how long until a worker may take the successor
+  /// @throws GroupFailed if the successor cannot be encoded or is too large
+  public void continueIn(TextTransaction transaction, T successor, Duration delay)
+      throws GroupFailed {
+    throw new UnsupportedOperationException("continueIn");
+  }
+
   /// Returns the job to the queue for its next attempt.
   ///
   /// @param delay how long until a worker may take it

@@ -536,6 +536,28 @@ abstract class DcoreContract {
   }
 
   @Test
+  void successorInheritsTheIdOfItsJobExactlyOnce() throws Exception {
+    JobQueue<String> queue = at(1).queue(own("recurring"), String.class);
+    JobOptions daily = new JobOptions("daily", Duration.ZERO, 3);
+    var _ = queue.put("first", daily).get();
+    Job<String> first = queue.take(1, LONG, Duration.ZERO).get().getFirst();
+    TextKeyValues.Work<Boolean, RuntimeException> continued =
+        tx -> {
+          first.continueIn(tx, "second", Duration.ZERO);
+          return true;
+        };
+
+    assertTrue(at(1).keyValues().transact(continued));
+    assertThrows(GroupFailed.class, () -> at(1).keyValues().transact(continued));
+
+    assertFalse(queue.add("duplicate", daily).get().added());
+    List<Job<String>> left = queue.take(9, LONG, Duration.ZERO).get();
+    assertEquals(List.of("daily"), left.stream().map(Job::id).toList());
+    assertEquals("second", left.getFirst().body());
+    assertEquals(1, left.getFirst().attempt());
+  }
+
+  @Test
   void jobKeepsTheFailureOfItsHandlerOrOfItsBody() throws Exception {
     JobQueue<Price> prices = at(1).queue(own("failing"), Price.class);
     JobOptions once = new JobOptions("", Duration.ZERO, 1);

@@ -5,12 +5,15 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
+import dev.dcore.node.JobOptions;
 import dev.dcore.node.TextTransaction;
 import dev.dcore.node.store.MachineSteps;
 import dev.dcore.node.store.OptimisticTransaction;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A [TakenJob] together with its queue.
@@ -70,10 +73,28 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public void ackIn(TextTransaction transaction) {
+    endIn(transaction, new QueueCommand.Ack(queue.name(), number(), fencingToken()));
+  }
+
+  /// The release checks that this worker holds the job. Unlike an acknowledgement, the deletion
+  /// frees the ID.
+  @Override
+  public void continueIn(TextTransaction transaction, T successor, Duration delay)
+      throws GroupFailed {
+    String name = queue.name();
+    var put = Queues.put(name, queue.encode(successor), new JobOptions(id(), delay, attempts()));
+    endIn(transaction, new QueueCommand.Release(name, number(), fencingToken(), 0));
+    for (QueueCommand step : List.of(new QueueCommand.Delete(name, number()), put)) {
+      OptimisticTransaction.stepsOf(transaction)
+          .add(QueueMachine.NAME, QueueMessages.COMMANDS.encode(step));
+    }
+  }
+
+  private void endIn(TextTransaction transaction, QueueCommand end) {
     MachineSteps steps = OptimisticTransaction.stepsOf(transaction);
     steps.require(
         QueueMachine.NAME,
-        QueueMessages.COMMANDS.encode(new QueueCommand.Ack(queue.name(), number(), fencingToken())),
+        QueueMessages.COMMANDS.encode(end),
         QueueMessages.ANSWERS.encode(new QueueAnswer.Changed(1)));
     steps.aroundCommit(
         commit -> () -> queue.attempts().end(job.receipt(), commit, KvAnswer.Decided::succeeded));
@@ -97,6 +118,11 @@ public final class HeldJob<T> extends Job<T> {
   @Override
   public CompletableFuture<Boolean> extend(Duration time) {
     return queue.extend(receipt(), time);
+  }
+
+  /// Whether a job with this ID would be skipped as a duplicate of this one.
+  boolean isRepeatedBy(String queueName, String id) {
+    return !id.isEmpty() && id.equals(id()) && queueName.equals(queue.name());
   }
 
   @Override

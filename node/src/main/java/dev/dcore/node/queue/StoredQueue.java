@@ -22,11 +22,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A queue in the store, on a member or a client.
 public final class StoredQueue<T> extends JobQueue<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredQueue.class);
+
+  /// The job whose handler runs on this thread.
+  private static final ThreadLocal<@Nullable HeldJob<?>> HANDLED = new ThreadLocal<>();
+
+  private final AtomicBoolean warned = new AtomicBoolean();
   private final Queues queues;
   private final String name;
   private final Class<T> type;
@@ -41,16 +51,30 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public void putIn(TextTransaction transaction, T job, JobOptions options) throws GroupFailed {
+    warnIfOwnId(options);
     byte[] command = QueueMessages.COMMANDS.encode(Queues.put(name, encode(job), options));
     OptimisticTransaction.stepsOf(transaction).add(QueueMachine.NAME, command);
   }
 
   @Override
   public CompletableFuture<QueueAnswer.Added> add(T job, JobOptions options) {
+    warnIfOwnId(options);
     try {
       return queues.port().put(name, encode(job), options);
     } catch (GroupFailed e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// It is no error, because a handler may rely on the deduplication: a crawler enqueues the links
+  /// of a page, and one of them leads to the page itself.
+  private void warnIfOwnId(JobOptions options) {
+    HeldJob<?> handled = HANDLED.get();
+    if (handled != null && handled.isRepeatedBy(name, options.id()) && !warned.getAndSet(true)) {
+      LOG.warn(
+          "{} enqueues a job with its own ID, which is skipped as a duplicate; use Job.continueIn"
+              + " to enqueue a successor",
+          handled);
     }
   }
 
@@ -65,9 +89,17 @@ public final class StoredQueue<T> extends JobQueue<T> {
       throw new IllegalArgumentException("a worker needs at least a second, not " + time);
     }
     return queues.work(
-        Names.require("a queue's name", name),
-        time,
-        taken -> handler.handle(decode(taken.body()), new HeldJob<>(this, taken)));
+        Names.require("a queue's name", name), time, taken -> handle(handler, taken));
+  }
+
+  private void handle(JobHandler<T> handler, TakenJob taken) throws Exception {
+    HeldJob<T> job = new HeldJob<>(this, taken);
+    HANDLED.set(job);
+    try {
+      handler.handle(decode(taken.body()), job);
+    } finally {
+      HANDLED.remove();
+    }
   }
 
   @Override
@@ -167,7 +199,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
     return name;
   }
 
-  private byte[] encode(T job) throws GroupFailed {
+  byte[] encode(T job) throws GroupFailed {
     byte[] body;
     try {
       body = payloads.encode(job);
