@@ -11,8 +11,8 @@ class WorkerMutantsTest extends SoakedMutantsTest {
           new Mutant(
               "begins-the-next-job-after-a-failed-acknowledgement",
               WORKER,
-              "case DONE -> end(() -> ackAndPoll(receipt, begun));",
-              "case DONE -> end(() -> ackAndPoll(receipt, begun).exceptionally(_ -> false));",
+              "end(() -> ackAndPoll(receipt, begun));",
+              "end(() -> ackAndPoll(receipt, begun).exceptionally(_ -> false));",
               1),
           new Mutant(
               "strands-the-next-job-of-a-closed-worker",
