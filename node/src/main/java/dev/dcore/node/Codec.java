@@ -21,6 +21,9 @@ public interface Codec {
 
   /// Deserializes a message.
   ///
+  /// If the format is JSON, plain or in gzip, ignore unknown fields: a program that changes a
+  /// stored value then keeps them. In another format, keep them in the result, or throw.
+  ///
   /// @throws IOException if the bytes are not a value of this type; say why in one sentence
   <T> T decode(byte[] bytes, Class<T> type) throws IOException;
 

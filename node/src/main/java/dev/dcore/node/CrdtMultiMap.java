@@ -86,6 +86,8 @@ public abstract class CrdtMultiMap<V> {
 
   /// Visits this replica's entries in the order of their keys' UTF-8 bytes. It reads a page at a
   /// time, so it is not a snapshot.
+  ///
+  /// @throws DcoreException naming a key that cannot be read, after it has visited all others
   public abstract void forEach(BiConsumer<String, List<V>> action)
       throws DcoreException, InterruptedException;
 

@@ -3,6 +3,7 @@ package dev.dcore.node;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.crdt.Crdt;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.base.Fakes;
 import java.time.Duration;
 import java.util.List;
 
@@ -46,6 +47,13 @@ public abstract class Crdts {
   ///
   /// @param timeout at most a minute
   public abstract Crdts within(Duration timeout);
+
+  /// Returns a view whose writes drop the stored fields that this program's classes lack. Other
+  /// writes keep those fields, or fail with `FAILED_PRECONDITION` if they cannot. Use it after you
+  /// have removed a field, and no version that has it will run again.
+  public Crdts discardingUnknownFields() {
+    throw Fakes.notOverridden(this);
+  }
 
   /// Returns a counter, in which all concurrent additions count.
   public abstract CrdtCounter counter(String name);

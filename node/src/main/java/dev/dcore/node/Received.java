@@ -34,7 +34,8 @@ public interface Received {
   /// Returns the keys with this prefix, sorted.
   List<String> keys(String prefix);
 
-  /// Sets a durable value. The write is saved only if the handler returns normally.
+  /// Sets a durable value. The write is saved only if the handler returns normally. If the handler
+  /// has read the key, stored fields that its class lacks are kept.
   void put(String key, Object value);
 
   /// Deletes a durable value. The deletion is saved only if the handler returns normally.

@@ -22,7 +22,8 @@ public abstract class Setting<T> {
   /// program rejects it. In that case the program keeps the last valid value or the default.
   public abstract String problem();
 
-  /// Sets the value for all members. Afterwards, [#get] returns this value or a newer one.
+  /// Sets the value for all members. Afterwards, [#get] returns this value or a newer one. Stored
+  /// fields that this program's record lacks are kept.
   ///
   /// @throws ChangeRefused if a member rejects the value, or a concurrent change wins
   public abstract void set(T next) throws KvStoreFailed, InterruptedException;

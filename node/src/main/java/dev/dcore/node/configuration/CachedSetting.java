@@ -2,7 +2,6 @@ package dev.dcore.node.configuration;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.Configuration;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import java.io.IOException;
@@ -10,10 +9,10 @@ import java.util.function.Consumer;
 
 /// A setting whose value is cached in a [SettingState].
 public final class CachedSetting<T> extends Setting<T> {
-  private final Configuration configuration;
+  private final StoredConfiguration configuration;
   private final SettingState<T> state;
 
-  CachedSetting(Configuration configuration, SettingState<T> state) {
+  CachedSetting(StoredConfiguration configuration, SettingState<T> state) {
     this.configuration = configuration;
     this.state = state;
   }
@@ -36,7 +35,7 @@ public final class CachedSetting<T> extends Setting<T> {
   @Override
   public void set(T next) throws KvStoreFailed, InterruptedException {
     try {
-      var _ = configuration.set(state.key(), state.encode(next));
+      configuration.set(state.key(), state.encode(next), state.values());
     } catch (IOException e) {
       throw new KvStoreFailed(
           ErrorCode.INVALID_ARGUMENT, "the value cannot be written: " + e.getMessage());

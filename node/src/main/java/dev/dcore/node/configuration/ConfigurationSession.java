@@ -70,10 +70,19 @@ public final class ConfigurationSession {
   /// Proposes the change that follows a state, and waits for the decision.
   ///
   /// @param restores the number of the change whose value it brings back, or 0
+  /// @param typed whether a person may have written the value. If not, the change's id is negative,
+  ///   which tells the programs that judge it that no field is misspelt. Earlier releases draw only
+  ///   positive ids
   /// @return the change, which is in effect
   /// @throws ChangeRefused when a member refuses it, or another change came first
   public Change propose(
-      String key, KeyState state, boolean deletes, long restores, byte[] value, String by)
+      String key,
+      KeyState state,
+      boolean deletes,
+      long restores,
+      byte[] value,
+      boolean typed,
+      String by)
       throws KvStoreFailed, InterruptedException {
     // A restore advances the numbers of the keys in its backup. Those of other keys advance here.
     long era =
@@ -81,7 +90,7 @@ public final class ConfigurationSession {
             StoreCalls.await(
                 store.store().ask(KvEra.query(), ReadLevel.LINEARIZABLE), KvAnswer.Found.class));
     long after = state.inEra(era).decided();
-    long id = scheduler.random().nextLong(1, Long.MAX_VALUE);
+    long id = (typed ? 1 : -1) * scheduler.random().nextLong(1, Long.MAX_VALUE);
     Proposal proposal =
         new Proposal(key, after, id, by, scheduler.currentMillis(), deletes, restores, value);
     CompletableFuture<Change> decided = new CompletableFuture<>();
@@ -148,6 +157,7 @@ public final class ConfigurationSession {
       group(key)
           .judge(
               value,
+              change > 0,
               refusal -> {
                 boolean _ = control().run(() -> duty.judged(key, change, refusal.sentence()));
               });

@@ -73,12 +73,12 @@ final class SettingGroup {
             scheduler);
   }
 
-  void judge(byte[] proposed, Consumer<Refusal> refusal) {
+  void judge(byte[] proposed, boolean typed, Consumer<Refusal> refusal) {
     run(
         () ->
             refusal.accept(
                 settings.stream()
-                    .map(each -> each.refusal(proposed))
+                    .map(each -> each.refusal(proposed, typed))
                     .filter(each -> !each.isEmpty())
                     .findFirst()
                     .orElse(Refusal.NONE)));

@@ -5,8 +5,10 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +37,9 @@ public final class SettingState<T> {
   private volatile T value;
   private volatile @Nullable String problem = UNKNOWN;
   private volatile boolean known;
+
+  /// The names of the fields in the value in effect that the record lacks.
+  private volatile Set<String> unknownFields = Set.of();
 
   /// @param callbacks runs users' code for this key, one call at a time
   SettingState(
@@ -72,6 +77,10 @@ public final class SettingState<T> {
     return values.write(next);
   }
 
+  SettingValues<T> values() {
+    return values;
+  }
+
   public Subscription onChange(Consumer<T> listener) {
     AtomicBoolean wanted = new AtomicBoolean(true);
     callbacks.execute(
@@ -90,9 +99,11 @@ public final class SettingState<T> {
   }
 
   /// Returns why the program cannot use these bytes, or [Refusal#NONE].
-  Refusal refusal(byte[] bytes) {
+  ///
+  /// @param typed whether a person may have written them, so that a new unknown field is misspelt
+  Refusal refusal(byte[] bytes, boolean typed) {
     try {
-      return judge(values.read(bytes));
+      return judge(values.read(bytes, field -> !typed || unknownFields.contains(field)));
     } catch (IOException e) {
       return invalid(String.valueOf(e.getMessage()));
     } catch (Throwable e) {
@@ -115,7 +126,7 @@ public final class SettingState<T> {
   /// @param bytes null when the key has no value
   /// @return whether listeners are to be called
   boolean apply(byte @Nullable [] bytes) {
-    Refusal refusal = bytes == null ? Refusal.NONE : refusal(bytes);
+    Refusal refusal = bytes == null ? Refusal.NONE : refusal(bytes, false);
     if (!refusal.isEmpty()) {
       problem = refusal.sentence();
       known = true;
@@ -126,16 +137,30 @@ public final class SettingState<T> {
           value);
       return false;
     }
+    Set<String> unknown = new LinkedHashSet<>();
     try {
-      value = bytes == null ? values.initial() : values.read(bytes);
+      value =
+          bytes == null ? values.initial() : values.read(bytes, field -> ignore(field, unknown));
     } catch (IOException e) {
       throw new IllegalStateException("a value that was just read cannot be read", e);
     }
+    if (!unknownFields.containsAll(unknown)) {
+      LOG.warn(
+          "the value of \"{}\" in the configuration has fields that this program ignores: {}",
+          key,
+          unknown);
+    }
+    unknownFields = unknown;
     // Until the store answers, listeners have the default already.
     boolean changed = known || bytes != null;
     problem = null;
     known = true;
     return changed;
+  }
+
+  private static boolean ignore(String field, Set<String> ignored) {
+    ignored.add(field);
+    return true;
   }
 
   /// Calls the listeners with the value.

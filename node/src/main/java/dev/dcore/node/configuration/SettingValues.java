@@ -12,6 +12,7 @@ import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.json.Mapper;
 import dev.dcore.node.json.Shape;
 import dev.dcore.node.json.Shape.Part;
+import dev.dcore.node.versions.UnknownFields;
 import java.io.IOException;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.ParameterizedType;
@@ -26,14 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Values of one type in the configuration, as people type them or save them in files: in any case
 /// of letters, and with a mark or a line break that an editor has added.
 ///
-/// A record is a JSON object. A field that is not there, or null, is as in the default, and one
-/// that the record does not have is refused: it is misspelt. Null anywhere else is refused, except
-/// for an `Optional`, which is then empty.
+/// A record is a JSON object. A field that is not there, or null, is as in the default. One that
+/// the record does not have is misspelt, or belongs to another version: the caller decides. Null
+/// anywhere else is refused, except for an `Optional`, which is then empty.
 ///
 /// @param initial the default, which is of the type
 record SettingValues<T>(Class<T> type, T initial) {
@@ -50,8 +52,14 @@ record SettingValues<T>(Class<T> type, T initial) {
     };
   }
 
+  /// Returns the bytes that replace a stored value, with the fields that this type lacks.
+  byte[] replacing(byte[] stored, byte[] written) throws UnknownFields.WouldBeLost {
+    return UnknownFields.carry(List.of(stored), written, bytes -> write(read(bytes, _ -> true)));
+  }
+
+  /// @param ignores whether a field that the record lacks is ignored, instead of refused
   /// @throws IOException in one sentence, when it is not of this type
-  T read(byte[] bytes) throws IOException {
+  T read(byte[] bytes, Predicate<String> ignores) throws IOException {
     if (type == byte[].class) {
       return type.cast(bytes.clone());
     }
@@ -74,7 +82,7 @@ record SettingValues<T>(Class<T> type, T initial) {
     }
     Object json = JsonRecords.isText(type) && !word.startsWith("\"") ? word : parse(text, word);
     if (initial instanceof Record record && json instanceof Map<?, ?> fields) {
-      json = completed(fields, record.getClass(), record);
+      json = completed(fields, record.getClass(), record, ignores);
     }
     return JSON.decodeTree(json, type);
   }
@@ -153,7 +161,8 @@ record SettingValues<T>(Class<T> type, T initial) {
   ///
   /// @param initial null for a record in an `Optional` whose default is empty
   private static Map<String, @Nullable Object> completed(
-      Map<?, ?> fields, Class<?> type, @Nullable Record initial) throws IOException {
+      Map<?, ?> fields, Class<?> type, @Nullable Record initial, Predicate<String> ignores)
+      throws IOException {
     Map<String, @Nullable Object> all = new LinkedHashMap<>();
     byte[] json = JSON.encode(initial);
     if (JsonRecords.EXACT.anyFrom(json) instanceof Map<?, ?> defaults) {
@@ -161,21 +170,25 @@ record SettingValues<T>(Class<T> type, T initial) {
     }
     Set<String> given = new HashSet<>();
     for (Map.Entry<?, ?> field : fields.entrySet()) {
-      Part component = component(String.valueOf(field.getKey()), type);
+      Part component = component(String.valueOf(field.getKey()), type, ignores);
+      if (component == null) {
+        continue;
+      }
       if (!given.add(component.name)) {
         throw new IOException("it has the field \"" + component.name + "\" twice");
       }
       if (field.getValue() == null && !Mapper.isOptional(component.type)) {
         continue;
       }
-      all.put(component.name, nested(field.getValue(), component, initial));
+      all.put(component.name, nested(field.getValue(), component, initial, ignores));
     }
     return all;
   }
 
   /// Completes the value of a field that is a record, also inside an `Optional`.
   private static @Nullable Object nested(
-      @Nullable Object json, Part component, @Nullable Record outer) throws IOException {
+      @Nullable Object json, Part component, @Nullable Record outer, Predicate<String> ignores)
+      throws IOException {
     if (!(json instanceof Map<?, ?> fields)) {
       return json;
     }
@@ -188,14 +201,16 @@ record SettingValues<T>(Class<T> type, T initial) {
       return json;
     }
     if (initial instanceof Record record) {
-      return completed(fields, record.getClass(), record);
+      return completed(fields, record.getClass(), record, ignores);
     }
     return declared instanceof Class<?> type && type.isRecord()
-        ? completed(fields, type, null)
+        ? completed(fields, type, null, ignores)
         : json;
   }
 
-  private static Part component(String typed, Class<?> type) throws IOException {
+  /// @return null for an unknown field that is ignored
+  private static @Nullable Part component(String typed, Class<?> type, Predicate<String> ignores)
+      throws IOException {
     List<String> names = new ArrayList<>();
     Part alike = null;
     for (Part component : components(type)) {
@@ -207,7 +222,7 @@ record SettingValues<T>(Class<T> type, T initial) {
       }
       names.add(component.name);
     }
-    if (alike != null) {
+    if (alike != null || ignores.test(typed)) {
       return alike;
     }
     throw new IOException(

@@ -16,6 +16,7 @@ import dev.dcore.node.Configuration;
 import dev.dcore.node.Setting;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.versions.UnknownFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,20 +131,46 @@ public final class StoredConfiguration extends Configuration {
   @Override
   public Change set(String key, byte[] value, String by)
       throws KvStoreFailed, InterruptedException {
+    requireFits(value);
+    return session.propose(key, state(check(key)), false, 0, value.clone(), true, by);
+  }
+
+  /// Sets a value that a program has encoded, and keeps the fields that its record lacks.
+  void set(String key, byte[] written, SettingValues<?> values)
+      throws KvStoreFailed, InterruptedException {
+    requireFits(written);
+    KeyState state = state(key);
+    // If a later change has removed these bytes, the proposal fails.
+    Optional<KvItem> stored =
+        values.initial() instanceof Record && state.current().hasValue()
+            ? StoreCalls.get(keys, ConfigurationKeys.value(key, state.current().number()))
+            : Optional.empty();
+    try {
+      byte[] value = stored.isEmpty() ? written : values.replacing(stored.get().value(), written);
+      requireFits(value);
+      var _ = session.propose(key, state, false, 0, value, false, session.member());
+    } catch (UnknownFields.WouldBeLost e) {
+      throw new KvStoreFailed(
+          ErrorCode.FAILED_PRECONDITION,
+          "\"%s\" cannot be set, because %s: upgrade this program, or replace the value with Configuration.set"
+              .formatted(key, e.getMessage()));
+    }
+  }
+
+  private static void requireFits(byte[] value) throws KvStoreFailed {
     int most = StoreLimits.DEFAULT.valueBytesMax();
     if (value.length > most) {
       throw new KvStoreFailed(
           ErrorCode.LIMIT_EXCEEDED,
           "the value has " + value.length + " bytes; the limit is " + most);
     }
-    return session.propose(key, state(check(key)), false, 0, value.clone(), by);
   }
 
   @Override
   public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
     KeyState state = state(check(key));
     return state.current().hasValue()
-        ? Optional.of(session.propose(key, state, true, 0, new byte[0], by))
+        ? Optional.of(session.propose(key, state, true, 0, new byte[0], true, by))
         : Optional.empty();
   }
 
@@ -161,7 +188,8 @@ public final class StoredConfiguration extends Configuration {
             .reduce((_, later) -> later)
             .orElseThrow(() -> new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, nothing(key, to)));
     Change change = wanted.change();
-    return session.propose(key, state, change.deletes(), change.number(), wanted.value(), by);
+    return session.propose(
+        key, state, change.deletes(), change.number(), wanted.value(), false, by);
   }
 
   private static boolean is(Version version, long number) {

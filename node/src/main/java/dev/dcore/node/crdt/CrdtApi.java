@@ -2,6 +2,7 @@ package dev.dcore.node.crdt;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
@@ -14,6 +15,7 @@ import dev.dcore.node.endpoints.Events;
 import dev.dcore.node.endpoints.None;
 import dev.dcore.node.endpoints.Param;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -162,21 +164,38 @@ public final class CrdtApi {
           List<Value> values,
       @Field("Identifies these values, for `replaces`.") String context) {
     static EntryInfo of(Kind kind, Item item) {
+      boolean apart = kind == Kind.CUSTOM && item.values().size() > 1;
+      List<Value> values = new ArrayList<>();
+      for (int i = 0; i < item.values().size(); i++) {
+        String context = apart ? Opaque.ofDots(List.of(item.valueDots().get(i))) : null;
+        values.add(new Value(item.values().get(i), context));
+      }
       return new EntryInfo(
           item.key(),
           item.exists(),
           kind == Kind.COUNTER ? item.count() : null,
-          item.values().stream().map(Value::new).toList(),
+          values,
           Opaque.ofDots(item.dots()));
     }
 
     Item item() {
       List<byte[]> bytes = values.stream().map(Value::value).toList();
-      return new Item(key, count == null ? 0 : count, bytes, Opaque.dots(context));
+      List<Dot> valueDots = new ArrayList<>();
+      for (Value each : values) {
+        if (each.context != null) {
+          valueDots.addAll(Opaque.dots(each.context));
+        }
+      }
+      return new Item(key, count == null ? 0 : count, bytes, Opaque.dots(context), valueDots);
     }
   }
 
-  public record Value(byte[] value) {}
+  public record Value(
+      byte[] value,
+      @Field(
+              value = "Identifies one of several states of a custom type, for `replaces`.",
+              optional = true)
+          @Nullable String context) {}
 
   public record Scan(
       Target target,

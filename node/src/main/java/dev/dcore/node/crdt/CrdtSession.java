@@ -8,7 +8,14 @@ import java.time.Duration;
 /// What the handles of one node or client share.
 ///
 /// @param timeout how long a call waits for other replicas
-public record CrdtSession(CrdtPort replica, Merges merges, Payloads payloads, Duration timeout) {
+/// @param keepsUnknownFields whether a write keeps the fields that the program's class lacks
+public record CrdtSession(
+    CrdtPort replica,
+    Merges merges,
+    LastReads lastReads,
+    Payloads payloads,
+    Duration timeout,
+    boolean keepsUnknownFields) {
   /// Far above a round trip and a sync, and short enough for a caller to fall back to one replica.
   public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -22,15 +29,20 @@ public record CrdtSession(CrdtPort replica, Merges merges, Payloads payloads, Du
   }
 
   public static CrdtSession of(CrdtPort replica, Payloads payloads, Scheduler scheduler) {
-    return new CrdtSession(replica, new Merges(replica, scheduler), payloads, TIMEOUT);
+    return new CrdtSession(
+        replica, new Merges(replica, scheduler), new LastReads(), payloads, TIMEOUT, true);
   }
 
   public CrdtSession within(Duration other) {
-    return new CrdtSession(replica, merges, payloads, other);
+    return new CrdtSession(replica, merges, lastReads, payloads, other, keepsUnknownFields);
   }
 
   public CrdtSession with(Payloads other) {
-    return new CrdtSession(replica, merges, other, timeout);
+    return new CrdtSession(replica, merges, lastReads, other, timeout, keepsUnknownFields);
+  }
+
+  CrdtSession discardingUnknownFields() {
+    return new CrdtSession(replica, merges, lastReads, payloads, timeout, false);
   }
 
   /// @throws IllegalArgumentException if the name is not legal

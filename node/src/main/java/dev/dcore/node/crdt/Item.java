@@ -1,6 +1,8 @@
 package dev.dcore.node.crdt;
 
 import dev.dcore.kernel.crdt.Dot;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Sibling;
@@ -14,11 +16,13 @@ import java.util.List;
 /// @param count 0 unless the object is a counter
 /// @param values the last writer's first, and only that one if the last writer wins
 /// @param dots what a write replaces if it has merged these values; empty if the key is absent
-public record Item(String key, long count, List<byte[]> values, List<Dot> dots) {
+/// @param valueDots the dot of each value; empty if an agent has not sent them
+public record Item(
+    String key, long count, List<byte[]> values, List<Dot> dots, List<Dot> valueDots) {
   private static final Comparator<Sibling> LATEST_FIRST =
       Comparator.comparingLong(Sibling::timestamp).thenComparing(Sibling::dot).reversed();
 
-  static final Item ABSENT = new Item("", 0, List.of(), List.of());
+  static final Item ABSENT = new Item("", 0, List.of(), List.of(), List.of());
 
   static Item of(Kind kind, Entry entry) {
     List<Sibling> shown =
@@ -32,7 +36,19 @@ public record Item(String key, long count, List<byte[]> values, List<Dot> dots) 
         Texts.of(entry.key()),
         kind == Kind.COUNTER ? entry.count() : 0,
         shown.stream().map(each -> each.value().clone()).toList(),
-        entry.dots());
+        entry.dots(),
+        shown.stream().map(Sibling::dot).toList());
+  }
+
+  Dot dotOf(int value) throws DcoreException {
+    if (dots.size() == 1) {
+      return dots.getFirst();
+    } else if (valueDots.isEmpty()) {
+      throw new DcoreException(
+          ErrorCode.UNSUPPORTED,
+          "the state has fields that this program's class lacks, and its agent is too old to keep them: upgrade the agent");
+    }
+    return valueDots.get(value);
   }
 
   public boolean exists() {

@@ -1,5 +1,6 @@
 package dev.dcore.node.crdt;
 
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -32,8 +33,8 @@ public final class Merges {
   /// One caller's turn.
   @FunctionalInterface
   public interface Step {
-    /// @return the value that replaces the others
-    byte[] apply(List<byte[]> values, LocalWriter localWriter) throws DcoreException;
+    /// @return the new value, followed by those of `values` that it does not replace
+    List<byte[]> apply(List<byte[]> values, LocalWriter localWriter) throws DcoreException;
   }
 
   /// Tells whether the values of a turn include an earlier result.
@@ -107,16 +108,17 @@ public final class Merges {
     }
   }
 
-  private void merge(Target target, LocalWriter localWriter, List<Turn> turns) {
+  private void merge(Target target, LocalWriter localWriter, List<Turn> turns)
+      throws DcoreException {
     Quorum quorum = turns.getFirst().quorum;
     Item read = replica.read(target.object, target.key, quorum).join();
     List<byte[]> values = read.values();
     List<Runnable> answers = new ArrayList<>();
     for (Turn turn : turns) {
       try {
-        byte[] result = turn.step.apply(values, localWriter);
+        values = turn.step.apply(values, localWriter);
+        byte[] result = values.getFirst();
         localWriter.last = result;
-        values = List.of(result);
         answers.add(() -> turn.result.complete(result));
       } catch (Throwable e) {
         turn.result.completeExceptionally(e);
@@ -124,10 +126,27 @@ public final class Merges {
       boolean _ = Thread.interrupted(); // One caller's interrupt is not meant for the next.
     }
     if (!answers.isEmpty()) {
-      Change change = new Change.Replace(Texts.utf8(target.key), read.dots(), values.getFirst());
-      replica.write(target.object, List.of(change), quorum).join();
+      replica.write(target.object, changes(target, read, values), quorum).join();
       answers.forEach(Runnable::run);
     }
+  }
+
+  /// Returns the changes that leave these values. Those that were read, which are the same arrays,
+  /// keep their dots, so that a concurrent write still replaces them.
+  private static List<Change> changes(Target target, Item read, List<byte[]> values)
+      throws DcoreException {
+    List<Dot> replaced = new ArrayList<>(read.dots());
+    List<byte[]> added = new ArrayList<>();
+    for (byte[] value : values) {
+      int index = read.values().indexOf(value);
+      if (index < 0) {
+        added.add(value);
+      } else {
+        replaced.remove(read.dotOf(index));
+      }
+    }
+    byte[] key = Texts.utf8(target.key);
+    return added.stream().<Change>map(value -> new Change.Replace(key, replaced, value)).toList();
   }
 
   /// Takes all turns with the quorum of the oldest. While replicas are out of reach, a turn thus

@@ -8,33 +8,44 @@ import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.CrdtCustom;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.versions.Defaults;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Presents a [ReplicatedObject] as a user's own type.
+///
+/// Only a class that has a field can join it. An update therefore does not replace a state with
+/// unknown fields, but stores its result as a sibling. Readers join all siblings, and the next
+/// update by a class that has every field replaces them.
 public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
   private final ReplicatedObject object;
-  private final Class<T> type;
+  private final TypedValues<T> values;
   private final T initial;
+  private final Defaults defaults;
 
   ReplicatedCustom(ReplicatedObject object, Class<T> type, T initial) {
     this.object = object;
-    this.type = type;
+    this.values = new TypedValues<>(object, type);
     this.initial = initial;
+    this.defaults = new Defaults(initial, encodedOrNull(initial), values.reencoding());
   }
 
   @Override
   public T update(BiFunction<T, Writer, T> change, Consistency level)
       throws DcoreException, InterruptedException {
     Merges.Step step =
-        (values, localWriter) -> {
-          T state = joined(values);
-          Writer writer =
-              localWriter.writer(earlier -> state.join(object.decode(earlier, type)).equals(state));
-          return object.encode(state.join(change.apply(state, writer)));
+        (stored, localWriter) -> {
+          T state = joined(stored);
+          Writer writer = localWriter.writer(earlier -> state.join(decode(earlier)).equals(state));
+          byte[] written = encode(state.join(change.apply(state, writer)));
+          return Stream.concat(Stream.of(written), stored.stream().filter(values::hasUnknownFields))
+              .toList();
         };
-    return object.decode(object.merge(WHOLE, step, level), type);
+    return decode(object.merge(WHOLE, step, level));
   }
 
   @Override
@@ -52,11 +63,51 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
     return object.onChange(item -> joined(item.values()), listener);
   }
 
-  private T joined(List<byte[]> values) throws DcoreException {
-    T state = initial;
-    for (byte[] each : values) {
-      state = state.join(object.decode(each, type));
+  private T joined(List<byte[]> stored) throws DcoreException {
+    T state = stored.isEmpty() ? initial : initial.join(decode(stored.getFirst()));
+    for (int i = 1; i < stored.size(); i++) {
+      state = join(state, decode(stored.get(i)));
     }
     return state;
+  }
+
+  /// A class that lacks a field of a register's value or a set's element copies that write without
+  /// the field. The join takes the copy and the original for the same write, and returns either.
+  /// Trying both orders keeps the original.
+  private T join(T one, T other) throws DcoreException {
+    T forward = one.join(other);
+    T backward = other.join(one);
+    return forward.equals(backward) || information(forward) >= information(backward)
+        ? forward
+        : backward;
+  }
+
+  private int information(T state) throws DcoreException {
+    return defaults.information(object.encode(state));
+  }
+
+  private T decode(byte[] stored) throws DcoreException {
+    try {
+      return values.decode(WHOLE, defaults.complete(stored));
+    } catch (IOException e) {
+      throw values.unreadable(WHOLE, e);
+    }
+  }
+
+  private byte[] encode(T state) throws DcoreException {
+    try {
+      return ReplicatedObject.value(defaults.withNulls(object.encode(state)));
+    } catch (IOException e) {
+      throw ReplicatedObject.unencodable(e);
+    }
+  }
+
+  /// An initial state that the codec refuses supplies no defaults.
+  private byte @Nullable [] encodedOrNull(T state) {
+    try {
+      return object.encode(state);
+    } catch (DcoreException | RuntimeException _) {
+      return null;
+    }
   }
 }

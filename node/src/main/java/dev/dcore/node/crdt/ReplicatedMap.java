@@ -16,16 +16,16 @@ import java.util.function.BiConsumer;
 /// Presents a [ReplicatedObject] as a map.
 public final class ReplicatedMap<V> extends CrdtMap<V> {
   private final ReplicatedObject object;
-  private final Class<V> type;
+  private final TypedValues<V> values;
 
   ReplicatedMap(ReplicatedObject object, Class<V> type) {
     this.object = object;
-    this.type = type;
+    this.values = new TypedValues<>(object, type);
   }
 
   @Override
   public CompletableFuture<Void> putAsync(String key, V value, Consistency level) {
-    return object.put(key, value, level);
+    return values.put(key, value, level);
   }
 
   @Override
@@ -38,7 +38,7 @@ public final class ReplicatedMap<V> extends CrdtMap<V> {
       throws DcoreException, InterruptedException {
     List<Change> changes = new ArrayList<>(entries.size());
     for (Map.Entry<String, V> each : entries.entrySet()) {
-      changes.add(object.putting(each.getKey(), each.getValue()));
+      changes.add(values.putting(each.getKey(), each.getValue()));
     }
     object.writeAll(changes, level);
   }
@@ -46,7 +46,7 @@ public final class ReplicatedMap<V> extends CrdtMap<V> {
   @Override
   public Optional<V> get(String key, Consistency level)
       throws DcoreException, InterruptedException {
-    return object.latest(object.read(key, level), type);
+    return values.latest(object.read(key, level));
   }
 
   @Override
@@ -56,7 +56,7 @@ public final class ReplicatedMap<V> extends CrdtMap<V> {
 
   @Override
   public void forEach(BiConsumer<String, V> action) throws DcoreException, InterruptedException {
-    object.forEach(item -> object.latest(item, type).orElseThrow(), action);
+    object.forEach(item -> values.latest(item).orElseThrow(), action);
   }
 
   @Override
@@ -66,6 +66,6 @@ public final class ReplicatedMap<V> extends CrdtMap<V> {
 
   @Override
   public Subscription onChange(CrdtListener<Optional<V>> listener) {
-    return object.onKeyChange(item -> object.latest(item, type), listener);
+    return object.onKeyChange(values::latest, listener);
   }
 }

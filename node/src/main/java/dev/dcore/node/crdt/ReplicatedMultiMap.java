@@ -13,16 +13,16 @@ import java.util.function.Function;
 /// Presents a [ReplicatedObject] as a multi-value map.
 public final class ReplicatedMultiMap<V> extends CrdtMultiMap<V> {
   private final ReplicatedObject object;
-  private final Class<V> type;
+  private final TypedValues<V> values;
 
   ReplicatedMultiMap(ReplicatedObject object, Class<V> type) {
     this.object = object;
-    this.type = type;
+    this.values = new TypedValues<>(object, type);
   }
 
   @Override
   public CompletableFuture<Void> putAsync(String key, V value, Consistency level) {
-    return object.put(key, value, level);
+    return values.put(key, value, level);
   }
 
   @Override
@@ -33,12 +33,12 @@ public final class ReplicatedMultiMap<V> extends CrdtMultiMap<V> {
   @Override
   public V update(String key, Function<List<V>, V> merge, Consistency level)
       throws DcoreException, InterruptedException {
-    return object.merge(key, type, merge, level);
+    return values.merge(key, merge, level);
   }
 
   @Override
   public List<V> get(String key, Consistency level) throws DcoreException, InterruptedException {
-    return values(object.read(key, level));
+    return values.all(object.read(key, level));
   }
 
   @Override
@@ -49,7 +49,7 @@ public final class ReplicatedMultiMap<V> extends CrdtMultiMap<V> {
   @Override
   public void forEach(BiConsumer<String, List<V>> action)
       throws DcoreException, InterruptedException {
-    object.forEach(this::values, action);
+    object.forEach(values::all, action);
   }
 
   @Override
@@ -59,10 +59,6 @@ public final class ReplicatedMultiMap<V> extends CrdtMultiMap<V> {
 
   @Override
   public Subscription onChange(CrdtListener<List<V>> listener) {
-    return object.onKeyChange(this::values, listener);
-  }
-
-  private List<V> values(Item item) throws DcoreException {
-    return object.decodeAll(item.values(), type);
+    return object.onKeyChange(values::all, listener);
   }
 }

@@ -14,27 +14,27 @@ import java.util.function.Function;
 /// Presents a [ReplicatedObject] as a multi-value register.
 public final class ReplicatedMultiRegister<V> extends CrdtMultiRegister<V> {
   private final ReplicatedObject object;
-  private final Class<V> type;
+  private final TypedValues<V> values;
 
   ReplicatedMultiRegister(ReplicatedObject object, Class<V> type) {
     this.object = object;
-    this.type = type;
+    this.values = new TypedValues<>(object, type);
   }
 
   @Override
   public void set(V value, Consistency level) throws DcoreException, InterruptedException {
-    await(object.put(WHOLE, value, level));
+    await(values.put(WHOLE, value, level));
   }
 
   @Override
   public V update(Function<List<V>, V> merge, Consistency level)
       throws DcoreException, InterruptedException {
-    return object.merge(WHOLE, type, merge, level);
+    return values.merge(WHOLE, merge, level);
   }
 
   @Override
   public List<V> get(Consistency level) throws DcoreException, InterruptedException {
-    return object.decodeAll(object.read(WHOLE, level).values(), type);
+    return values.all(object.read(WHOLE, level));
   }
 
   @Override
@@ -44,6 +44,6 @@ public final class ReplicatedMultiRegister<V> extends CrdtMultiRegister<V> {
 
   @Override
   public Subscription onChange(Consumer<List<V>> listener) {
-    return object.onChange(item -> object.decodeAll(item.values(), type), listener);
+    return object.onChange(values::all, listener);
   }
 }

@@ -18,11 +18,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The operations on one replicated object that all types have in common. Thread-safe.
@@ -58,6 +56,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
 
   public CompletableFuture<Void> remove(String key, Consistency level) {
     try {
+      session.lastReads().forget(id, key);
       return write(List.of(new Change.Delete(key(key))), level);
     } catch (DcoreException e) {
       return CompletableFuture.failedFuture(e);
@@ -65,7 +64,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
   }
 
   public Change putting(String key, Object value) throws DcoreException {
-    return new Change.Put(key(key), encode(value));
+    return new Change.Put(key(key), value(encode(value)));
   }
 
   /// Writes any number of changes, in batches.
@@ -126,24 +125,20 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
         throw after(removed, e);
       }
       List<Change> removals = new ArrayList<>();
-      page.items().forEach(each -> removals.add(new Change.Delete(Texts.utf8(each.key()))));
+      for (Item each : page.items()) {
+        session.lastReads().forget(id, each.key());
+        removals.add(new Change.Delete(Texts.utf8(each.key())));
+      }
       writeAll(removals, level, removed);
       removed += removals.size();
       from = page.next();
     }
   }
 
-  /// Replaces the key's concurrent values with what the function makes of them.
-  public <V> V merge(String key, Class<V> type, Function<List<V>, V> merge, Consistency level)
-      throws DcoreException, InterruptedException {
-    Merges.Step step = (values, _) -> encode(merge.apply(decodeAll(values, type)));
-    return decode(merge(key, step, level), type);
-  }
-
   public byte[] merge(String key, Merges.Step step, Consistency level)
       throws DcoreException, InterruptedException {
     byte[] _ = key(key);
-    return await(session.merges().submit(id, key, quorum(level), step)).clone();
+    return await(session.merges().submit(id, key, quorum(level), step));
   }
 
   CompletableFuture<Void> write(List<Change> changes, Consistency level) {
@@ -161,14 +156,28 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return await(session.replica().size(id));
   }
 
+  /// @throws DcoreException for the first unreadable item, after it has visited all others
   public <V> void forEach(Reader<V> reader, BiConsumer<String, ? super V> action)
       throws DcoreException, InterruptedException {
+    DcoreException first = null;
+    long unreadable = 0;
     for (byte[] from = new byte[0]; from != null; ) {
       Page<Item> page = await(session.replica().scan(id, from, PAGE_ITEMS));
       for (Item each : page.items()) {
-        action.accept(each.key(), reader.read(each));
+        try {
+          action.accept(each.key(), reader.read(each));
+        } catch (DcoreException e) {
+          first = first == null ? e : first;
+          unreadable++;
+        }
       }
       from = page.next();
+    }
+    if (first != null) {
+      String count = " (the first of " + unreadable + " unreadable keys)";
+      throw unreadable == 1
+          ? first
+          : new DcoreException(first.code(), first.sentence() + count, first);
     }
   }
 
@@ -205,14 +214,22 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return within(Limits.KEY_BYTES_MAX, "a key or element", Texts.utf8(key));
   }
 
-  public byte[] encode(Object value) throws DcoreException {
+  static byte[] value(byte[] encoded) throws DcoreException {
+    return within(Limits.VALUE_BYTES_MAX, "a value", encoded);
+  }
+
+  byte[] encode(Object value) throws DcoreException {
     Objects.requireNonNull(value, "the value is null: give an object");
     try {
-      return within(Limits.VALUE_BYTES_MAX, "a value", session.payloads().encode(value));
+      return session.payloads().encode(value);
     } catch (IOException e) {
-      throw new DcoreException(
-          ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(e), e);
+      throw unencodable(e);
     }
+  }
+
+  static DcoreException unencodable(IOException why) {
+    return new DcoreException(
+        ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(why), why);
   }
 
   private static byte[] within(int bytesMax, String what, byte[] bytes) throws DcoreException {
@@ -222,32 +239,5 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
           what + " may have at most " + bytesMax + " bytes, and this one has " + bytes.length);
     }
     return bytes;
-  }
-
-  public <V> V decode(byte[] value, Class<V> type) throws DcoreException {
-    try {
-      return Objects.requireNonNull(session.payloads().decode(value, type), "it is null");
-    } catch (IOException | RuntimeException e) {
-      throw new DcoreException(
-          ErrorCode.FAILED_PRECONDITION,
-          "a value of %s cannot be read as %s: %s"
-              .formatted(CrdtNames.describe(id), type.getSimpleName(), Failures.lineOf(e)),
-          e);
-    }
-  }
-
-  /// Returns the last writer's value.
-  public <V> Optional<V> latest(Item item, Class<V> type) throws DcoreException {
-    List<byte[]> values = item.values();
-    return values.isEmpty() ? Optional.empty() : Optional.of(decode(values.getFirst(), type));
-  }
-
-  public <V> List<V> decodeAll(List<byte[]> values, Class<V> type) throws DcoreException {
-    List<V> decoded = new ArrayList<>(values.size());
-    for (byte[] each : values) {
-      // A merge that changes an array must not change what an earlier turn returns.
-      decoded.add(decode(each.clone(), type));
-    }
-    return List.copyOf(decoded);
   }
 }

@@ -13,21 +13,21 @@ import java.util.function.Consumer;
 /// Presents a [ReplicatedObject] as a register.
 public final class ReplicatedRegister<V> extends CrdtRegister<V> {
   private final ReplicatedObject object;
-  private final Class<V> type;
+  private final TypedValues<V> values;
 
   ReplicatedRegister(ReplicatedObject object, Class<V> type) {
     this.object = object;
-    this.type = type;
+    this.values = new TypedValues<>(object, type);
   }
 
   @Override
   public void set(V value, Consistency level) throws DcoreException, InterruptedException {
-    await(object.put(WHOLE, value, level));
+    await(values.put(WHOLE, value, level));
   }
 
   @Override
   public Optional<V> get(Consistency level) throws DcoreException, InterruptedException {
-    return object.latest(object.read(WHOLE, level), type);
+    return values.latest(object.read(WHOLE, level));
   }
 
   @Override
@@ -37,6 +37,6 @@ public final class ReplicatedRegister<V> extends CrdtRegister<V> {
 
   @Override
   public Subscription onChange(Consumer<Optional<V>> listener) {
-    return object.onChange(item -> object.latest(item, type), listener);
+    return object.onChange(values::latest, listener);
   }
 }

@@ -36,6 +36,11 @@ public final class SessionCrdts extends Crdts {
   }
 
   @Override
+  public Crdts discardingUnknownFields() {
+    return new SessionCrdts(session.discardingUnknownFields());
+  }
+
+  @Override
   public CrdtCounter counter(String name) {
     return new ReplicatedCounter(session.object(name, Kind.COUNTER));
   }

@@ -13,6 +13,7 @@ import dev.dcore.node.NotReady;
 import dev.dcore.node.Received;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.context.OrderlyStop;
+import dev.dcore.node.versions.UnknownFields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -185,9 +186,14 @@ final class ArrivalWork implements Runnable {
     return new String(key, StandardCharsets.UTF_8);
   }
 
+  /// What a handler last read of a key.
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  private record Read(byte[] value, Class<?> type) {}
+
   private final class Values implements Received {
     private final Item item;
     private final TreeMap<String, byte @Nullable []> own = new TreeMap<>();
+    private final Map<String, Read> read = new TreeMap<>();
     private boolean ended;
 
     Values(Item item) {
@@ -240,10 +246,18 @@ final class ArrivalWork implements Runnable {
           own.containsKey(key)
               ? own.get(key)
               : written.containsKey(key) ? written.get(key) : saved(key);
+      if (value == null) {
+        return null;
+      }
       try {
-        return value == null ? null : bus.payloads().decode(value, type);
+        V decoded = bus.payloads().decode(value, type);
+        read.put(key, new Read(value, type));
+        return decoded;
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        throw new UncheckedIOException(
+            "the key \"%s\" cannot be read as %s%s"
+                .formatted(key, type.getSimpleName(), Payloads.detailText(e)),
+            e);
       }
     }
 
@@ -273,15 +287,28 @@ final class ArrivalWork implements Runnable {
     public synchronized void put(String key, Object value) {
       lock();
       try {
-        own.put(key, bus.payloads().encode(value, Courier.BODY_BYTES_MAX));
+        byte[] bytes = bus.payloads().encode(value, Courier.BODY_BYTES_MAX);
+        Read before = read.get(key);
+        if (before != null && before.type.isInstance(value)) {
+          bytes =
+              UnknownFields.carry(
+                  List.of(before.value), bytes, bus.payloads().reencoding(before.type));
+        }
+        own.put(key, bytes);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      } catch (UnknownFields.WouldBeLost e) {
+        throw new IllegalStateException(
+            "the key \"%s\" cannot be written, because %s: upgrade this program, or delete the key first"
+                .formatted(key, e.getMessage()),
+            e);
       }
     }
 
     @Override
     public synchronized void delete(String key) {
       lock();
+      read.remove(key);
       own.put(key, null);
     }
 

@@ -5,6 +5,7 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.node.Codec;
 import dev.dcore.node.MessageFailed;
+import dev.dcore.node.versions.Reencoding;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,10 @@ public final class Payloads {
 
   public <T> T decode(byte[] body, Class<T> type) throws IOException {
     return type.equals(byte[].class) ? type.cast(body) : codec.decode(body, type);
+  }
+
+  public Reencoding reencoding(Class<?> type) {
+    return body -> encode(decode(body.clone(), type));
   }
 
   /// @throws CompletionException of a [MessageFailed], when it is not of this type

@@ -26,7 +26,12 @@ class SettingValuesTest {
   record Outer(double rate, Inner inner) {}
 
   private static <T> T read(Class<T> type, T initial, String typed) throws IOException {
-    return new SettingValues<>(type, initial).read(typed.getBytes(StandardCharsets.UTF_8));
+    return new SettingValues<>(type, initial)
+        .read(typed.getBytes(StandardCharsets.UTF_8), _ -> false);
+  }
+
+  private static <T> T read(SettingValues<T> values, byte[] bytes) throws IOException {
+    return values.read(bytes, _ -> false);
   }
 
   @Test
@@ -48,9 +53,9 @@ class SettingValuesTest {
     Outer value = new Outer(0.5, new Inner("ä", false));
     SettingValues<Outer> values =
         new SettingValues<>(Outer.class, new Outer(1, new Inner("", true)));
-    assertEquals(value, values.read(values.write(value)));
+    assertEquals(value, read(values, values.write(value)));
     SettingValues<Duration> spans = new SettingValues<>(Duration.class, Duration.ZERO);
-    assertEquals(Duration.ofDays(3), spans.read(spans.write(Duration.ofDays(3))));
+    assertEquals(Duration.ofDays(3), read(spans, spans.write(Duration.ofDays(3))));
   }
 
   @Test
@@ -84,7 +89,7 @@ class SettingValuesTest {
   void anEmptyOptionalAndATimeAreValues() throws Exception {
     SettingValues<Limits> values = new SettingValues<>(Limits.class, LIMITS);
     Limits open = new Limits(1, Optional.empty(), List.of());
-    assertEquals(open, values.read(values.write(open)));
+    assertEquals(open, read(values, values.write(open)));
     assertEquals(Instant.EPOCH, read(Instant.class, Instant.MAX, "1970-01-01T01:00:00+01:00\n"));
   }
 
@@ -92,7 +97,7 @@ class SettingValuesTest {
 
   private static <T> void assertSurvives(Class<T> type, T value) throws IOException {
     SettingValues<T> values = new SettingValues<>(type, value);
-    assertEquals(value, values.read(values.write(value)));
+    assertEquals(value, read(values, values.write(value)));
   }
 
   @Test
@@ -147,12 +152,12 @@ class SettingValuesTest {
   @Test
   void textIsReadInItsEncodingOrRefused() throws Exception {
     SettingValues<String> values = new SettingValues<>(String.class, "");
-    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16)));
-    assertEquals("Köln", values.read("Köln".getBytes(StandardCharsets.UTF_16LE)));
-    assertEquals("\uFFFD", values.read(values.write("\uFFFD")));
+    assertEquals("Köln", read(values, "Köln".getBytes(StandardCharsets.UTF_16)));
+    assertEquals("Köln", read(values, "Köln".getBytes(StandardCharsets.UTF_16LE)));
+    assertEquals("\uFFFD", read(values, values.write("\uFFFD")));
     byte[] latin = "Bonn\nKöln".getBytes(StandardCharsets.ISO_8859_1);
     assertEquals(
         "line 2 is not in UTF-8: save the file as UTF-8",
-        assertThrows(IOException.class, () -> values.read(latin)).getMessage());
+        assertThrows(IOException.class, () -> read(values, latin)).getMessage());
   }
 }

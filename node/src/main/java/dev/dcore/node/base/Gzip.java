@@ -1,0 +1,45 @@
+package dev.dcore.node.base;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/// Compresses users' values. The first bytes of gzip begin neither JSON nor Protocol Buffers, so
+/// each value says itself whether it is compressed.
+public final class Gzip {
+  private static final byte[] MAGIC = {0x1F, (byte) 0x8B};
+
+  /// A few bytes may stand for gigabytes.
+  private static final int BYTES_MAX = 64 << 20;
+
+  private Gzip() {}
+
+  public static boolean isPacked(byte[] bytes) {
+    return bytes.length > 1 && bytes[0] == MAGIC[0] && bytes[1] == MAGIC[1];
+  }
+
+  public static byte[] pack(byte[] plain) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream(plain.length / 4);
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(plain);
+    }
+    return packed.toByteArray();
+  }
+
+  /// Returns bytes that are not compressed as they are.
+  public static byte[] unpack(byte[] bytes) throws IOException {
+    if (!isPacked(bytes)) {
+      return bytes;
+    }
+    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+      byte[] plain = in.readNBytes(BYTES_MAX + 1);
+      if (plain.length > BYTES_MAX) {
+        throw new IOException("it has more than " + BYTES_MAX + " bytes uncompressed");
+      }
+      return plain;
+    }
+  }
+}

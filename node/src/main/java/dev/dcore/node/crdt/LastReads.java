@@ -1,0 +1,45 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.leaderless.ObjectId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+
+/// The values in which this program's last read of a key found unknown fields, so that its next
+/// write can keep them without another read. It is empty while all programs have the same classes.
+/// Thread-safe.
+public final class LastReads {
+  /// Some 10,000 small values, or 128 of the largest. Beyond it, the oldest reads are forgotten.
+  private static final long BYTES_MAX = 4 << 20;
+
+  private static final int ENTRY_OVERHEAD_BYTES = 256;
+
+  private record Target(ObjectId object, String key) {}
+
+  private record Read(Class<?> type, List<byte[]> values, long bytes) {}
+
+  private final SequencedMap<Target, Read> reads = new LinkedHashMap<>();
+  private long bytes;
+
+  synchronized void remember(ObjectId object, String key, Class<?> type, List<byte[]> values) {
+    forget(object, key);
+    long size = values.stream().mapToLong(each -> each.length).sum();
+    Read read = new Read(type, values, ENTRY_OVERHEAD_BYTES + key.length() + size);
+    reads.put(new Target(object, key), read);
+    bytes += read.bytes;
+    while (bytes > BYTES_MAX) {
+      bytes -= reads.pollFirstEntry().getValue().bytes;
+    }
+  }
+
+  synchronized void forget(ObjectId object, String key) {
+    Read read = reads.remove(new Target(object, key));
+    bytes -= read == null ? 0 : read.bytes;
+  }
+
+  /// @return none unless the key was last read as this type
+  synchronized List<byte[]> values(ObjectId object, String key, Class<?> type) {
+    Read read = reads.get(new Target(object, key));
+    return read == null || read.type != type ? List.of() : read.values;
+  }
+}

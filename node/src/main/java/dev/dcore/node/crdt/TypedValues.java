@@ -1,0 +1,129 @@
+package dev.dcore.node.crdt;
+
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.leaderless.Change;
+import dev.dcore.node.base.Failures;
+import dev.dcore.node.versions.Reencoding;
+import dev.dcore.node.versions.UnknownFields;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/// The values of a [ReplicatedObject] as a user's class. A write keeps the [UnknownFields] of the
+/// values that the program has read. Thread-safe.
+record TypedValues<V>(ReplicatedObject object, Class<V> type) {
+  // --------------------------------------------------------------------------------------- reading
+
+  /// Returns the last writer's value.
+  Optional<V> latest(Item item) throws DcoreException {
+    return all(item).stream().findFirst();
+  }
+
+  List<V> all(Item item) throws DcoreException {
+    List<V> decoded = decodeAll(item.key(), item.values());
+    onRead(item.key(), item.values());
+    return decoded;
+  }
+
+  private void onRead(String key, List<byte[]> values) {
+    if (values.stream().anyMatch(this::hasUnknownFields)) {
+      object.session().lastReads().remember(object.id(), key, type, values);
+    } else {
+      object.session().lastReads().forget(object.id(), key);
+    }
+  }
+
+  boolean hasUnknownFields(byte[] value) {
+    return object.session().keepsUnknownFields()
+        && type != byte[].class
+        && type != String.class
+        && UnknownFields.areIn(value, reencoding());
+  }
+
+  private List<V> decodeAll(String key, List<byte[]> values) throws DcoreException {
+    List<V> decoded = new ArrayList<>(values.size());
+    for (byte[] each : values) {
+      decoded.add(decode(key, each));
+    }
+    return List.copyOf(decoded);
+  }
+
+  V decode(String key, byte[] value) throws DcoreException {
+    try {
+      // A merge that changes an array must not change what an earlier turn returns.
+      V decoded = object.session().payloads().decode(value.clone(), type);
+      return Objects.requireNonNull(decoded, "it is null");
+    } catch (IOException | RuntimeException e) {
+      throw unreadable(key, e);
+    }
+  }
+
+  DcoreException unreadable(String key, Exception why) {
+    return new DcoreException(
+        ErrorCode.FAILED_PRECONDITION,
+        "%s cannot be read as %s: %s"
+            .formatted(describe(key), type.getSimpleName(), Failures.lineOf(why)),
+        why);
+  }
+
+  // --------------------------------------------------------------------------------------- writing
+
+  CompletableFuture<Void> put(String key, V value, Consistency level) {
+    try {
+      return object.write(List.of(putting(key, value)), level);
+    } catch (DcoreException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  Change putting(String key, V value) throws DcoreException {
+    byte[] name = ReplicatedObject.key(key);
+    List<byte[]> read = object.session().lastReads().values(object.id(), key, type);
+    byte[] written = replacing(key, read, value);
+    onRead(key, read.isEmpty() ? read : List.of(written));
+    return new Change.Put(name, written);
+  }
+
+  /// Replaces the key's concurrent values with what the function makes of them.
+  V merge(String key, Function<List<V>, V> merge, Consistency level)
+      throws DcoreException, InterruptedException {
+    Merges.Step step =
+        (values, _) -> List.of(replacing(key, values, merge.apply(decodeAll(key, values))));
+    byte[] written = object.merge(key, step, level);
+    onRead(key, List.of(written));
+    return decode(key, written);
+  }
+
+  private byte[] replacing(String key, List<byte[]> read, V value) throws DcoreException {
+    byte[] written = object.encode(value);
+    try {
+      return ReplicatedObject.value(
+          object.session().keepsUnknownFields()
+              ? UnknownFields.carry(read, written, reencoding())
+              : written);
+    } catch (UnknownFields.WouldBeLost e) {
+      throw new DcoreException(
+          ErrorCode.FAILED_PRECONDITION,
+          "%s cannot be written as %s, because %s: upgrade this program, or write through discardingUnknownFields()"
+              .formatted(describe(key), type.getSimpleName(), e.getMessage()),
+          e);
+    }
+  }
+
+  Reencoding reencoding() {
+    return object.session().payloads().reencoding(type);
+  }
+
+  private String describe(String key) {
+    String owner = CrdtNames.describe(object.id());
+    return object.id().kind().keyed()
+        ? "the key \"" + key + "\" of " + owner
+        : "a value of " + owner;
+  }
+}

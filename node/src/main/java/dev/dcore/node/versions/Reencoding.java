@@ -1,0 +1,19 @@
+package dev.dcore.node.versions;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Decodes bytes as this program's class and encodes the result, which drops what the class lacks.
+@FunctionalInterface
+public interface Reencoding {
+  byte[] of(byte[] bytes) throws IOException;
+
+  /// @return null if the class cannot hold the value
+  default byte @Nullable [] attempt(byte[] bytes) {
+    try {
+      return of(bytes);
+    } catch (IOException | RuntimeException _) {
+      return null;
+    }
+  }
+}

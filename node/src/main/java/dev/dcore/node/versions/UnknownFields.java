@@ -1,0 +1,163 @@
+package dev.dcore.node.versions;
+
+import dev.dcore.node.base.Gzip;
+import dev.dcore.node.versions.StoredValue.Step;
+import dev.dcore.node.versions.StoredValue.Unknown;
+import dev.dcore.node.versions.Trees.Fields;
+import dev.dcore.node.versions.Trees.Items;
+import dev.dcore.node.versions.Trees.Tree;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Carries the fields that a program's class lacks from the values that it read into the value that
+/// it writes. An added field and a removed one look the same, and a rollback needs both.
+///
+/// A field stays with its object. A nested object is identified by its field name or map key, and
+/// an element of a list by its content. An object that the program moved takes its fields along,
+/// and one that it removed loses them. Where that leaves a doubt, the write is refused.
+public final class UnknownFields {
+  /// The write would lose a field, or give it to the wrong object.
+  public static final class WouldBeLost extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private WouldBeLost(String why) {
+      super(why);
+    }
+  }
+
+  private final Tree written;
+  private final Map<Tree, List<Tree>> inWritten;
+
+  /// The content of every object in the values that were read.
+  private final Map<Tree, List<Tree>> inRead = new HashMap<>();
+
+  /// Kept apart until the end, because objects are compared by their content.
+  private final IdentityHashMap<Fields, Map<String, Tree>> additions = new IdentityHashMap<>();
+
+  private UnknownFields(Tree written) {
+    this.written = written;
+    this.inWritten = index(written, new HashMap<>());
+  }
+
+  /// Whether the value has fields that the class lacks.
+  public static boolean areIn(byte[] stored, Reencoding reencoding) {
+    return !StoredValue.of(stored, reencoding).isComplete();
+  }
+
+  /// Returns `written` with the unknown fields of the values that it replaces.
+  ///
+  /// @throws WouldBeLost with a clause that names the field
+  public static byte[] carry(List<byte[]> read, byte[] written, Reencoding reencoding)
+      throws WouldBeLost {
+    List<StoredValue> values = read.stream().map(each -> StoredValue.of(each, reencoding)).toList();
+    if (values.stream().allMatch(StoredValue::isComplete)) {
+      return written;
+    }
+    Tree tree = Trees.parse(written);
+    if (tree == null || values.stream().anyMatch(StoredValue::opaque)) {
+      throw new WouldBeLost("it has data that this program's codec drops");
+    }
+    UnknownFields fields = new UnknownFields(tree);
+    read.forEach(each -> index(Trees.parse(reencoding.attempt(each)), fields.inRead));
+    for (StoredValue value : values) {
+      Map<Tree, List<Tree>> inValue = index(value.known(), new HashMap<>());
+      for (Unknown field : value.unknown()) {
+        fields.add(field, inValue);
+      }
+    }
+    boolean packed = Gzip.isPacked(written) || read.stream().anyMatch(Gzip::isPacked);
+    return fields.additions.isEmpty() ? written : fields.print(written, packed, reencoding);
+  }
+
+  private static Map<Tree, List<Tree>> index(@Nullable Tree tree, Map<Tree, List<Tree>> index) {
+    if (tree != null && (tree instanceof Fields || tree instanceof Items)) {
+      index.computeIfAbsent(tree, _ -> new ArrayList<>()).add(tree);
+      tree.children().forEach(child -> index(child, index));
+    }
+    return index;
+  }
+
+  private void add(Unknown field, Map<Tree, List<Tree>> inValue) throws WouldBeLost {
+    if (owner(field, inValue) instanceof Fields owner) {
+      Tree other =
+          additions
+              .computeIfAbsent(owner, _ -> new LinkedHashMap<>())
+              .put(field.name(), field.value());
+      if (other != null && !other.equals(field.value())) {
+        throw lost(field, "its concurrent values differ in");
+      }
+    }
+  }
+
+  /// @return null if the program has removed the object
+  private @Nullable Tree owner(Unknown field, Map<Tree, List<Tree>> inValue) throws WouldBeLost {
+    Tree at = written;
+    boolean doubtful = false;
+    for (Step step : field.path()) {
+      Tree next = child(at, step);
+      if (next == null && isUnique(step.known(), inValue) && isUnique(step.known(), inWritten)) {
+        next = inWritten.getOrDefault(step.known(), List.of()).getFirst();
+      }
+      // A changed element looks like one that was removed, and another that was added.
+      doubtful = next == null && (doubtful || hasNewElement(at));
+      at = next;
+    }
+    if (doubtful) {
+      throw lost(field, "the write changes or replaces a list element with");
+    }
+    return at;
+  }
+
+  private static @Nullable Tree child(@Nullable Tree parent, Step step) {
+    if (parent instanceof Fields(Map<String, Tree> fields) && step.name() != null) {
+      Tree child = fields.get(step.name());
+      return Trees.NULL.equals(child) ? null : child;
+    } else if (parent instanceof Items(List<Tree> items) && step.name() == null) {
+      return items.stream()
+          .filter(step.known()::equals)
+          .skip(step.equalsBefore())
+          .findFirst()
+          .orElse(null);
+    }
+    return null;
+  }
+
+  private static boolean isUnique(Tree content, Map<Tree, List<Tree>> index) {
+    return count(content, index) == 1;
+  }
+
+  private boolean hasNewElement(@Nullable Tree list) {
+    return list instanceof Items(List<Tree> items)
+        && items.stream().anyMatch(each -> count(each, inWritten) > count(each, inRead));
+  }
+
+  private static int count(Tree content, Map<Tree, List<Tree>> index) {
+    return index.getOrDefault(content, List.of()).size();
+  }
+
+  private byte[] print(byte[] plain, boolean packed, Reencoding reencoding) throws WouldBeLost {
+    additions.forEach((owner, fields) -> fields.forEach(owner.byName()::putIfAbsent));
+    try {
+      byte[] carried = Trees.print(written, packed);
+      if (Objects.equals(Trees.parse(reencoding.of(carried)), Trees.parse(reencoding.of(plain)))) {
+        return carried;
+      }
+    } catch (IOException | RuntimeException _) {
+      // Refused below, as when the object now has a subtype that reads such a field.
+    }
+    throw new WouldBeLost(
+        "it has fields that this program's class lacks, and the new value cannot hold");
+  }
+
+  private static WouldBeLost lost(Unknown field, String why) {
+    return new WouldBeLost(
+        "%s the field \"%s\", which this program's class lacks".formatted(why, field.name()));
+  }
+}
