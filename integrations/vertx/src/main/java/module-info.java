@@ -8,4 +8,9 @@ module dev.dcore.vertx {
   requires org.slf4j;
 
   exports dev.dcore.vertx;
+
+  uses io.vertx.core.spi.VertxServiceProvider;
+
+  provides io.vertx.core.spi.VertxServiceProvider with
+      dev.dcore.vertx.discovery.DcoreProvider;
 }

@@ -29,24 +29,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Clusters Vert.x instances through the shared store of a [Node] or a client. Thread-safe.
 ///
+/// `Vertx.builder().buildClustered()` finds this manager by itself, and configures it [from
+/// properties][#DcoreClusterManager()]. To use a node or client that you have, pass it in:
+///
 /// ```java
 /// Vertx vertx =
 ///     Vertx.builder().withClusterManager(new DcoreClusterManager(node)).buildClustered().await();
 /// ```
 ///
 /// Each Vert.x instance needs a manager of its own, but several managers can share a node. Closing
-/// Vert.x does not close the node, so close Vert.x first. Its locks are [DcoreLock]s.
+/// Vert.x does not close a node that was passed in, so close Vert.x first. Its locks are
+/// [DcoreLock]s.
 @Api
 public final class DcoreClusterManager implements ClusterManager {
-  /// A shorter lease would expire during the election of a leader.
-  private static final Duration LEASE_MIN = Duration.ofSeconds(1);
+  /// Null if each join starts a member or client of its own.
+  private final @Nullable Backing lent;
 
-  /// Messages go to a dead instance for this long, so more is a mistake in the unit.
-  private static final Duration LEASE_MAX = Duration.ofDays(1);
-
-  private final Dcore dcore;
-  private final Keys keys;
-  private final Duration lease;
   private final String nodeId = UUID.randomUUID().toString();
 
   /// From the start of a join until it fails or the instance leaves.
@@ -65,6 +63,7 @@ public final class DcoreClusterManager implements ClusterManager {
 
   /// @param lookups an event loop's context, since a sender's may be that of a blocked worker
   private record Instance(
+      Backing backing,
       Vertx vertx,
       KeyValues store,
       Threads threads,
@@ -75,9 +74,19 @@ public final class DcoreClusterManager implements ClusterManager {
       Calls calls,
       Context lookups) {}
 
+  /// Creates a manager that starts a member or client when Vert.x joins, and closes it when Vert.x
+  /// leaves. It takes the `dcore.*` properties from system properties, from the environment, and
+  /// from `dcore.properties` or the file that the system property `vertx.dcore.config` names. An
+  /// invalid property fails the join.
+  public DcoreClusterManager() {
+    requireVertx5();
+    this.lent = null;
+    this.registrationListener = Subscriptions.NO_LISTENER;
+  }
+
   /// Creates a manager for the cluster named `default`.
   public DcoreClusterManager(Dcore dcore) {
-    this(dcore, "default");
+    this(dcore, Backing.DEFAULT_CLUSTER);
   }
 
   /// Creates a manager with a lease of [LinearizableStore#LEASE].
@@ -91,12 +100,7 @@ public final class DcoreClusterManager implements ClusterManager {
   ///   second to one day
   public DcoreClusterManager(Dcore dcore, String cluster, Duration lease) {
     requireVertx5();
-    if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
-      throw new IllegalArgumentException("the lease must last a second to a day, not " + lease);
-    }
-    this.dcore = dcore;
-    this.keys = new Keys(cluster);
-    this.lease = lease;
+    this.lent = Backing.lent(dcore, cluster, lease);
     this.registrationListener = Subscriptions.NO_LISTENER;
   }
 
@@ -165,16 +169,36 @@ public final class DcoreClusterManager implements ClusterManager {
   }
 
   private void join(Vertx owner, Threads threads) throws DcoreException, InterruptedException {
+    Backing backing =
+        lent != null
+            ? lent
+            : Backing.start(
+                new PropertySources(System.getProperties(), System.getenv(), Values.callersLoader())
+                    .read());
+    try {
+      join(owner, threads, backing);
+    } catch (DcoreException | InterruptedException | RuntimeException e) {
+      backing.release();
+      throw e;
+    }
+  }
+
+  private void join(Vertx owner, Threads threads, Backing backing)
+      throws DcoreException, InterruptedException {
+    Dcore dcore = backing.dcore();
+    Duration lease = backing.lease();
     var _ = dcore.locks(); // It fails in one sentence if the members share no store.
     KeyValues store = dcore.keyValues().bytes();
     clusterHost = dcore instanceof Node node ? ifLocal(node.address().host()) : null;
     Membership.Identity self = new Membership.Identity(nodeId, dcore.name(), lease);
     Membership membership =
-        new Membership(store, keys, self, threads, () -> nodeListener, registrationListener);
+        new Membership(
+            store, backing.keys(), self, threads, () -> nodeListener, registrationListener);
     // A session of its own, so that a leave releases the locks of this instance and no others.
     LinearizableStore session = new LinearizableStore(store.store(), dcore.name(), lease);
     Instance joining =
         new Instance(
+            backing,
             owner,
             store,
             threads,
@@ -224,13 +248,21 @@ public final class DcoreClusterManager implements ClusterManager {
                 "leave",
                 () -> {
                   try {
-                    leave(leaving);
+                    leaveAndRelease(leaving);
                   } finally {
                     inUse.set(false);
                     // Not on a context: Vert.x may block one while it waits for this.
                     done.succeed();
                   }
                 });
+  }
+
+  private static void leaveAndRelease(Instance leaving) {
+    try {
+      leave(leaving);
+    } finally {
+      leaving.backing().release();
+    }
   }
 
   private static void leave(Instance leaving) {
@@ -253,7 +285,9 @@ public final class DcoreClusterManager implements ClusterManager {
   /// Returns the host that the node advertises, or null for a client.
   @Override
   public @Nullable String clusterPublicHost() {
-    return dcore instanceof Node node ? node.address().host() : null;
+    Instance joined = instance;
+    Backing backing = joined == null ? lent : joined.backing();
+    return backing != null && backing.dcore() instanceof Node node ? node.address().host() : null;
   }
 
   @Override
@@ -302,20 +336,24 @@ public final class DcoreClusterManager implements ClusterManager {
 
   @Override
   public <K, V> void getAsyncMap(String name, Completable<AsyncMap<K, V>> done) {
-    done.succeed(new ClusterMap<>(map(keys.asyncMap(name)), instance().calls()));
+    done.succeed(new ClusterMap<>(map(keys().asyncMap(name)), instance().calls()));
   }
 
   @Override
   public <K, V> Map<K, V> getSyncMap(String name) {
     Instance joined = instance();
     return new SyncMap<>(
-        map(keys.syncMap(name)),
+        map(keys().syncMap(name)),
         joined.membership().members(),
         joined.threads(),
         (key, value) ->
             name.equals(HaEntry.MAP) && nodeId.equals(key) && value instanceof String entry
                 ? HaEntry.withoutStopped(entry, joined.vertx().deploymentIDs())
                 : value);
+  }
+
+  private Keys keys() {
+    return instance().backing().keys();
   }
 
   private StoredMap map(byte[] prefix) {
@@ -325,14 +363,16 @@ public final class DcoreClusterManager implements ClusterManager {
   @Override
   public void getLockWithTimeout(String name, long timeout, Completable<Lock> granted) {
     Context context = instance().calls().context();
-    instance().locks().acquire(keys.primitive(name), Duration.ofMillis(timeout), context, granted);
+    instance()
+        .locks()
+        .acquire(keys().primitive(name), Duration.ofMillis(timeout), context, granted);
   }
 
   @Override
   public void getCounter(String name, Completable<Counter> done) {
     Instance joined = instance();
     done.succeed(
-        new ClusterCounter(joined.session().counter(keys.primitive(name)), joined.calls()));
+        new ClusterCounter(joined.session().counter(keys().primitive(name)), joined.calls()));
   }
 
   private Instance instance() {

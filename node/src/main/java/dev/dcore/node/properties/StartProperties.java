@@ -137,7 +137,8 @@ public final class StartProperties {
     return get(name, value -> Path.of(expanded(value)));
   }
 
-  private static String expanded(String path) {
+  /// Replaces a leading `~` or `file:`.
+  public static String expanded(String path) {
     if (path.equals("~") || path.startsWith("~/")) {
       return System.getProperty("user.home") + path.substring(1);
     }

@@ -1,0 +1,79 @@
+package dev.dcore.vertx;
+
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.properties.ClientStart;
+import dev.dcore.node.properties.MemberStart;
+import dev.dcore.node.properties.StartProperties;
+import dev.dcore.node.properties.TemporaryDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The member or client behind a cluster manager, and the manager's settings.
+///
+/// @param owned null if the program closes `dcore`
+record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory owned) {
+  private static final Logger LOG = LoggerFactory.getLogger(Backing.class);
+
+  static final String DEFAULT_CLUSTER = "default";
+
+  /// A shorter lease would expire during the election of a leader.
+  private static final Duration LEASE_MIN = Duration.ofSeconds(1);
+
+  /// Messages go to a dead instance for this long, so more is a mistake in the unit.
+  private static final Duration LEASE_MAX = Duration.ofDays(1);
+
+  static Backing lent(Dcore dcore, String cluster, Duration lease) {
+    return new Backing(dcore, new Keys(cluster), checked(lease), null);
+  }
+
+  /// Starts a member or a client of the manager's own.
+  static Backing start(StartProperties properties) throws InterruptedException {
+    String cluster = properties.text(PropertySources.CLUSTER);
+    Keys keys = new Keys(Objects.requireNonNullElse(cluster, DEFAULT_CLUSTER));
+    Duration lease =
+        properties.get(PropertySources.LEASE, text -> checked(StartProperties.duration(text)));
+    TemporaryDirectory temporary = new TemporaryDirectory();
+    try {
+      Dcore dcore =
+          properties.isClient()
+              ? ClientStart.start(properties)
+              : new MemberStart(properties, System::getenv, _ -> {}, temporary).start();
+      return new Backing(
+          dcore, keys, Objects.requireNonNullElse(lease, LinearizableStore.LEASE), temporary);
+    } catch (InterruptedException | RuntimeException e) {
+      delete(temporary);
+      throw e;
+    }
+  }
+
+  private static Duration checked(Duration lease) {
+    if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
+      throw new IllegalArgumentException("the lease must last a second to a day, not " + lease);
+    }
+    return lease;
+  }
+
+  /// Closes the member or client, if the manager has started it.
+  void release() {
+    if (owned != null) {
+      try {
+        dcore.close();
+      } finally {
+        delete(owned);
+      }
+    }
+  }
+
+  private static void delete(TemporaryDirectory temporary) {
+    try {
+      temporary.close();
+    } catch (IOException e) {
+      LOG.warn("The member's temporary directory cannot be deleted", e);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package dev.dcore.vertx.discovery;
+
+import dev.dcore.vertx.DcoreClusterManager;
+import io.vertx.core.internal.VertxBootstrap;
+import io.vertx.core.spi.VertxServiceProvider;
+import io.vertx.core.spi.cluster.ClusterManager;
+import java.util.ServiceLoader;
+
+/// Makes `buildClustered()` use a [DcoreClusterManager] if the program has no other manager. Vert.x
+/// also calls it for instances that are not clustered, so it reads and starts nothing.
+public final class DcoreProvider implements VertxServiceProvider {
+  /// For the service loader.
+  public DcoreProvider() {}
+
+  @Override
+  public void init(VertxBootstrap vertx) {
+    if (vertx.clusterManager() == null && !findsAnotherManager()) {
+      vertx.clusterManager(new DcoreClusterManager());
+    }
+  }
+
+  /// Vert.x takes the first one, so the order of the class path would decide.
+  private static boolean findsAnotherManager() {
+    return ServiceLoader.load(VertxServiceProvider.class).stream()
+        .anyMatch(provider -> ClusterManager.class.isAssignableFrom(provider.type()));
+  }
+}
