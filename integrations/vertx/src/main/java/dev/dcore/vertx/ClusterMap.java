@@ -39,7 +39,8 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
         () -> {
           StoredMap.Key stored = map.key(key);
           ClassLoader loader = Values.callersLoader();
-          return calls.runInOrder(map, stored.stored(), false, () -> (V) map.get(stored, loader));
+          return calls.runInOrder(
+              map, stored.canonical(), false, () -> (V) map.get(stored, loader));
         });
   }
 
@@ -55,7 +56,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
           StoredMap.Write write = write(key, value, ttl);
           return calls.runInOrder(
               map,
-              write.key().stored(),
+              write.key().canonical(),
               true,
               () -> {
                 map.put(write);
@@ -76,7 +77,13 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<V> remove(K key) {
-    return previous(Objects::nonNull, key, null, FOREVER);
+    return guarded(
+        () -> {
+          StoredMap.Key stored = map.key(key);
+          ClassLoader loader = Values.callersLoader();
+          return calls.runInOrder(
+              map, stored.canonical(), true, () -> (V) map.remove(stored, loader));
+        });
   }
 
   @Override
@@ -104,7 +111,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return compareAndWrite(key, expected, value, ttl);
   }
 
-  private Future<V> previous(Predicate<Object> condition, K key, @Nullable V value, long ttl) {
+  private Future<V> previous(Predicate<Object> condition, K key, V value, long ttl) {
     return guarded(() -> writeIf(condition, write(key, value, ttl)).map(done -> (V) done.found()));
   }
 
@@ -126,7 +133,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   private Future<StoredMap.Outcome> writeIf(Predicate<Object> condition, StoredMap.Write write) {
     ClassLoader loader = Values.callersLoader();
     return calls.runInOrder(
-        map, write.key().stored(), true, () -> map.writeIf(condition, write, loader));
+        map, write.key().canonical(), true, () -> map.writeIf(condition, write, loader));
   }
 
   private StoredMap.Write write(K key, @Nullable V value, long ttl) {
@@ -173,7 +180,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   public Future<List<V>> values() {
     ClassLoader loader = Values.callersLoader();
     List<V> values = new ArrayList<>();
-    return collect(values, entry -> values.add((V) Values.decode(entry.value(), loader)));
+    return collect(values, entry -> values.add((V) entry.read(loader)));
   }
 
   @Override
@@ -182,9 +189,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     Map<K, V> entries = new HashMap<>();
     return collect(
         entries,
-        entry ->
-            entries.put(
-                (K) Values.decode(entry.key(), loader), (V) Values.decode(entry.value(), loader)));
+        entry -> entries.put((K) Values.decode(entry.key(), loader), (V) entry.read(loader)));
   }
 
   private <T> Future<T> collect(T result, Consumer<StoredMap.Entry> collector) {

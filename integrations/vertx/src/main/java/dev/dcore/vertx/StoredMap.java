@@ -11,22 +11,30 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One map in the store, with blocking calls. Keys and values are [encoded][Values]. Thread-safe.
 ///
 /// ```text
 /// PREFIX key            expiry:8, 0:4, value
 /// PREFIX # sha256       expiry:8, length:4, key, value      for a long key
+/// PREFIX canonical key  0:8, 0:4, key in the store          a pointer
 /// ```
 ///
 /// The expiry is in milliseconds since 1970, and readers ignore an entry from then on. A lease
 /// alone would not do: it ends late, and each new leader restarts it in full.
+///
+/// Equal keys can have [several serialized forms][Values#canonicalKey]. An entry stays under the
+/// form that created it, where instances of earlier releases look for it. If that is not the
+/// canonical form, a pointer leads there. Those instances skip pointers as expired.
 final class StoredMap {
   /// The time to live, and the expiry, of an entry that stays.
   static final long FOREVER = Long.MAX_VALUE;
@@ -39,16 +47,39 @@ final class StoredMap {
   /// As for the store's own transactions.
   private static final Duration CONFLICTS_MAX = Duration.ofSeconds(10);
 
+  private static final Logger LOG = LoggerFactory.getLogger(StoredMap.class);
+
+  /// The expiry that marks a pointer.
+  private static final long POINTER = 0;
+
   private final KeyValues store;
   private final ExpiryLeases leases;
   private final byte[] prefix;
 
-  /// @param stored the key in the store
-  /// @param overflow the encoded key if `stored` has only its hash, or else empty
-  record Key(byte[] stored, byte[] overflow) {}
+  /// @param encoded the form that the caller has given
+  /// @param canonical the key in the store of the canonical form, the same for all equal keys
+  record Key(byte[] encoded, byte[] canonical) {}
+
+  /// Where a key's entry is, or will be.
+  ///
+  /// @param encoded the form under which it is stored
+  /// @param unchanged holds while all that was read to find it is unchanged
+  /// @param pointed whether the canonical form is free for a pointer to it
+  private record Slot(
+      byte[] encoded, @Nullable Entry entry, List<KvCompare> unchanged, boolean pointed) {}
 
   /// @param created the revision at which the key was created
-  record Entry(byte[] key, byte[] value, long created) {}
+  record Entry(byte[] key, byte[] value, long created) {
+    /// @throws IllegalStateException with the key, if the value cannot be read
+    Object read(ClassLoader loader) {
+      try {
+        return Values.decode(value, loader);
+      } catch (RuntimeException e) {
+        throw new IllegalStateException(
+            e.getMessage() + "; put or remove the key " + Values.decode(key, loader), e);
+      }
+    }
+  }
 
   /// @param value null to delete the entry
   record Write(Key key, byte @Nullable [] value, long ttlMillis) {}
@@ -69,18 +100,27 @@ final class StoredMap {
 
   Key key(Object key) {
     byte[] encoded = Values.encodeKey(key);
-    return encoded.length <= KEY_BYTES_MAX
-        ? new Key(Bytes.joined(prefix, encoded), new byte[0])
-        : new Key(Bytes.joined(prefix, Bytes.prefixed((byte) '#', Keys.digest(encoded))), encoded);
+    return new Key(encoded, storeKey(Values.canonicalKey(key, encoded)));
+  }
+
+  private byte[] storeKey(byte[] encoded) {
+    return Bytes.joined(
+        prefix,
+        encoded.length <= KEY_BYTES_MAX
+            ? encoded
+            : Bytes.prefixed((byte) '#', Keys.digest(encoded)));
   }
 
   @Nullable Object get(Key key, ClassLoader loader) throws DcoreException, InterruptedException {
-    return value(Dcore.await(store.get(key.stored())), loader);
+    Entry entry = find(key).entry();
+    return entry == null ? null : entry.read(loader);
   }
 
   void put(Write write) throws DcoreException, InterruptedException {
+    Key key = write.key();
+    Slot only = new Slot(key.encoded(), null, List.of(), false);
     long end = System.nanoTime() + CONFLICTS_MAX.toNanos();
-    while (!attempt(write, List.of())) {
+    while (!attempt(write, Values.isSerialized(key.encoded()) ? find(key) : only)) {
       requireTime(end);
     }
   }
@@ -88,23 +128,71 @@ final class StoredMap {
   /// Atomically reads an entry, and writes it if its value meets a condition.
   Outcome writeIf(Predicate<@Nullable Object> condition, Write write, ClassLoader loader)
       throws DcoreException, InterruptedException {
-    byte[] key = write.key().stored();
     long end = System.nanoTime() + CONFLICTS_MAX.toNanos();
     while (true) {
-      Optional<KvItem> item = Dcore.await(store.get(key));
-      Object found = value(item, loader);
+      Slot slot = find(write.key());
+      Entry entry = slot.entry();
+      Object found = entry == null ? null : entry.read(loader);
       if (!condition.test(found)) {
         return new Outcome(found, false);
       }
-      KvCompare unchanged =
-          item.isPresent()
-              ? KvCompare.revisionIs(key, item.get().revision())
-              : KvCompare.absent(key);
-      if (attempt(write, List.of(unchanged))) {
+      if (attempt(write, slot)) {
         return new Outcome(found, true);
       }
       requireTime(end);
     }
+  }
+
+  /// Removes an entry, and returns its value, or null if there was none that can be read.
+  @Nullable Object remove(Key key, ClassLoader loader) throws DcoreException, InterruptedException {
+    long end = System.nanoTime() + CONFLICTS_MAX.toNanos();
+    Slot slot = find(key);
+    while (slot.entry() != null && !attempt(new Write(key, null, FOREVER), slot)) {
+      requireTime(end);
+      slot = find(key);
+    }
+    Entry removed = slot.entry();
+    try {
+      return removed == null ? null : Values.decode(removed.value(), loader);
+    } catch (RuntimeException e) {
+      LOG.warn("The value of a removed entry cannot be read, so remove returns null", e);
+      return null;
+    }
+  }
+
+  /// Looks under the given form first: earlier releases may have stored several of them.
+  private Slot find(Key key) throws DcoreException, InterruptedException {
+    List<KvCompare> unchanged = new ArrayList<>();
+    byte[] own = storeKey(key.encoded());
+    Optional<KvItem> item = read(own, unchanged);
+    Optional<KvItem> canonical =
+        Arrays.equals(own, key.canonical()) ? item : read(key.canonical(), unchanged);
+    Optional<Entry> atCanonical = canonical.flatMap(this::entry);
+    Optional<Entry> entry = item.flatMap(this::entry).or(() -> atCanonical);
+    Optional<byte[]> target = canonical.flatMap(StoredMap::target);
+    if (entry.isEmpty() && target.isPresent() && !Arrays.equals(own, target.get())) {
+      entry = read(target.get(), unchanged).flatMap(this::entry);
+    }
+    byte[] encoded = entry.map(Entry::key).orElseGet(key::encoded);
+    boolean pointed = atCanonical.isEmpty() && !Arrays.equals(storeKey(encoded), key.canonical());
+    return new Slot(encoded, entry.orElse(null), unchanged, pointed);
+  }
+
+  private Optional<KvItem> read(byte[] key, List<KvCompare> unchanged)
+      throws DcoreException, InterruptedException {
+    Optional<KvItem> item = Dcore.await(store.get(key));
+    unchanged.add(
+        item.isPresent()
+            ? KvCompare.revisionIs(key, item.get().revision())
+            : KvCompare.absent(key));
+    return item;
+  }
+
+  private static Optional<byte[]> target(KvItem item) {
+    byte[] stored = item.value();
+    return ByteBuffer.wrap(stored).getLong() == POINTER
+        ? Optional.of(Arrays.copyOfRange(stored, HEADER_BYTES, stored.length))
+        : Optional.empty();
   }
 
   private static void requireTime(long endNanos) throws DcoreException {
@@ -115,15 +203,22 @@ final class StoredMap {
   }
 
   /// @return false if a comparison failed, or the entry's lease ended first
-  private boolean attempt(Write write, List<KvCompare> compares)
-      throws DcoreException, InterruptedException {
+  private boolean attempt(Write write, Slot slot) throws DcoreException, InterruptedException {
     byte[] value = write.value();
     long lease = value == null ? 0 : leases.lease(write.ttlMillis());
-    byte[] key = write.key().stored();
-    KvOp step =
-        value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, stored(write, value), lease);
+    byte[] key = storeKey(slot.encoded());
+    List<KvOp> steps = new ArrayList<>();
+    steps.add(
+        value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, stored(write, slot, value), lease));
+    if (slot.pointed()) {
+      byte[] pointer = write.key().canonical();
+      steps.add(
+          value == null
+              ? KvOp.Delete.of(pointer)
+              : new KvOp.Put(pointer, stored(POINTER, new byte[0], key), lease));
+    }
     try {
-      return Dcore.await(store.transact(new KvMutation.Txn(compares, List.of(step), List.of())))
+      return Dcore.await(store.transact(new KvMutation.Txn(slot.unchanged(), steps, List.of())))
           .succeeded();
     } catch (DcoreException e) {
       if (lease == 0 || e.code() != ErrorCode.NOT_FOUND) {
@@ -134,11 +229,15 @@ final class StoredMap {
     }
   }
 
-  private static byte[] stored(Write write, byte[] value) {
+  private static byte[] stored(Write write, Slot slot, byte[] value) {
     long now = System.currentTimeMillis();
-    byte[] overflow = write.key().overflow();
+    byte[] overflow = slot.encoded().length <= KEY_BYTES_MAX ? new byte[0] : slot.encoded();
+    return stored(now + Math.min(write.ttlMillis(), FOREVER - now), overflow, value);
+  }
+
+  private static byte[] stored(long expiry, byte[] overflow, byte[] value) {
     return ByteBuffer.allocate(HEADER_BYTES + overflow.length + value.length)
-        .putLong(now + Math.min(write.ttlMillis(), FOREVER - now))
+        .putLong(expiry)
         .putInt(overflow.length)
         .put(overflow)
         .put(value)
@@ -152,11 +251,6 @@ final class StoredMap {
   /// Visits the entries page by page, not at one revision.
   void forEach(Consumer<Entry> visitor) throws DcoreException, InterruptedException {
     long _ = Pages.read(store, prefix, item -> entry(item).ifPresent(visitor));
-  }
-
-  private @Nullable Object value(Optional<KvItem> item, ClassLoader loader) {
-    Optional<Entry> entry = item.flatMap(this::entry);
-    return entry.isPresent() ? Values.decode(entry.get().value(), loader) : null;
   }
 
   private Optional<Entry> entry(KvItem item) {

@@ -68,11 +68,11 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public @Nullable V remove(Object key) {
-    return writeIf(Objects::nonNull, key, null);
+    ClassLoader loader = Values.callersLoader();
+    return (V) this.<@Nullable Object>call(() -> map.remove(map.key(key), loader));
   }
 
-  private @Nullable V writeIf(
-      Predicate<@Nullable Object> condition, Object key, byte @Nullable [] value) {
+  private @Nullable V writeIf(Predicate<@Nullable Object> condition, Object key, byte[] value) {
     StoredMap.Write write = new StoredMap.Write(map.key(key), value, StoredMap.FOREVER);
     ClassLoader loader = Values.callersLoader();
     return (V) call(() -> map.writeIf(condition, write, loader)).found();
@@ -106,7 +106,7 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
         entry -> {
           if (entry.created() <= visible) {
             K key = (K) Values.decode(entry.key(), loader);
-            entries.add(Map.entry(key, (V) Values.decode(entry.value(), loader)));
+            entries.add(Map.entry(key, (V) entry.read(loader)));
           }
         });
     return entries;

@@ -15,9 +15,14 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.lang.reflect.Constructor;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The keys and values of maps as bytes. The first byte names the type.
 ///
@@ -57,6 +62,40 @@ final class Values {
     return encode(key);
   }
 
+  /// Returns bytes that are the same for equal keys. Those of [#encodeKey] are not, because Java
+  /// serialization writes a reference in place of an object that it has already written. Here,
+  /// equal immutable parts count as one object.
+  static byte[] canonicalKey(Object key, byte[] encoded) {
+    if (!isSerialized(encoded)) {
+      return encoded;
+    }
+    Map<Object, Object> first = new HashMap<>();
+    UnaryOperator<Object> shared =
+        part -> {
+          Object value = valueOf(part);
+          return value == null
+              ? part
+              : first.computeIfAbsent(List.of(part.getClass(), value), _ -> part);
+        };
+    return of('j').appendBytes(serialized(key, shared)).getBytes();
+  }
+
+  /// Returns what identifies an immutable object, or null for any other.
+  private static @Nullable Object valueOf(Object part) {
+    return switch (part) {
+      case String _, Number _, Boolean _, Character _, UUID _, Record _ -> part;
+      default ->
+          // Dates and times arrive as their serial proxy, which has no equals.
+          part.getClass().getPackageName().equals("java.time")
+              ? ByteBuffer.wrap(serialized(part, UnaryOperator.identity()))
+              : null;
+    };
+  }
+
+  static boolean isSerialized(byte[] encoded) {
+    return encoded[0] == 'j';
+  }
+
   private static Map<String, Object> sortedFields(Map<?, ?> fields) {
     Map<String, Object> sorted = new TreeMap<>();
     fields.forEach((name, value) -> sorted.put((String) name, sorted(value)));
@@ -94,7 +133,7 @@ final class Values {
           case Float number -> of('F').appendInt(Float.floatToIntBits(number));
           case Double number -> of('D').appendLong(Double.doubleToLongBits(number));
           case ClusterSerializable object -> written(object);
-          default -> of('j').appendBytes(serialized(value));
+          default -> of('j').appendBytes(serialized(value, UnaryOperator.identity()));
         };
     return encoded.getBytes();
   }
@@ -111,9 +150,19 @@ final class Values {
     return of('c').appendInt(name.length).appendBytes(name).appendBuffer(content);
   }
 
-  private static byte[] serialized(Object value) {
+  private static byte[] serialized(Object value, UnaryOperator<Object> replacement) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (ObjectOutputStream stream = new ObjectOutputStream(bytes)) {
+    try (ObjectOutputStream stream =
+        new ObjectOutputStream(bytes) {
+          {
+            enableReplaceObject(true);
+          }
+
+          @Override
+          protected @Nullable Object replaceObject(@Nullable Object part) {
+            return part == null ? null : replacement.apply(part);
+          }
+        }) {
       stream.writeObject(value);
     } catch (IOException e) {
       throw new IllegalArgumentException(

@@ -19,7 +19,14 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InvalidClassException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.nio.ByteBuffer;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +83,61 @@ class MapsTest {
     assertTrue(leases <= count / 500, leases + " leases");
     map.clear().await();
     assertEquals(List.of(), stored());
+  }
+
+  private record Route(Object from, Object to) implements Serializable {}
+
+  private static final class Changed implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    private void readObject(ObjectInputStream in) throws IOException {
+      throw new InvalidClassException("another version");
+    }
+  }
+
+  @Test
+  void anUnreadableEntryNamesItsKeyAndCanBeRemoved() {
+    map.put("cart of Ann", new Changed()).await();
+    assertTrue(failure(map.entries()).getMessage().endsWith("cart of Ann"));
+
+    assertNull(map.remove("cart of Ann").await());
+
+    assertEquals(0, map.size().await());
+  }
+
+  @Test
+  void equalKeysAreOneKeyWhetherOrNotTheirFieldsAreOneObject() throws Exception {
+    for (Object part : List.of("Oslo", "long".repeat(200), 1_000L, LocalDate.of(2020, 1, 2))) {
+      Route shared = new Route(part, part);
+      Route apart = new Route(part, Values.decode(Values.encode(part), Values.callersLoader()));
+      for (List<Route> keys : List.of(List.of(shared, apart), List.of(apart, shared))) {
+        map.put(keys.getFirst(), 1).await();
+        assertEquals(1, map.putIfAbsent(keys.getLast(), 2).await());
+        map.put(keys.getLast(), 3).await();
+        assertEquals(3, map.get(keys.getFirst()).await());
+        assertEquals(List.of(3), map.values().await());
+        assertEquals(3, map.remove(keys.getLast()).await());
+        assertEquals(List.of(), stored());
+      }
+    }
+  }
+
+  @Test
+  void anEntryIsWhereEarlierReleasesKeepIt() throws Exception {
+    Route apart = new Route("Oslo", String.valueOf("Oslo".toCharArray()));
+    ByteArrayOutputStream released = new ByteArrayOutputStream();
+    released.write(new Keys("default").asyncMap(name));
+    released.write('j');
+    try (ObjectOutputStream stream = new ObjectOutputStream(released)) {
+      stream.writeObject(apart);
+    }
+    map.put(apart, 1).await();
+    byte[] entry = store.get(released.toByteArray()).join().orElseThrow().value();
+    map.clear().await();
+
+    store.put(released.toByteArray(), entry, 0).join();
+
+    assertEquals(1, map.get(apart).await());
   }
 
   @Test
