@@ -41,7 +41,8 @@ public final class Defaults {
     }
     fields.forEach((name, field) -> defaults.add(new Default(path, name, field)));
     for (Shape.Part part : parts(value)) {
-      if (part.of(value) instanceof Record nested) {
+      // A field of an interface type may hold another variant than in the initial state.
+      if (part.type.isRecord() && part.of(value) instanceof Record nested) {
         List<String> inner = Stream.concat(path.stream(), Stream.of(part.name)).toList();
         collect(nested, fields.get(part.name), inner);
       }
@@ -71,7 +72,9 @@ public final class Defaults {
         Objects.requireNonNull(owner(tree, field)).put(field.name, field.value);
       }
     }
-    return Trees.print(tree, Gzip.isPacked(stored));
+    byte[] completed = Trees.print(tree, Gzip.isPacked(stored));
+    // A state of another subtype than the initial one may reject its fields.
+    return read != null && reencoding.attempt(completed) == null ? stored : completed;
   }
 
   /// Spells out the nulls that the codec has omitted, so that they do not count as missing.
