@@ -117,6 +117,18 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     theirs.writeLock().unlock();
   }
 
+  @Test
+  void aVacancyIsSharedAndExcludesLeaders() throws Exception {
+    try (Grant _ = one.election("v").lead(LONG)) {
+      assertThrows(NotGranted.class, () -> two.vacancy("v").acquire(Duration.ZERO));
+    }
+    try (Grant _ = one.vacancy("v").acquire(LONG);
+        Grant _ = two.vacancy("v").acquire(LONG)) {
+      assertThrows(NotGranted.class, () -> two.election("v").lead(Duration.ZERO));
+    }
+    two.election("v").lead(LONG).close();
+  }
+
   /// `a` would see the contenders of `a/b`.
   @Test
   void noNameIsThePartOfAnother() throws Exception {

@@ -154,6 +154,16 @@ public class LinearizableStore implements Registry, AutoCloseable {
     };
   }
 
+  /// Returns a shared lock that keeps an election without a leader. It is granted once all earlier
+  /// candidates have left, and later candidates, also those of earlier releases, wait for its
+  /// holders.
+  ///
+  /// @hidden
+  @Internal
+  public Lock vacancy(String election) {
+    return queued(election, StoreLock.Queue.ofVacancy(Names.prefix("election", election)), null);
+  }
+
   /// Returns a barrier.
   ///
   /// @param parties the number of programs that the barrier waits for

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 /// dcore/lock/NAME/w/ID            a contender; its value is the program's name
 /// dcore/lock/NAME/r/ID            a contender that only reads
 /// dcore/election/NAME/ID          a candidate
+/// dcore/election/NAME/#ID         a holder of the election's vacancy
 /// dcore/permits/NAME/ID           a holder of a permit, or the next one
 /// dcore/gate/NAME/ID              a contender for a permit
 /// dcore/barrier/NAME/...          see StoreBarrier

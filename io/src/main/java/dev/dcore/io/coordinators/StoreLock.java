@@ -71,6 +71,10 @@ final class StoreLock extends Lock {
   /// @param all the prefix of all contenders' keys
   /// @param permits how many may hold at a time
   record Queue(String own, String ahead, String all, int permits) {
+    /// Starts the key of a holder of an election's vacancy. It sorts before the candidates' ids,
+    /// which start with a hexadecimal digit.
+    private static final String VACANCY = "#";
+
     static Queue ofWriters(String prefix) {
       return new Queue(prefix + "w/", prefix, prefix, 1);
     }
@@ -80,9 +84,21 @@ final class StoreLock extends Lock {
       return new Queue(prefix + "r/", prefix + "w/", prefix, writers + 1);
     }
 
+    /// Candidates wait for every key of their election, so these holders are its readers.
+    static Queue ofVacancy(String prefix) {
+      return new Queue(prefix + VACANCY, prefix, prefix, 1);
+    }
+
+    /// The keys that its contenders wait for.
+    KeyRange awaited() {
+      return own.equals(ahead + VACANCY)
+          ? new KeyRange(Bytes.utf8(ahead + "0"), Bytes.utf8(ahead + "g"))
+          : KeyRange.ofPrefix(Bytes.utf8(ahead));
+    }
+
     /// Whether its contenders wait for each other.
     boolean competes() {
-      return own.startsWith(ahead);
+      return own.startsWith(ahead) && !own.equals(ahead + VACANCY);
     }
   }
 
@@ -193,7 +209,7 @@ final class StoreLock extends Lock {
     }
     try {
       return StoreCalls.await(answer, KvAnswer.Found.class).items().stream()
-                  .filter(item -> Names.text(item.key()).startsWith(queue.ahead))
+                  .filter(item -> queue.awaited().contains(item.key()))
                   .count()
               + (queue.competes() ? turn.ahead(queue.permits) : 0)
           < queue.permits;
@@ -352,7 +368,7 @@ final class StoreLock extends Lock {
         Bytes.utf8(in.own + loop.contenderId(lease)),
         Bytes.utf8(Names.GUARD + Long.toHexString(lease)),
         Bytes.utf8(holder),
-        KeyRange.ofPrefix(Bytes.utf8(in.ahead)),
+        in.awaited(),
         in.permits,
         lease,
         loop.store().guarantees().readsInWrites());
