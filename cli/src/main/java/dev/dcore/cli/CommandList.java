@@ -13,6 +13,7 @@ import dev.dcore.cli.cluster.UpCommand;
 import dev.dcore.cli.coordination.CoordinatorCommand;
 import dev.dcore.cli.coordination.ElectCommand;
 import dev.dcore.cli.coordination.LockCommand;
+import dev.dcore.cli.coordination.SchedulesCommand;
 import dev.dcore.cli.coordination.ServiceCommand;
 import dev.dcore.cli.crdt.CrdtCommand;
 import dev.dcore.cli.doctor.DoctorCommand;
@@ -124,6 +125,7 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("service", ServiceCommand.class),
               new Entry("lock", LockCommand.class),
               new Entry("elect", ElectCommand.class),
+              new Entry("schedules", SchedulesCommand.class),
               new Entry("coordinator", CoordinatorCommand.class)),
           new Subject(
               "Applications",

@@ -119,6 +119,34 @@ class CoordinationCommandsTest {
   }
 
   @Test
+  void schedulesShowsTheLeaderAndTheLastRunOfEachMethod() throws Exception {
+    var keys = agent.node().keyValues();
+    String times = " 2030-05-02T03:00:00.004Z 2030-05-02T03:00:07.5Z ";
+    assertEquals("no scheduled methods found\n", run("schedules").out());
+    try (LinearizableStore store = DcoreClient.connect(home).coordination("web 1");
+        Grant grant = store.election("scheduled/shop/a.busy").lead(Duration.ofMinutes(1))) {
+      String running = "running" + times + grant.fencingToken() + " web 1";
+      keys.put("dcore/scheduled-run/shop/a.busy", running);
+      keys.put("dcore/scheduled-run/shop/b.crashed", running);
+      keys.put("dcore/scheduled-run/shop/c.done", "failed" + times + "7 web 2");
+      keys.put("dcore/scheduled-run/shop/d.new", "none" + times + "7 web 2");
+      assertEquals(
+          """
+          METHOD          LEADER  LAST RAN ON  BEGAN                 ENDED                 STATE
+          shop/a.busy     web 1   web 1        2030-05-02T03:00:00Z  -                     running
+          shop/b.crashed  -       web 1        2030-05-02T03:00:00Z  -                     unknown
+          shop/c.done     -       web 2        2030-05-02T03:00:00Z  2030-05-02T03:00:07Z  failed
+          shop/d.new      -       -            -                     -                     not run yet
+          """,
+          run("schedules").out());
+      String json = run("schedules", "--json").out();
+      assertTrue(json.contains("\"ended\" : \"2030-05-02T03:00:07.5Z\""), json);
+    } finally {
+      run("kv", "delete", "--prefix", "dcore/scheduled-run/");
+    }
+  }
+
+  @Test
   void aClientAddsToACounterInOneCommand() throws Exception {
     try (LinearizableStore store = DcoreClient.connect(home).coordination("adder")) {
       byte[] key = "dcore/counter/c".getBytes(StandardCharsets.UTF_8);
@@ -349,7 +377,7 @@ class CoordinationCommandsTest {
 
   /// The options come before the command that is to be run.
   private static Dcore.Ended run(String... arguments) {
-    int words = List.of("lock", "elect").contains(arguments[0]) ? 1 : 2;
+    int words = List.of("lock", "elect", "schedules").contains(arguments[0]) ? 1 : 2;
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(words, List.of("--data-dir", home.toString()));
     return CommandLineTest.run(all.toArray(String[]::new));

@@ -289,6 +289,7 @@ final class ClusterScenario {
     // The command holds the lock until its input is closed.
     Feed _ = dcore.start("lock --agent=n1 door cat");
     dcore.run("lock --show door", ".contenders[].fencingToken number");
+    dcore.run("schedules");
     dcore.run("coordinator show");
     n1.ask("GET /v1/coordinator");
     dcore.run("coordinator export keys.jsonl");

@@ -1,0 +1,98 @@
+package dev.dcore.cli.coordination;
+
+import dev.dcore.cli.agents.AskingCommand;
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.io.coordinators.Contender;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvItem;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/// `dcore schedules`. It reads the keys that the Spring starter's `RunHistory` describes.
+@Command(
+    name = "schedules",
+    description = {
+      "Shows where and when each scheduled method last ran.",
+      "Lists the @OnOneInstance methods of Spring applications, with their current leaders. A run "
+          + "is running, succeeded, failed, or unknown if its leader did not record an end."
+    })
+public final class SchedulesCommand extends AskingCommand {
+  private static final String RUNS = "dcore/scheduled-run/";
+  private static final Pattern RUN =
+      Pattern.compile("(running|succeeded|failed) (\\S+) (\\S+) (\\d{1,18}) (.+)", Pattern.DOTALL);
+
+  record Schedules(List<Method> methods) {}
+
+  record Method(String name, @Nullable String leader, @Nullable Run lastRun) {}
+
+  record Run(
+      String instance, String began, @Nullable String ended, String state, long fencingToken) {}
+
+  @Override
+  public Integer call() throws CommandFailed, InterruptedException {
+    List<Method> methods = new ArrayList<>();
+    try (LinearizableStore store = CoordinationOptions.open(agents)) {
+      for (KvItem item : StoreCalls.list(store.store(), Bytes.utf8(RUNS))) {
+        String name = new String(item.key(), StandardCharsets.UTF_8).substring(RUNS.length());
+        Optional<Contender> leader = store.election("scheduled/" + name).leader();
+        Run run = run(new String(item.value(), StandardCharsets.UTF_8), leader.orElse(null));
+        methods.add(new Method(name, leader.map(Contender::name).orElse(null), run));
+      }
+    } catch (KvStoreFailed e) {
+      throw new CommandFailed(String.valueOf(e.getMessage()), e);
+    }
+    return output.lines(new Schedules(methods), SchedulesCommand::text);
+  }
+
+  private static @Nullable Run run(String stored, @Nullable Contender leader) {
+    Matcher words = RUN.matcher(stored);
+    if (!words.matches()) {
+      return null;
+    }
+    long token = Long.parseLong(words.group(4));
+    if (!words.group(1).equals("running")) {
+      return new Run(words.group(5), words.group(2), words.group(3), words.group(1), token);
+    }
+    // A later term of the same instance has a higher token.
+    boolean leads =
+        leader != null && leader.name().equals(words.group(5)) && leader.fencingToken() <= token;
+    return new Run(words.group(5), words.group(2), null, leads ? "running" : "unknown", token);
+  }
+
+  private static String text(Schedules all) {
+    if (all.methods().isEmpty()) {
+      return "no scheduled methods found\n";
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("METHOD", "LEADER", "LAST RAN ON", "BEGAN", "ENDED", "STATE"));
+    for (Method method : all.methods()) {
+      String leader = Output.orDash(method.leader());
+      Run run = method.lastRun();
+      rows.add(
+          run == null
+              ? List.of(method.name(), leader, "-", "-", "-", "not run yet")
+              : List.of(
+                  method.name(),
+                  leader,
+                  run.instance(),
+                  seconds(run.began()),
+                  seconds(Output.orDash(run.ended())),
+                  run.state()));
+    }
+    return Output.table(rows);
+  }
+
+  private static String seconds(String time) {
+    return time.replaceFirst("\\.\\d+Z$", "Z");
+  }
+}
