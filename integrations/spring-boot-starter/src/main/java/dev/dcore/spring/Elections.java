@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import dev.dcore.io.coordinators.Election;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.DcoreException;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,6 +72,12 @@ final class Elections implements AutoCloseable {
   ///
   /// @return empty if the starter is disabled. The instance then never leads
   Optional<Candidacy> enter(String name, Consumer<Term> serve) {
+    return enter(name, store -> store.election(name), serve);
+  }
+
+  /// Like [#enter(String, Consumer)], for an election with conditions of its own.
+  Optional<Candidacy> enter(
+      String name, Function<LinearizableStore, Election> election, Consumer<Term> serve) {
     if (!enabled) {
       LOG.warn("dcore.enabled is false, so this instance never leads {}", name);
       return Optional.empty();
@@ -89,7 +97,7 @@ final class Elections implements AutoCloseable {
           "The election of " + name + " needs a store that the members share",
           "set dcore.expect, or dcore.coordinator to etcd or zookeeper");
     }
-    Candidacy candidacy = new Candidacy(name, () -> session().election(name), serve);
+    Candidacy candidacy = new Candidacy(name, () -> election.apply(session()), serve);
     candidacies.add(candidacy);
     var _ = candidacy.over().thenRun(() -> candidacies.remove(candidacy));
     candidacy.start();

@@ -18,8 +18,9 @@ import java.lang.annotation.Target;
 /// ```
 ///
 /// The instances elect a leader for each method, and only the leader follows the schedule. A new
-/// leader runs the method at once if it was due in the meantime. Each tick of a cron schedule runs
-/// at most once, whatever the instances' clocks say, so a run that crashes is not repeated.
+/// leader continues from the last run that the store has recorded: it runs the method at once if it
+/// was due in the meantime, and otherwise waits. Each tick of a cron schedule runs at most once,
+/// whatever the instances' clocks say, so a run that crashes is not repeated.
 ///
 /// A leader that loses contact with the cluster interrupts the method before another instance can
 /// begin. A paused process cannot do that, so pass [ScheduledRun#fencingToken] to whatever the
@@ -33,7 +34,9 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface OnOneInstance {
-  /// The name under which instances compete, which may contain `${…}` placeholders. The default is
-  /// `BEAN.METHOD`. Set it before you rename either, or old and new instances both run the method.
+  /// The name under which the instances of all applications on the cluster compete. It may contain
+  /// `${…}` placeholders. The default is `APPLICATION/BEAN.METHOD`, or `BEAN.METHOD` without a
+  /// `spring.application.name`. Set it to that name before you rename any of the three, or old and
+  /// new instances both run the method.
   String value() default "";
 }

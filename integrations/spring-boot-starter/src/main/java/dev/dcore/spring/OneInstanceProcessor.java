@@ -2,16 +2,20 @@ package dev.dcore.spring;
 
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.StringUtils;
@@ -25,9 +29,34 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
   private static final ScopedValue<String> BEAN_NAME = ScopedValue.newInstance();
   private static final ScopedValue<Scheduled> SCHEDULE = ScopedValue.newInstance();
 
+  /// Reveals the scheduler, which Spring chooses only when the context has been refreshed.
+  private static final class Registrar extends ScheduledTaskRegistrar {
+    final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    @Override
+    public void afterPropertiesSet() {
+      super.afterPropertiesSet();
+      started.complete(null);
+    }
+
+    TaskScheduler scheduler() {
+      return Objects.requireNonNull(getScheduler());
+    }
+  }
+
+  private final Registrar registrar;
   private @Nullable BeanFactory beans;
   private StringValueResolver placeholders = text -> text;
   private volatile @Nullable ScheduledJobs jobs;
+
+  OneInstanceProcessor() {
+    this(new Registrar());
+  }
+
+  private OneInstanceProcessor(Registrar registrar) {
+    super(registrar);
+    this.registrar = registrar;
+  }
 
   @Override
   public void setBeanFactory(BeanFactory beans) {
@@ -66,28 +95,47 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
     }
     ScheduledJobs all = Objects.requireNonNull(beans).getBean(ScheduledJobs.class);
     jobs = all;
-    String bean = BEAN_NAME.get();
-    String name = one.value().isEmpty() ? bean + "." + method.getName() : resolve(one.value());
-    ScheduledJob job = all.job(name, bean, method.getName());
-    Supplier<@Nullable Instant> ticks = ticks(cron, resolve(SCHEDULE.get().zone()), all);
-    // The plain runnable observes itself, so calls that do not run are not measured.
-    return new ScheduledMethodRunnable(target, method, qualifier, () -> ObservationRegistry.NOOP) {
-      @Override
-      public void run() {
-        job.onCall(new ScheduledJob.Call(plain, ticks.get()));
-      }
-    };
+    String given = one.value().isEmpty() ? null : resolve(one.value());
+    ScheduledJob job = all.job(given, BEAN_NAME.get(), target, method);
+    // The plain runnable observes itself, so calls that do not run are not measured. The qualifier
+    // selects the scheduler.
+    UnaryOperator<Runnable> asTask =
+        work ->
+            new ScheduledMethodRunnable(target, method, qualifier, () -> ObservationRegistry.NOOP) {
+              @Override
+              public void run() {
+                work.run();
+              }
+            };
+    ScheduledJob.Alarm alarm = (work, at) -> registrar.scheduler().schedule(asTask.apply(work), at);
+    ScheduledJob.Trigger trigger = job.add(schedule(SCHEDULE.get()), plain, alarm);
+    var _ = registrar.started.thenRun(trigger::start);
+    return asTask.apply(trigger::onCall);
   }
 
-  private static Supplier<@Nullable Instant> ticks(String cron, String zone, ScheduledJobs jobs) {
-    if (cron.isEmpty()) {
-      return () -> null;
+  /// Spring checks afterwards that the annotation has exactly one kind of schedule.
+  private Schedule schedule(Scheduled scheduled) {
+    String cron = resolve(scheduled.cron());
+    if (!cron.isEmpty()) {
+      String zone = resolve(scheduled.zone());
+      return new Schedule.Cron(
+          CronExpression.parse(cron),
+          zone.isBlank() ? null : StringUtils.parseTimeZoneString(zone).toZoneId());
     }
-    CronExpression expression = CronExpression.parse(cron);
-    ZoneId id = zone.isBlank() ? null : StringUtils.parseTimeZoneString(zone).toZoneId();
-    return () ->
-        CronTicks.at(
-            expression, ZonedDateTime.now(id == null ? jobs.clock() : jobs.clock().withZone(id)));
+    ChronoUnit unit = scheduled.timeUnit().toChronoUnit();
+    Duration rate = period(scheduled.fixedRate(), scheduled.fixedRateString(), unit);
+    return rate.isPositive()
+        ? new Schedule.Periodic(rate, false)
+        : new Schedule.Periodic(
+            period(scheduled.fixedDelay(), scheduled.fixedDelayString(), unit), true);
+  }
+
+  /// Returns zero if neither attribute is set.
+  private Duration period(long number, String text, ChronoUnit unit) {
+    String resolved = resolve(text);
+    return resolved.isEmpty()
+        ? Duration.of(Math.max(number, 0), unit)
+        : DurationFormatterUtils.detectAndParse(resolved, DurationFormat.Unit.fromChronoUnit(unit));
   }
 
   private String resolve(String text) {
@@ -99,7 +147,7 @@ final class OneInstanceProcessor extends ScheduledAnnotationBeanPostProcessor {
     super.postProcessBeforeDestruction(bean, beanName);
     ScheduledJobs all = jobs;
     if (all != null) {
-      all.remove(beanName);
+      all.remove(beanName, bean);
     }
   }
 }

@@ -1,165 +1,355 @@
 package dev.dcore.spring;
 
+import static dev.dcore.spring.RunHistory.NEVER;
+
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.node.TextKeyValues;
-import dev.dcore.node.TooManyRequests;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/// Decides which of the scheduler's calls of one [OnOneInstance] method run. Thread-safe.
+/// Decides when one [OnOneInstance] method runs. Thread-safe.
 ///
-/// ```text
-/// scheduled/NAME          the election
-/// dcore/scheduled/NAME    a key with the latest cron tick that has begun: 2026-01-01T03:00:00Z
-/// ```
+/// Each call by the scheduler asks for a run. The request stays pending while this instance does
+/// not lead, the method is running, or the period since its last run has not passed. An [Alarm]
+/// then has the scheduler call again. Pending requests of one schedule merge into one.
+///
+/// Invariant: the method runs only on its scheduler, in an open term, and one run at a time.
 final class ScheduledJob {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledJob.class);
 
-  /// Clocks that differ by more than this are wrong, and an operator should know.
-  private static final Duration SKEW_MAX = Duration.ofMinutes(1);
+  /// After a failure of the store. About as long as it takes to elect a leader.
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /// A call by the scheduler.
+  /// Runs without a tick are recorded at most this often, since a record takes two durable writes.
+  private static final Duration RECORD_INTERVAL = Duration.ofSeconds(1);
+
+  /// Hands work to the method's scheduler.
+  @FunctionalInterface
+  interface Alarm {
+    Future<?> set(Runnable work, Instant at);
+  }
+
+  /// A run, from the first attempt to record it.
   ///
   /// @param tick null unless the schedule is a cron expression
-  record Call(Runnable method, @Nullable Instant tick) {}
+  private record Run(@Nullable Instant tick, Instant began, long token) {}
 
-  private final String election;
-  private final String key;
-  private final Supplier<TextKeyValues> store;
+  private final ScheduledName name;
+  private final RunHistory history;
+  private final Supplier<Clock> clock;
 
-  // Guarded by this.
+  // Guarded by this, like the fields of the triggers.
+  private final List<Trigger> triggers = new ArrayList<>();
   private @Nullable Term term;
-  private boolean running;
-  private boolean waiting;
 
-  /// The latest call that found this instance not leading. The leader may have been dead by then.
-  private @Nullable Call missed;
+  /// Whether a trigger is at work. Only its thread uses the fields below.
+  private boolean busy;
 
-  ScheduledJob(String name, Supplier<TextKeyValues> store) {
-    this.election = Elections.requireName("scheduled/" + name);
-    this.key = "dcore/" + election;
-    this.store = store;
+  private Instant recorded = NEVER;
+  private boolean warned;
+
+  ScheduledJob(ScheduledName name, RunHistory history, Supplier<Clock> clock) {
+    this.name = name;
+    this.history = history;
+    this.clock = clock;
   }
 
-  String election() {
-    return election;
+  ScheduledName name() {
+    return name;
   }
 
-  /// Begins a term, and makes up for the call that was missed.
+  /// Adds one of the method's schedules.
+  synchronized Trigger add(Schedule schedule, Runnable method, Alarm alarm) {
+    Trigger trigger = new Trigger(schedule, method, alarm);
+    triggers.add(trigger);
+    return trigger;
+  }
+
+  /// Serves a term until it ends.
   void lead(Term won) {
-    Call call;
     synchronized (this) {
       term = won;
-      call = missed;
-      missed = null;
+      triggers.forEach(each -> each.due = NEVER);
+      triggers.forEach(Trigger::arm);
     }
-    try {
-      if (call != null) {
-        onCall(call);
-      }
-    } catch (RuntimeException e) {
-      LOG.error("The scheduled method {} failed", call == null ? election : call.method(), e);
+    won.awaitEnd();
+    synchronized (this) {
+      triggers.forEach(Trigger::disarm); // A scheduler may wait for them when it shuts down.
     }
   }
 
-  /// Runs the method if this instance leads, and throws what the method throws.
-  void onCall(Call call) {
-    Term admitted = admit(call);
-    if (admitted == null) {
-      return;
-    }
-    try {
-      admitted.run(() -> run(call, admitted));
-    } finally {
-      synchronized (this) {
-        running = false;
-        notifyAll();
-      }
-    }
+  private Instant now() {
+    return clock.get().instant();
   }
 
-  /// While the method runs, one cron tick waits for it. Other calls are dropped, or they would pile
-  /// up under a scheduler that starts a thread for each.
-  private synchronized @Nullable Term admit(Call call) {
-    if (running && (call.tick() == null || waiting)) {
-      return null;
-    }
-    try {
-      while (running) {
-        waiting = true;
-        wait();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return null;
-    } finally {
-      waiting = false;
-    }
-    if (term == null || !term.isOpen()) {
-      missed = call;
-      return null;
-    }
-    missed = null;
-    running = true;
-    return term;
+  /// Whether a tick is one of the current schedules', so that it tells where they left off.
+  private synchronized boolean hasTick(Instant tick) {
+    return triggers.stream()
+        .anyMatch(it -> it.schedule instanceof Schedule.Cron c && c.hasTick(tick, clock.get()));
   }
 
-  private void run(Call call, Term admitted) {
-    Instant tick = call.tick();
-    try {
-      if (tick != null && !claim(tick)) {
+  private void onStoreFailure(String consequence, Exception failure) {
+    LOG.atLevel(warned ? Level.DEBUG : Level.WARN)
+        .log("A run of {} {}: {}", name.text(), consequence, failure.getMessage());
+    warned = true;
+  }
+
+  /// The state of one schedule of the method.
+  final class Trigger {
+    private final Schedule schedule;
+    private final Runnable method;
+    private final Alarm alarm;
+
+    /// When the scheduler planned its next call; null until there is a scheduler.
+    private @Nullable Instant planned;
+
+    private boolean pending;
+
+    /// The latest tick that was requested.
+    private Instant tick = NEVER;
+
+    /// When the next periodic run is due, or the store is asked again.
+    private Instant due = NEVER;
+
+    /// The term in which it has read the history.
+    private @Nullable Term resumed;
+
+    /// A run whose tick may have been claimed, although the store reported a failure.
+    private @Nullable Run unconfirmed;
+
+    private @Nullable Future<?> armed;
+    private Instant armedFor = NEVER;
+
+    private Trigger(Schedule schedule, Runnable method, Alarm alarm) {
+      this.schedule = schedule;
+      this.method = method;
+      this.alarm = alarm;
+    }
+
+    /// Reports that the scheduler is ready.
+    void start() {
+      synchronized (ScheduledJob.this) {
+        planned = planned == null ? now() : planned;
+        arm();
+      }
+    }
+
+    /// Handles a regular call by the scheduler, and throws what the method throws.
+    void onCall() {
+      synchronized (ScheduledJob.this) {
+        request(
+            schedule instanceof Schedule.Cron cron
+                ? cron.tickOfCall(planned == null ? now() : planned, clock.get())
+                : NEVER);
+      }
+      try {
+        work();
+      } finally {
+        synchronized (ScheduledJob.this) {
+          planned = RunHistory.later(now(), tick);
+        }
+      }
+    }
+
+    private void request(Instant forTick) {
+      pending = true;
+      tick = forTick;
+    }
+
+    private void onAlarm(Instant at) {
+      synchronized (ScheduledJob.this) {
+        armed = armedFor.equals(at) ? null : armed;
+      }
+      work();
+    }
+
+    private void work() {
+      Term open;
+      synchronized (ScheduledJob.this) {
+        open = term;
+        if (busy || open == null || !open.isOpen()) {
+          return;
+        }
+        busy = true;
+      }
+      try {
+        open.run(() -> workIn(open));
+      } finally {
+        synchronized (ScheduledJob.this) {
+          busy = false;
+          triggers.forEach(Trigger::arm);
+        }
+      }
+    }
+
+    private void workIn(Term open) {
+      Run run;
+      try {
+        run = begin(open);
+      } catch (DcoreException | RuntimeException e) {
+        onStoreFailure("waits for the store", e);
+        synchronized (ScheduledJob.this) {
+          due = now().plus(RETRY);
+        }
+        return;
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
         return;
       }
-    } catch (DcoreException | TooManyRequests e) {
-      LOG.warn("The tick {} of {} cannot be recorded: {}", tick, election, e.getMessage());
-      miss(call);
-      ErrorCode code = ErrorCode.of(e);
-      if (code.retryable() || code.indeterminate()) {
-        admitted.end(); // Only a new term makes up for a call, and this one might last for days.
+      if (run == null || !open.held()) {
+        return;
       }
-      return;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      miss(call);
-      return;
+      boolean succeeded = false;
+      try {
+        new ScheduledRun(open.fencingToken(), open::held, run.tick()).execute(method::run);
+        succeeded = true;
+      } finally {
+        end(run, open, succeeded);
+      }
     }
-    if (admitted.held()) {
-      new ScheduledRun(admitted, tick).execute(call.method());
-    }
-  }
 
-  private synchronized void miss(Call call) {
-    missed = call;
-  }
-
-  /// Records the tick, unless it or a later one has begun.
-  private boolean claim(Instant tick) throws DcoreException, InterruptedException {
-    Optional<Instant> begun =
-        store
-            .get()
-            .transact(
-                keys -> {
-                  Optional<Instant> later =
-                      keys.get(key).map(Instant::parse).filter(last -> !last.isBefore(tick));
-                  if (later.isEmpty()) {
-                    keys.put(key, tick.toString());
-                  }
-                  return later;
-                });
-    if (begun.isPresent() && begun.get().isAfter(tick.plus(SKEW_MAX))) {
-      LOG.warn(
-          "The tick {} is skipped, because {} has already run: if a clock was wrong, delete the key"
-              + " {}",
-          tick,
-          begun.get(),
-          key);
+    /// Returns the run that is due, if any, once the store knows of it.
+    private @Nullable Run begin(Term open) throws DcoreException, InterruptedException {
+      if (!open.equals(resumed)) {
+        resume(history.open(now(), open.fencingToken()), open);
+      }
+      Run run = take(open);
+      if (run == null) {
+        return null;
+      }
+      Instant forTick = run.tick();
+      if (forTick == null) {
+        record(run);
+        return run;
+      }
+      boolean claimed;
+      try {
+        claimed = history.claim(forTick, run.began(), run.token());
+      } catch (Throwable e) {
+        synchronized (ScheduledJob.this) {
+          pending = true;
+          unconfirmed = run;
+        }
+        throw e;
+      }
+      recorded = run.began();
+      warned = false;
+      return claimed ? run : null;
     }
-    return begun.isEmpty();
+
+    /// Continues where earlier leaders left off.
+    private void resume(RunHistory.Past past, Term open) {
+      synchronized (ScheduledJob.this) {
+        resumed = open;
+        switch (schedule) {
+          case Schedule.Periodic periodic -> {
+            Instant next = periodic.next(past.began(), past.began(), past.ended());
+            due = past.began().equals(NEVER) ? NEVER : RunHistory.later(now(), next);
+          }
+          case Schedule.Cron cron -> {
+            Instant latest = cron.latest(clock.get());
+            boolean first = past.tick().equals(NEVER);
+            if (latest != null
+                && latest.isAfter(RunHistory.later(tick, first ? past.since() : past.tick()))
+                && (first || hasTick(past.tick()))) {
+              request(latest);
+            }
+          }
+        }
+      }
+    }
+
+    private @Nullable Run take(Term open) {
+      synchronized (ScheduledJob.this) {
+        Instant now = now();
+        boolean early = false;
+        if (schedule instanceof Schedule.Periodic periodic) {
+          Instant latest = now.plus(periodic.period());
+          due = due.isAfter(latest) ? latest : due; // A clock was ahead.
+          early = due.isAfter(now);
+        } else {
+          due = NEVER;
+        }
+        if (!pending || early) {
+          return null;
+        }
+        pending = false;
+        Run earlier = unconfirmed;
+        unconfirmed = null;
+        Run run =
+            new Run(schedule instanceof Schedule.Cron ? tick : null, now, open.fencingToken());
+        return earlier != null && tick.equals(earlier.tick()) ? earlier : run;
+      }
+    }
+
+    /// Exclusion does not depend on this record, so the method runs even if the store is full.
+    private void record(Run run) throws InterruptedException {
+      if (Duration.between(recorded, run.began()).abs().compareTo(RECORD_INTERVAL) >= 0) {
+        recorded = run.began();
+        try {
+          history.begin(run.began(), run.token());
+          warned = false;
+        } catch (DcoreException | RuntimeException e) {
+          onStoreFailure("is not recorded", e);
+        }
+      }
+    }
+
+    private void end(Run run, Term open, boolean succeeded) {
+      Instant ended = now();
+      if (schedule instanceof Schedule.Periodic periodic) {
+        synchronized (ScheduledJob.this) {
+          due = periodic.next(due, run.began(), ended);
+        }
+      }
+      if (!recorded.equals(run.began()) || !open.held()) {
+        return;
+      }
+      try {
+        history.end(run.began(), ended, run.token(), succeeded);
+      } catch (DcoreException | RuntimeException e) {
+        onStoreFailure("has ended, which is not recorded", e);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    /// Has the scheduler call when there is something to do. A busy trigger does so when it is
+    /// done.
+    private void arm() {
+      Term open = term;
+      if (busy || planned == null || open == null || !open.isOpen()) {
+        return;
+      }
+      if (!pending && open.equals(resumed)) {
+        return;
+      }
+      Instant at = RunHistory.later(now(), due);
+      if (armed == null || armedFor.isAfter(at)) {
+        disarm();
+        try {
+          armedFor = at;
+          armed = alarm.set(() -> onAlarm(at), at);
+        } catch (RejectedExecutionException e) {
+          LOG.debug("The scheduler of {} has shut down", name.text(), e);
+        }
+      }
+    }
+
+    private void disarm() {
+      if (armed != null) {
+        armed.cancel(false);
+        armed = null;
+      }
+    }
   }
 }

@@ -1,12 +1,14 @@
 package dev.dcore.spring;
 
 import dev.dcore.node.properties.Misconfigured;
+import java.lang.reflect.Method;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -21,14 +23,21 @@ import org.springframework.util.function.SingletonSupplier;
 final class ScheduledJobs implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
   private static final class Entry {
     final String bean;
+    final Object target;
     final String method;
     final ScheduledJob job;
     @Nullable Candidacy candidacy;
 
-    Entry(String bean, String method, ScheduledJob job) {
+    Entry(String bean, Object target, String method, ScheduledJob job) {
       this.bean = bean;
+      this.target = target;
       this.method = method;
       this.job = job;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Equal beans are still two beans.
+    boolean isOf(Object object) {
+      return target == object;
     }
 
     void resign() {
@@ -43,6 +52,7 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
   /// Looked up late, because the member may depend on a bean that has a scheduled method.
   private final SingletonSupplier<Elections> elections;
 
+  /// The clock by which the scheduler plans its calls.
   private volatile Clock clock = Clock.system(ZoneId.systemDefault());
 
   // Guarded by this.
@@ -55,36 +65,48 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
   }
 
   /// Returns the job of a method, which is the same for each of its schedules.
-  synchronized ScheduledJob job(String name, String bean, String method) {
-    Entry entry = entries.get(name);
+  ///
+  /// @param given the name in the annotation, if any
+  synchronized ScheduledJob job(@Nullable String given, String bean, Object target, Method called) {
+    String method = called.getName();
+    ScheduledName name =
+        Misconfigured.check(
+            "@OnOneInstance of " + bean + "." + method,
+            () ->
+                given == null
+                    ? ScheduledName.byDefault(application(), bean, called)
+                    : new ScheduledName(given, given));
+    Entry entry = entries.get(name.text());
     if (entry == null) {
-      ScheduledJob job =
-          Misconfigured.check(
-              "@OnOneInstance of " + bean + "." + method,
-              () -> new ScheduledJob(name, () -> elections.obtain().dcore().keyValues()));
-      entry = new Entry(bean, method, job);
-      entries.put(name, entry);
+      RunHistory history = new RunHistory(name, () -> elections.obtain().dcore());
+      entry = new Entry(bean, target, method, new ScheduledJob(name, history, () -> clock));
+      entries.put(name.text(), entry);
       if (running) {
         enter(entry);
       }
     } else if (!entry.bean.equals(bean) || !entry.method.equals(method)) {
       throw new Misconfigured(
           "%s.%s and %s.%s are both @OnOneInstance(\"%s\")"
-              .formatted(entry.bean, entry.method, bean, method, name),
+              .formatted(entry.bean, entry.method, bean, method, name.text()),
           "give each method its own name");
+    } else if (!entry.isOf(target)) {
+      throw new Misconfigured(
+          "Several beans named %s have the @OnOneInstance method %s, and only one would run it"
+              .formatted(bean, method),
+          "make the bean a singleton, or register each under its own bean name");
     }
     return entry.job;
   }
 
-  /// Hands over the methods of a bean that is being destroyed.
-  synchronized void remove(String bean) {
-    entries.values().stream().filter(each -> each.bean.equals(bean)).forEach(Entry::resign);
-    entries.values().removeIf(each -> each.bean.equals(bean));
+  private String application() {
+    return context.getEnvironment().getProperty("spring.application.name", "");
   }
 
-  /// Returns the clock by which the scheduler plans cron ticks.
-  Clock clock() {
-    return clock;
+  /// Hands over the methods of a bean that is being destroyed.
+  synchronized void remove(String bean, Object target) {
+    Predicate<Entry> destroyed = each -> each.bean.equals(bean) || each.isOf(target);
+    entries.values().stream().filter(destroyed).forEach(Entry::resign);
+    entries.values().removeIf(destroyed);
   }
 
   @Override
@@ -98,7 +120,9 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
   }
 
   private void enter(Entry entry) {
-    entry.candidacy = elections.obtain().enter(entry.job.election(), entry.job::lead).orElse(null);
+    ScheduledName name = entry.job.name();
+    entry.candidacy =
+        elections.obtain().enter(name.election(), name::electionIn, entry.job::lead).orElse(null);
   }
 
   /// Schedulers stop calling at this event, long before their phase if the web server is draining.

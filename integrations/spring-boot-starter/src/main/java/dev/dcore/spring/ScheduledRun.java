@@ -2,43 +2,81 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Api;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of an [OnOneInstance] method. Thread-safe.
+///
+/// A unit test or another direct caller provides a run of its own:
+///
+/// ```java
+/// ScheduledRun.of(7).execute(reports::send);
+/// ```
 @Api
 public final class ScheduledRun {
   private static final ScopedValue<ScheduledRun> CURRENT = ScopedValue.newInstance();
 
-  private final Term term;
+  /// A call of a scheduled method.
+  @FunctionalInterface
+  public interface Call<X extends Exception> {
+    /// Calls the method.
+    void run() throws X;
+  }
+
+  private final long fencingToken;
+  private final BooleanSupplier held;
   private final @Nullable Instant tick;
 
-  ScheduledRun(Term term, @Nullable Instant tick) {
-    this.term = term;
+  ScheduledRun(long fencingToken, BooleanSupplier held, @Nullable Instant tick) {
+    this.fencingToken = fencingToken;
+    this.held = held;
     this.tick = tick;
+  }
+
+  /// Returns a run for a direct call. It is always [#held], but excludes no other run.
+  public static ScheduledRun of(long fencingToken) {
+    return new ScheduledRun(fencingToken, () -> true, null);
+  }
+
+  /// Like [#of(long)], with the [#tick] of a cron schedule.
+  public static ScheduledRun of(long fencingToken, Instant tick) {
+    return new ScheduledRun(fencingToken, () -> true, Objects.requireNonNull(tick, "tick"));
   }
 
   /// Returns the run that the calling thread executes.
   ///
-  /// @throws IllegalStateException if the scheduler did not call the method on this thread
+  /// @throws IllegalStateException if neither the scheduler nor [#execute] called the method on
+  ///   this thread
   public static ScheduledRun current() {
     return CURRENT.orElseThrow(
-        () -> new IllegalStateException("this thread is not in a scheduled @OnOneInstance method"));
+        () ->
+            new IllegalStateException(
+                "this thread is not in a scheduled @OnOneInstance method: to call one directly, use"
+                    + " ScheduledRun.of(token).execute(…)"));
   }
 
-  void execute(Runnable method) {
-    ScopedValue.where(CURRENT, this).run(method);
+  /// Makes a call on this thread, during which [#current] returns this run.
+  public <X extends Exception> void execute(Call<X> call) throws X {
+    var _ =
+        ScopedValue.where(CURRENT, this)
+            .call(
+                () -> {
+                  call.run();
+                  return this;
+                });
   }
 
   /// Returns the fencing token. It stays the same while this instance leads, and is higher than
   /// that of every earlier leader.
   public long fencingToken() {
-    return term.fencingToken();
+    return fencingToken;
   }
 
   /// Returns whether this instance still leads. Check it in work that ignores interrupts.
   public boolean held() {
-    return term.held();
+    return held.getAsBoolean();
   }
 
   /// Returns the time for which a cron schedule planned this run, or empty for other schedules.

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import ch.qos.logback.classic.Logger;
@@ -10,15 +11,9 @@ import dev.dcore.io.coordinators.Contender;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.LocalCluster;
-import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.spring.Apps.Beans;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +26,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.DefaultLifecycleProcessor;
@@ -43,7 +36,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
-import org.springframework.scheduling.support.CronExpression;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -51,10 +43,9 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 
-/// Scheduled methods without faults. [FailoverTest] has those.
+/// Scheduled methods without faults. [FailoverTest] has those, and [DeploymentsTest] has what one
+/// leader leaves to the next.
 class OnOneInstanceTest {
-  private static final Instant NEW_YEAR = Instant.parse("2100-01-01T00:00:00Z");
-
   private static LocalCluster cluster;
 
   @RegisterExtension final Apps apps = new Apps();
@@ -93,77 +84,9 @@ class OnOneInstanceTest {
 
     @Scheduled(cron = "${cron:@yearly}", zone = "UTC")
     @OnOneInstance("${job}")
-    @SuppressWarnings("unused") // The scheduler calls it.
     private void run() {
       runs.add(ScheduledRun.current());
     }
-  }
-
-  static final class SetClock extends Clock {
-    volatile Instant now;
-
-    SetClock(Instant now) {
-      this.now = now;
-    }
-
-    @Override
-    public Instant instant() {
-      return now;
-    }
-
-    @Override
-    public ZoneId getZone() {
-      return ZoneOffset.UTC;
-    }
-
-    @Override
-    public Clock withZone(ZoneId zone) {
-      return this;
-    }
-  }
-
-  private ConfigurableApplicationContext yearly(int node, String job, Clock clock) {
-    SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
-    scheduler.setClock(clock);
-    return apps.start(on(node, Yearly.class).and(TaskScheduler.class, scheduler), "job=" + job);
-  }
-
-  @Test
-  void aSuccessorWithASlowClockDoesNotRepeatATick() throws Exception {
-    var fast = yearly(1, "skewed", new SetClock(NEW_YEAR.plusMillis(3)));
-    call(fast);
-    assertThat(fast.getBean(Yearly.class).runs.take().tick()).contains(NEW_YEAR);
-    // It first runs an earlier tick that the store has forgotten, which shows that it leads.
-    var keys = cluster.node(1).keyValues();
-    String recorded = keys.get("dcore/scheduled/skewed").orElseThrow();
-    SetClock slowClock = new SetClock(NEW_YEAR.minus(Duration.ofHours(1)));
-    var slow = yearly(2, "skewed", slowClock);
-    var runs = slow.getBean(Yearly.class).runs;
-    keys.delete("dcore/scheduled/skewed");
-    fast.close();
-    call(slow);
-    assertThat(runs.take().tick()).contains(Instant.parse("2099-01-01T00:00:00Z"));
-    keys.put("dcore/scheduled/skewed", recorded);
-
-    slowClock.now = NEW_YEAR;
-    call(slow);
-    assertThat(runs).isEmpty();
-    slowClock.now = Instant.parse("2101-01-01T00:00:00Z");
-    call(slow);
-    assertThat(runs).singleElement().matches(run -> run.tick().orElseThrow().equals(slowClock.now));
-  }
-
-  @Test
-  void aTickThatTheLeaderMissedIsRunByItsSuccessor() throws Exception {
-    var leader = yearly(1, "missed", new SetClock(NEW_YEAR.minus(Duration.ofDays(9))));
-    Apps.await("the election", () -> candidates("missed").equals(List.of("n1")));
-    var standby = yearly(2, "missed", new SetClock(NEW_YEAR));
-    call(standby);
-    var runs = standby.getBean(Yearly.class).runs;
-    assertThat(runs).isEmpty();
-
-    leader.close();
-    assertThat(runs.take().tick()).contains(NEW_YEAR);
   }
 
   @Test
@@ -208,27 +131,6 @@ class OnOneInstanceTest {
   }
 
   @Test
-  void aTickThatCannotBeRecordedIsRunInTheNextTerm() throws Exception {
-    AtomicInteger attempts = new AtomicInteger();
-    ScheduledJob job =
-        new ScheduledJob(
-            "overloaded",
-            () -> {
-              if (attempts.incrementAndGet() == 1) {
-                throw new TooManyRequests();
-              }
-              return cluster.node(1).keyValues();
-            });
-    CountDownLatch ran = new CountDownLatch(1);
-    job.onCall(new ScheduledJob.Call(ran::countDown, NEW_YEAR));
-
-    Elections elections = apps.start(Beans.of("node", cluster.node(1))).getBean(Elections.class);
-    assertThat(elections.enter(job.election(), job::lead)).isPresent();
-    Apps.await("the run", () -> ran.getCount() == 0);
-    assertThat(attempts).hasValue(2);
-  }
-
-  @Test
   void anElectionThatFailsIsReported() throws Exception {
     BlockingQueue<String> log = new LinkedBlockingQueue<>();
     var appender =
@@ -256,19 +158,6 @@ class OnOneInstanceTest {
       candidacy.resign();
       logger.detachAppender(appender);
     }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "0 0 3 * * *, 2030-05-02T03:00:00.004Z, 2030-05-02T03:00:00Z",
-    "0 0 3 * * *, 2030-05-02T02:59:58Z, 2030-05-02T03:00:00Z",
-    "0 0 3 * * *, 2030-05-03T01:00:00Z, 2030-05-02T03:00:00Z",
-    "* * * * * *, 2030-05-02T03:00:00.700Z, 2030-05-02T03:00:00Z",
-    "* * * * * *, 2030-05-02T03:00:00.999Z, 2030-05-02T03:00:01Z",
-    "0 0 0 29 2 *, 2032-02-28T23:59:59.999Z, 2032-02-29T00:00:00Z"
-  })
-  void anEarlyOrLateCallBelongsToItsTick(String cron, ZonedDateTime now, Instant tick) {
-    assertThat(CronTicks.at(CronExpression.parse(cron), now)).isEqualTo(tick);
   }
 
   static class Slow {
@@ -398,6 +287,31 @@ class OnOneInstanceTest {
         .isThrownBy(app.getBean(Billing.class)::bill);
   }
 
+  @Test
+  void aUnitTestProvidesARunOfItsOwn() {
+    Yearly bean = new Yearly();
+    ScheduledRun.of(7, Instant.EPOCH).execute(bean::run);
+    ScheduledRun seen = bean.runs.remove();
+    assertThat(List.of(seen.fencingToken(), seen.held(), seen.tick().orElseThrow()))
+        .containsExactly(7L, true, Instant.EPOCH);
+  }
+
+  @Test
+  void aSecondPrototypeIsRefusedUntilTheFirstIsDestroyed() {
+    Beans prototype =
+        it -> it.registerBean("tenant", Yearly.class, bean -> bean.setScope("prototype"));
+    var app =
+        apps.start(
+            Beans.of("node", cluster.node(1)).and(Beans.of(Scheduling.class)).and(prototype),
+            "job=tenant");
+    Object first = app.getBean("tenant");
+    assertThatException()
+        .isThrownBy(() -> app.getBean("tenant"))
+        .withStackTraceContaining("register each under its own bean name");
+    app.getBeanFactory().destroyBean(first);
+    assertThat(app.getBean("tenant")).isNotSameAs(first);
+  }
+
   static class Unscheduled {
     @OnOneInstance
     void run() {}
@@ -421,7 +335,7 @@ class OnOneInstanceTest {
   @Test
   void usesThatWouldBreakThePromiseAreRefused() {
     assertThat(apps.refusal(on(1, Unscheduled.class))).contains("Add @Scheduled");
-    assertThat(apps.refusal(on(1, Deferred.class))).contains("returns a CompletableFuture");
+    assertThat(apps.refusal(on(1, Deferred.class))).contains("returns the type CompletableFuture");
     assertThat(apps.refusal(on(1, Asynchronous.class))).contains("Remove @Async");
     assertThat(apps.refusal(on(1, Yearly.class, Slow.class), "job=slow"))
         .contains("Give each method its own name");

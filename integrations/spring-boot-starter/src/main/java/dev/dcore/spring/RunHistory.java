@@ -1,0 +1,164 @@
+package dev.dcore.spring;
+
+import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.TextTransaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the store remembers of one [OnOneInstance] method. `dcore schedules` reads the first key.
+///
+/// ```text
+/// dcore/scheduled-run/NAME    the last run: STATE BEGAN ENDED TOKEN INSTANCE. STATE is running,
+///                             succeeded or failed. Before the first run it is none, and BEGAN is
+///                             when the method first had a leader. Until the end, ENDED is BEGAN
+/// dcore/scheduled/NAME        the latest cron tick that has begun: 2026-01-01T03:00:00Z
+/// dcore/scheduled-copy/NAME   the latest tick that was copied to the key above, and the latest
+///                             that was not: COPY ORIGINAL
+/// ```
+///
+/// The starter of 0.3 knows only the second key, under the [unqualified name][ScheduledName]. Each
+/// tick is copied there, so that a rollback does not repeat it. Applications ignore each other's
+/// copies, but skip the ticks that began under the unqualified name itself. A value that cannot be
+/// parsed counts as absent.
+final class RunHistory {
+  private static final Logger LOG = LoggerFactory.getLogger(RunHistory.class);
+
+  /// Clocks that differ by more than this are wrong, and an operator should know.
+  private static final Duration SKEW_MAX = Duration.ofMinutes(1);
+
+  private static final String TICK = "dcore/scheduled/";
+  private static final String NONE = "none";
+
+  /// Stands for no tick and no run.
+  static final Instant NEVER = Instant.EPOCH;
+
+  /// What a new leader continues from. Each time may be [#NEVER].
+  ///
+  /// @param since no tick before this time is made up for
+  record Past(Instant tick, Instant began, Instant ended, Instant since) {}
+
+  private final ScheduledName name;
+  private final String runKey;
+  private final String tickKey;
+  private final String unqualifiedKey;
+  private final String copyKey;
+  private final Supplier<Dcore> dcore;
+
+  RunHistory(ScheduledName name, Supplier<Dcore> dcore) {
+    this.name = name;
+    this.runKey = "dcore/scheduled-run/" + name.text();
+    this.tickKey = TICK + name.text();
+    this.unqualifiedKey = TICK + name.unqualified();
+    this.copyKey = "dcore/scheduled-copy/" + name.unqualified();
+    this.dcore = dcore;
+  }
+
+  /// Reads the past, and records a method that has none.
+  Past open(Instant now, long token) throws DcoreException, InterruptedException {
+    String first = line(NONE, now, now, token);
+    return dcore
+        .get()
+        .keyValues()
+        .transact(
+            keys -> {
+              Optional<String> stored = keys.get(runKey);
+              if (stored.isEmpty()) {
+                keys.put(runKey, first);
+              }
+              String run = stored.orElse(first);
+              return run.startsWith(NONE)
+                  ? new Past(latestTick(keys), NEVER, NEVER, time(run, 1))
+                  : new Past(latestTick(keys), time(run, 1), time(run, 2), time(run, 1));
+            });
+  }
+
+  /// Records the start of a run that has no tick.
+  void begin(Instant began, long token) throws DcoreException, InterruptedException {
+    dcore.get().keyValues().put(runKey, running(began, token));
+  }
+
+  /// Records the start of a tick's run, unless that tick or a later one has begun. If the outcome
+  /// is unknown, a retry with the same arguments recognizes its own record.
+  boolean claim(Instant tick, Instant began, long token)
+      throws DcoreException, InterruptedException {
+    String run = running(began, token);
+    Optional<Instant> begun =
+        dcore
+            .get()
+            .keyValues()
+            .transact(
+                keys -> {
+                  Instant latest = latestTick(keys);
+                  if (latest.isBefore(tick)) {
+                    keys.put(tickKey, tick.toString());
+                    keys.put(runKey, run);
+                    copy(tick, keys);
+                    return Optional.empty();
+                  }
+                  boolean own = latest.equals(tick) && keys.get(runKey).equals(Optional.of(run));
+                  return own ? Optional.empty() : Optional.of(latest);
+                });
+    if (begun.isPresent() && begun.get().isAfter(tick.plus(SKEW_MAX))) {
+      LOG.warn(
+          "The tick {} is skipped, because {} has already run: if a clock was wrong, delete {}",
+          tick,
+          begun.get(),
+          name.isQualified() ? String.join(", ", tickKey, unqualifiedKey, copyKey) : tickKey);
+    }
+    return begun.isEmpty();
+  }
+
+  /// Records the end of a run, unless a successor has begun another.
+  void end(Instant began, Instant ended, long token, boolean succeeded)
+      throws DcoreException, InterruptedException {
+    String run = line(succeeded ? "succeeded" : "failed", began, ended, token);
+    var _ = dcore.get().keyValues().compareAndSet(runKey, running(began, token), run);
+  }
+
+  private Instant latestTick(TextTransaction keys) throws DcoreException, InterruptedException {
+    Instant own = time(keys.get(tickKey).orElse(""), 0);
+    return name.isQualified() ? later(own, original(keys)) : own;
+  }
+
+  /// Returns the latest tick that began under the unqualified name itself.
+  private Instant original(TextTransaction keys) throws DcoreException, InterruptedException {
+    Instant tick = time(keys.get(unqualifiedKey).orElse(""), 0);
+    String copied = keys.get(copyKey).orElse("");
+    return tick.equals(time(copied, 0)) ? time(copied, 1) : tick;
+  }
+
+  private void copy(Instant tick, TextTransaction keys)
+      throws DcoreException, InterruptedException {
+    if (name.isQualified() && tick.isAfter(time(keys.get(unqualifiedKey).orElse(""), 0))) {
+      keys.put(copyKey, tick + " " + original(keys));
+      keys.put(unqualifiedKey, tick.toString());
+    }
+  }
+
+  private String running(Instant began, long token) {
+    return line("running", began, began, token);
+  }
+
+  private String line(String state, Instant began, Instant ended, long token) {
+    return state + " " + began + " " + ended + " " + token + " " + dcore.get().name();
+  }
+
+  private static Instant time(String line, int word) {
+    String[] words = line.strip().split(" ", -1);
+    try {
+      return word < words.length ? Instant.parse(words[word]) : NEVER;
+    } catch (DateTimeParseException _) {
+      return NEVER;
+    }
+  }
+
+  static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+}

@@ -1,0 +1,137 @@
+package dev.dcore.spring;
+
+import dev.dcore.io.coordinators.Election;
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.Lock;
+import dev.dcore.io.coordinators.NotGranted;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.KotlinDetector;
+
+/// The name under which instances compete for an [OnOneInstance] method.
+///
+/// The starter of 0.3 competes under a default name that lacks the application. So the leader also
+/// holds the vacancy of that election, which it shares with the leaders of other applications.
+///
+/// Invariant: no instance leads `text` while another leads `unqualified`.
+///
+/// @param unqualified the name that the starter of 0.3 gives the same method
+record ScheduledName(String text, String unqualified) {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledName.class);
+
+  private static final String ELECTION = "scheduled/";
+
+  ScheduledName {
+    Elections.requireName(ELECTION + text);
+    Elections.requireName(ELECTION + unqualified);
+  }
+
+  /// @param application blank if it has no name
+  static ScheduledName byDefault(String application, String bean, Method method) {
+    String unqualified = bean + "." + method.getName();
+    // Kotlin appends $MODULE to the name of an internal function.
+    int suffix = unqualified.indexOf('$', bean.length() + 2);
+    boolean mangled = suffix > 0 && KotlinDetector.isKotlinType(method.getDeclaringClass());
+    String declared = mangled ? unqualified.substring(0, suffix) : unqualified;
+    return new ScheduledName(
+        application.isBlank() ? declared : application.strip() + "/" + declared, unqualified);
+  }
+
+  boolean isQualified() {
+    return !text.equals(unqualified);
+  }
+
+  String election() {
+    return ELECTION + text;
+  }
+
+  Election electionIn(LinearizableStore store) {
+    Election own = store.election(election());
+    if (!isQualified()) {
+      return own;
+    }
+    return new Election() {
+      @Override
+      public Lock lock() {
+        return own.lock();
+      }
+
+      @Override
+      public Grant lead(Duration atMost) throws KvStoreFailed, InterruptedException {
+        Grant leadership = own.lead(atMost);
+        try {
+          return new Both(leadership, awaitVacancy(store.vacancy(ELECTION + unqualified), atMost));
+        } catch (Throwable e) {
+          leadership.close();
+          throw e;
+        }
+      }
+    };
+  }
+
+  private Grant awaitVacancy(Lock vacancy, Duration atMost)
+      throws KvStoreFailed, InterruptedException {
+    try {
+      return vacancy.acquire(Duration.ZERO);
+    } catch (NotGranted e) {
+      LOG.warn(
+          "{} waits until no instance competes as {}, as those of release 0.3 do: {}",
+          text,
+          unqualified,
+          e.getMessage());
+      return vacancy.acquire(atMost);
+    }
+  }
+
+  private static final class Both extends Grant {
+    private final Grant leadership;
+    private final Grant vacancy;
+
+    Both(Grant leadership, Grant vacancy) {
+      this.leadership = leadership;
+      this.vacancy = vacancy;
+    }
+
+    /// The vacancy is acquired last, so its token exceeds those of earlier leaders of both names.
+    @Override
+    public long fencingToken() {
+      return vacancy.fencingToken();
+    }
+
+    @Override
+    public boolean held() {
+      return leadership.held() && vacancy.held();
+    }
+
+    @Override
+    public Duration remaining() {
+      Duration first = leadership.remaining();
+      Duration second = vacancy.remaining();
+      return first.compareTo(second) < 0 ? first : second;
+    }
+
+    @Override
+    public void onLoss(Runnable listener) {
+      AtomicBoolean told = new AtomicBoolean();
+      Runnable once =
+          () -> {
+            if (!told.getAndSet(true)) {
+              listener.run();
+            }
+          };
+      leadership.onLoss(once);
+      vacancy.onLoss(once);
+    }
+
+    @Override
+    public void close() {
+      vacancy.close();
+      leadership.close();
+    }
+  }
+}
