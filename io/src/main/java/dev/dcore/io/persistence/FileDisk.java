@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A [Disk] backed by the files of one data directory. Operations run on a few threads of its own
@@ -47,6 +48,10 @@ public final class FileDisk implements Disk {
   /// A failed write counts as a full disk if less than this is free. File systems reserve some
   /// blocks for themselves.
   private static final long FULL_BYTES = 1 << 20;
+
+  /// The system's messages for `ENOSPC` and `EDQUOT`.
+  private static final Pattern NO_SPACE =
+      Pattern.compile("No space left on device|Dis[ck] quota exceeded");
 
   private final Path directory;
   private final Consumer<DiskEvent> sink;
@@ -98,12 +103,16 @@ public final class FileDisk implements Disk {
 
   @Override
   public void write(long ticket, String file, long offset, ByteBuffer bytes) {
-    grow(ticket, file, () -> open.use(file, c -> writeAll(c, offset, bytes.duplicate())));
+    act(
+        Kind.TRANSFER,
+        ticket,
+        file,
+        () -> open.use(file, c -> writeAll(c, offset, bytes.duplicate())));
   }
 
   @Override
   public void reserve(long ticket, String file, long bytes) {
-    grow(ticket, file, () -> open.use(file, channel -> extend(channel, bytes)));
+    act(Kind.TRANSFER, ticket, file, () -> open.use(file, channel -> extend(channel, bytes)));
   }
 
   /// Writes zeros to whatever the file system has not allocated, which also reports a full disk.
@@ -114,7 +123,7 @@ public final class FileDisk implements Disk {
           Fallocate.attempt(path(file), channel.size(), bytes);
           extend(channel, bytes);
         };
-    grow(ticket, file, () -> open.use(file, allocation));
+    act(Kind.TRANSFER, ticket, file, () -> open.use(file, allocation));
   }
 
   @Override
@@ -246,23 +255,6 @@ public final class FileDisk implements Disk {
     return reason == null ? e.getClass().getSimpleName() : reason;
   }
 
-  /// Submits an operation that may need space. A full disk is detected from the free space, because
-  /// the system's error messages are localized.
-  private void grow(long ticket, String file, Action action) {
-    submit(
-        Kind.TRANSFER,
-        ticket,
-        file,
-        () -> {
-          try {
-            action.run();
-            return new DiskEvent.Done(ticket);
-          } catch (IOException e) {
-            return new DiskEvent.Failed(ticket, file + ": " + reason(e), isFull(directory));
-          }
-        });
-  }
-
   /// Returns whether the file system has no space for a write; false if the free space is unknown.
   public static boolean isFull(Path directory) {
     try {
@@ -276,14 +268,23 @@ public final class FileDisk implements Disk {
     act(kind, ticket, List.of(file), action);
   }
 
+  /// Submits a change. Any change may need space, even a sync or a rename. The system's error
+  /// messages are localized, so a full disk is also detected from the free space. That alone would
+  /// miss a quota, and space that another operation has freed meanwhile.
   private void act(Kind kind, long ticket, List<String> files, Action action) {
     submit(
         kind,
         ticket,
         files,
         () -> {
-          action.run();
-          return new DiskEvent.Done(ticket);
+          try {
+            action.run();
+            return new DiskEvent.Done(ticket);
+          } catch (IOException e) {
+            String reason = reason(e);
+            boolean full = NO_SPACE.matcher(reason).find() || isFull(directory);
+            return new DiskEvent.Failed(ticket, files.getFirst() + ": " + reason, full);
+          }
         });
   }
 

@@ -62,7 +62,7 @@ public final class BallotSlots {
     void onSaved(long nowNanos, Ballot ballot);
 
     /// The ballot cannot be saved.
-    void onFailed(ReplicaFailure failure);
+    void onFailed(String reason);
   }
 
   /// @param lostEnd where the log ended before it lost entries; null if that is unknown
@@ -349,8 +349,7 @@ public final class BallotSlots {
         listener.onLoaded(nowNanos, saved.ballot(), true);
       }
       case SlotPairEffect.Stored _ -> onStored(nowNanos);
-      case SlotPairEffect.StoreFailed(String reason) ->
-          listener.onFailed(ReplicaFailure.of("the term and the vote cannot be saved: " + reason));
+      case SlotPairEffect.StoreFailed(String reason) -> listener.onFailed(reason);
       case SlotPairEffect.ReadSlot _,
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,

@@ -164,6 +164,9 @@ final class GroupDisk {
   /// Whether the backend's write buffer was full after the last batch of entries.
   private boolean backendCongested;
 
+  /// Whether the latest disk completion reported a lack of space.
+  private boolean outOfSpace;
+
   private Log log;
 
   GroupDisk(
@@ -276,7 +279,7 @@ final class GroupDisk {
       log = newLog();
       openLog(nowNanos);
     } else {
-      fail("the files of a damaged log cannot be renamed: " + failure.reason());
+      failWrite("the files of a damaged log cannot be renamed: " + failure.reason());
     }
   }
 
@@ -583,6 +586,12 @@ final class GroupDisk {
 
   // ---------------------------------------------------------------------------------------- events
 
+  /// Must precede the handling of each disk completion. The log, the checkpoints and the ballot
+  /// report a failed operation only as text, but always before the next completion.
+  void onCompletion(DiskEvent event) {
+    outOfSpace = event instanceof DiskEvent.Failed failed && failed.full();
+  }
+
   /// Handles one pending event of the log, the checkpoints or the loader.
   ///
   /// @return whether there was one
@@ -604,7 +613,7 @@ final class GroupDisk {
       if (failure == null) {
         listener.onLogRead(nowNanos, reading.entries(), logSuspect);
       } else if (reading.replay().readFailed()) {
-        listener.onFailed(failure.withAdvice("start the agent again"));
+        listener.onFailed(failure.withRestartAdvice());
       } else {
         replaceLog(nowNanos, failure);
       }
@@ -629,9 +638,9 @@ final class GroupDisk {
           replaceLog(nowNanos, StreamReplay.damage(file, offset, sequence, reason));
       case LogEffect.Refused(String reason) -> fail(reason);
       case LogEffect.Full(long _, String reason) ->
-          listener.onFailed(ReplicaFailure.diskFull(reason));
+          listener.onFailed(ReplicaFailure.diskFull(reason).withRestartAdvice());
       case LogEffect.Poisoned(long _, String reason) ->
-          fail("the disk failed (" + reason + "); start the agent again");
+          failWrite("the disk failed (" + reason + ")");
       case LogEffect.Closed _ -> salvage();
       case LogEffect.Inspected(Inspection found) -> onInspected(nowNanos, found);
     }
@@ -674,7 +683,7 @@ final class GroupDisk {
       logSuspect |= found.anew() || log.doubtful();
     }
     if (!found.readOnly().isEmpty()) {
-      ReplicaFailure full = ReplicaFailure.diskFull(found.readOnly());
+      ReplicaFailure full = ReplicaFailure.diskFull(found.readOnly()).withRestartAdvice();
       readOnly = full;
       // A read-only log hides entries that it cannot sync, and peers may rely on those entries.
       if (listener.othersHoldData()) {
@@ -718,14 +727,23 @@ final class GroupDisk {
         listener.trace(new GroupTrace.Noted("a checkpoint failed: " + reason));
         failWaiters("the checkpoint failed: " + reason);
         String failed = "its last checkpoint failed (" + reason + ")";
-        checkpointFailure = ReplicaFailure.of(failed);
+        checkpointFailure = writeFailure(failed);
         pace.onEnded(false);
         if (pace.isStuck()) {
-          fail(failed + ", and its log has reached its largest size; start the agent again");
+          failWrite(failed + ", and its log has reached its largest size");
         }
         listener.onAcknowledged(nowNanos, log.acknowledged());
       }
     }
+  }
+
+  /// Describes a failure that the latest disk completion has caused.
+  private ReplicaFailure writeFailure(String reason) {
+    return outOfSpace ? ReplicaFailure.diskFull(reason) : ReplicaFailure.of(reason);
+  }
+
+  private void failWrite(String reason) {
+    listener.onFailed(writeFailure(reason).withRestartAdvice());
   }
 
   private void fail(String reason) {
@@ -792,8 +810,8 @@ final class GroupDisk {
     }
 
     @Override
-    public void onFailed(ReplicaFailure failure) {
-      listener.onFailed(failure);
+    public void onFailed(String reason) {
+      failWrite("the term and the vote cannot be saved: " + reason);
     }
   }
 }

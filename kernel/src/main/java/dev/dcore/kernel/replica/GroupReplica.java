@@ -252,6 +252,7 @@ public final class GroupReplica {
   public void onDisk(long nowNanos, DiskEvent event) {
     driver.setTime(nowNanos);
     boolean wasWritingHint = hint.isWriting();
+    disk.onCompletion(event);
     sharedDisk.completed(nowNanos, event);
     // The hint is not synced, so its write completes even on a disk that hangs.
     if (wasWritingHint == hint.isWriting()) {
@@ -495,7 +496,7 @@ public final class GroupReplica {
         if (failure == null) {
           return progress instanceof Progress.Advanced;
         }
-        stop(failure.withAdvice("start the agent again"));
+        stop(failure.withRestartAdvice());
       }
       case Progress.Rejected _ -> {
         callers.onOpen();

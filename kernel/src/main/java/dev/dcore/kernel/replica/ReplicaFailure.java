@@ -20,8 +20,7 @@ record ReplicaFailure(ErrorCode code, String reason, boolean fatal) {
   }
 
   static ReplicaFailure diskFull(String reason) {
-    return new ReplicaFailure(
-        ErrorCode.STORE_FULL, reason + "; free some space and start the agent again", false);
+    return new ReplicaFailure(ErrorCode.STORE_FULL, reason, false);
   }
 
   /// The text for a published API, in which an empty string means no failure.
@@ -31,6 +30,12 @@ record ReplicaFailure(ErrorCode code, String reason, boolean fatal) {
 
   ReplicaFailure prefixed(String context) {
     return new ReplicaFailure(code, context + reason, fatal);
+  }
+
+  /// For a failure of the disk, which a restart repairs once its cause is gone.
+  ReplicaFailure withRestartAdvice() {
+    return withAdvice(
+        (code == ErrorCode.STORE_FULL ? "free some space and " : "") + "start the agent again");
   }
 
   ReplicaFailure withAdvice(String advice) {

@@ -5,6 +5,7 @@ import dev.dcore.kernel.consensus.Raft;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.replica.GroupCallers.Caller;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -100,11 +101,17 @@ final class RequestServer {
     }
   }
 
+  /// Whether the request asks about the replica itself, which answers it in any phase.
+  static boolean isReport(GroupRequest request) {
+    return request instanceof GroupRequest.AskStatus
+        || request instanceof GroupRequest.AskUsage
+        || request instanceof GroupRequest.AskFailure;
+  }
+
   /// A stopped replica still reports its status, serves local reads, and can be backed up.
   private boolean isServedWhenStopped(GroupRequest request) {
     boolean hasState = !installer.isLoading() && (phase.get().hasOpened() || state.position() > 0);
-    return request instanceof GroupRequest.AskStatus
-        || request instanceof GroupRequest.AskUsage
+    return isReport(request)
         || (hasState && request instanceof GroupRequest.TakeAll)
         || (isStateReadable()
             && request instanceof GroupRequest.Call(ClientCall.Query query)
@@ -113,9 +120,7 @@ final class RequestServer {
 
   /// A watch is included because [GroupCallers#onWatch] defers it itself.
   private static boolean isServedWhileLoading(GroupRequest request) {
-    return request instanceof GroupRequest.AskStatus
-        || request instanceof GroupRequest.AskUsage
-        || request instanceof GroupRequest.Watch;
+    return isReport(request) || request instanceof GroupRequest.Watch;
   }
 
   private void serve(long nowNanos, GroupRequest request, Consumer<GroupAnswer> answer) {
@@ -128,6 +133,7 @@ final class RequestServer {
         answer.accept(new GroupAnswer.Done());
       }
       case GroupRequest.AskStatus _ -> answer.accept(status());
+      case GroupRequest.AskFailure _ -> answer.accept(failure());
       case GroupRequest.AskUsage _ ->
           answer.accept(state.usage(driver.raft().abilitiesOfAll().heldBytesMax()));
       case GroupRequest.Reconfigure(var voters) -> reconfigure(nowNanos, voters, answer);
@@ -250,6 +256,12 @@ final class RequestServer {
         notes(),
         ReplicaFailure.textOf(disk.checkpointFailure()),
         ReplicaFailure.textOf(stopped == null ? succession.obstacle() : stopped));
+  }
+
+  private GroupAnswer failure() {
+    ReplicaFailure stopped = phase.get().failure();
+    return new GroupAnswer.Failure(
+        stopped == null ? Refusal.NONE : new Refusal(stopped.code(), stopped.reason()));
   }
 
   private String notes() {

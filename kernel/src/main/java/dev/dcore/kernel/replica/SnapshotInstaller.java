@@ -124,10 +124,9 @@ final class SnapshotInstaller {
     ReplicaFailure failure = staged.failure();
     if (failure != null && staged.isPartlyLoaded()) {
       return new Progress.Failed(
-          ReplicaFailure.of(
-              "the leader's snapshot could not be loaded completely ("
-                  + failure.reason()
-                  + "); start the agent again"));
+          failure
+              .prefixed("the leader's snapshot could not be loaded completely: ")
+              .withRestartAdvice());
     }
     if (failure != null) {
       loading = null;

@@ -153,8 +153,8 @@ final class StagedSnapshot {
       return;
     }
     switch (event) {
-      case DiskEvent.Failed(long _, String reason, boolean _) ->
-          failure = ReplicaFailure.of(reason);
+      case DiskEvent.Failed(long _, String reason, boolean full) ->
+          failure = full ? ReplicaFailure.diskFull(reason) : ReplicaFailure.of(reason);
       case DiskEvent.Filled(long _, int length) -> onRead(length);
       case DiskEvent.Done _, DiskEvent.Read _, DiskEvent.Listed _ -> {
         if (event.ticket() == flushTicket) {

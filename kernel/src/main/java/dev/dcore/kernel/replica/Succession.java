@@ -212,8 +212,7 @@ final class Succession {
   @Nullable GroupAnswer refusal(GroupRequest request) {
     boolean served =
         stage == Stage.CURRENT
-            || request instanceof GroupRequest.AskStatus
-            || request instanceof GroupRequest.AskUsage
+            || RequestServer.isReport(request)
             || request instanceof GroupRequest.Watch
             || request instanceof GroupRequest.TakeNotices
             || request instanceof GroupRequest.EndWatch

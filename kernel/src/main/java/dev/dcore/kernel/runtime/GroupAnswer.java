@@ -3,6 +3,7 @@ package dev.dcore.kernel.runtime;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.ClientReply;
@@ -35,6 +36,9 @@ public sealed interface GroupAnswer {
   /// @param heldBytes the size of all keys and values, including the overhead per key
   /// @param heldBytesMax the limit above which writes that add to it are refused
   record Usage(long heldBytes, long heldBytesMax) implements GroupAnswer {}
+
+  /// @param why what has stopped the replica, with its code; [Refusal#NONE] while it runs
+  record Failure(Refusal why) implements GroupAnswer {}
 
   /// @param view another thread may read it; the receiver closes it
   record Snapshot(StateView view) implements GroupAnswer {}

@@ -29,6 +29,9 @@ public sealed interface GroupRequest {
   /// Answered by [GroupAnswer.Usage].
   record AskUsage() implements GroupRequest {}
 
+  /// Answered by [GroupAnswer.Failure].
+  record AskFailure() implements GroupRequest {}
+
   /// Makes these the voters. Only a leader can.
   record Reconfigure(List<NodeId> voters) implements GroupRequest {
     public Reconfigure {

@@ -6,10 +6,12 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.node.Group;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Json;
@@ -89,12 +91,13 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
                 .join()),
         Json.orNull(status.failing()),
         Json.orNull(status.stopped()),
-        !status.stopped().isEmpty() && refusalCode(group) == ErrorCode.STORE_FULL);
+        !status.stopped().isEmpty() && failure().code() == ErrorCode.STORE_FULL);
   }
 
-  /// A stopped replica refuses to read its history, with the code of the failure that stopped it.
-  private static ErrorCode refusalCode(Group group) {
-    return group.history().handle((_, failure) -> ErrorCode.of(failure)).join();
+  private Refusal failure() throws RequestRefused {
+    return await(
+            store.homeReplica().request(new GroupRequest.AskFailure(), GroupAnswer.Failure.class))
+        .why();
   }
 
   private static Follower follower(

@@ -62,7 +62,7 @@ class GroupRoutesTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (LocalCluster cluster = LocalCluster.start(1);
         HttpPort port = AdminServer.listen(any)) {
-      Node node = cluster.node(1);
+      Node node = cluster.awaitHealthy().node(1);
       AgentFacts facts = AgentFacts.ofThisProcess(node, port.address());
       try (Routes routes = AdminServer.routes(node, "secret", facts, List.of())) {
         port.serve(routes, null);

@@ -157,10 +157,9 @@ final class StoreProcess implements GroupReplica.Outputs {
         : null;
   }
 
-  /// A stopped replica refuses a linearizable read with the code of the cause.
   private boolean isDiskFull() {
-    return call(new ClientCall.Query(scanQuery(0), true)) instanceof ClientReply.Stopped reply
-        && reply.refusal().code() == ErrorCode.STORE_FULL;
+    GroupAnswer.Failure failure = (GroupAnswer.Failure) call(new GroupRequest.AskFailure());
+    return failure.why().code() == ErrorCode.STORE_FULL;
   }
 
   /// Returns why the replica stopped, or null if it has not.
