@@ -36,6 +36,7 @@ public final class QueueFeature implements Feature, Served {
     this.queues =
         new Queues(new StoreJobs(calls, waiter), store.port(), waiter.stop(), waiter.scheduler());
     calls.machine().refuseUnlessShared(store, QueueCommand.Put.class);
+    store.port().undoIfLate(QueueMachine.NAME, new LateTakes(queues.port(), context.scheduler()));
     reports.contributeToStore(this::report);
   }
 

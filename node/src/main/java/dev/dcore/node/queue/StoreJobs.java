@@ -122,7 +122,7 @@ final class StoreJobs implements JobPort {
                     taken.nextNanos()));
   }
 
-  private static TakenJob taken(QueuedJob job) {
+  static TakenJob taken(QueuedJob job) {
     Receipt receipt = new Receipt(job.number(), job.taken());
     return new TakenJob(receipt, job.id(), job.attempts(), job.attemptsMax(), job.body());
   }

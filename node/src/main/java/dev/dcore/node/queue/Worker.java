@@ -17,18 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// the work on it runs, and stops that work when it cannot ([JobLease]). A job costs an attempt
 /// only when its work fails. Thread-safe.
 ///
-/// After a short job, the request for the next one follows the acknowledgement at once, so a busy
-/// worker waits for one commit per job. That job begins only after the store has answered the
-/// acknowledgement.
+/// The request for the next job follows an acknowledgement at once, so a busy worker waits for one
+/// commit per job. That job begins only after the store has answered the acknowledgement.
 ///
 /// @param <X> the failure that ends the worker
 public final class Worker<X extends Exception> {
   /// An idle worker asks seldom, and an agent waits for twice as long at most.
   private static final Duration WAIT = Duration.ofSeconds(10);
-
-  /// After a longer job the next take waits for the acknowledgement. A shared commit would save
-  /// little, and a take that is sent into an outage can take a job that no worker receives.
-  static final Duration SHORT_JOB_MAX = Duration.ofMillis(100);
 
   /// The shortest visibility timeout. With less, an ordinary delay would stop every attempt.
   public static final Duration VISIBILITY_MIN = Duration.ofSeconds(1);
@@ -206,7 +201,6 @@ public final class Worker<X extends Exception> {
     unsettled = job;
     Receipt receipt = job.receipt();
     Outcome outcome = Outcome.CUT_SHORT;
-    long begun = scheduler.nanoTime();
     try (JobLease lease =
         new JobLease(
             () -> port.extend(queue, receipt, visibility),
@@ -222,7 +216,7 @@ public final class Worker<X extends Exception> {
     } finally {
       running = null;
       switch (outcome) {
-        case Outcome.Done _ -> end(() -> ackAndPoll(receipt, begun));
+        case Outcome.Done _ -> end(() -> ackAndPoll(receipt));
         case Outcome.Failed(String failure) ->
             end(() -> port.release(queue, receipt, Job.delayAfter(job.attempt()), failure));
         case Outcome.CutShort _ -> end(() -> port.giveBack(queue, receipt, Duration.ZERO));
@@ -232,11 +226,10 @@ public final class Worker<X extends Exception> {
   }
 
   /// A retry of the acknowledgement does not poll again: a worker holds one further job at most.
-  private CompletableFuture<Boolean> ackAndPoll(Receipt receipt, long begunNanos) {
+  private CompletableFuture<Boolean> ackAndPoll(Receipt receipt) {
     CompletableFuture<Boolean> acked = port.ack(queue, receipt);
-    long asked = scheduler.nanoTime();
-    boolean wasShort = asked - begunNanos <= SHORT_JOB_MAX.toNanos();
-    if (wasShort && next == null && !acked.isCompletedExceptionally() && !isClosed()) {
+    if (next == null && !acked.isCompletedExceptionally() && !isClosed()) {
+      long asked = scheduler.nanoTime();
       next = new Poll(asked, port.poll(queue, visibility).exceptionally(_ -> List.of()));
     }
     return acked;

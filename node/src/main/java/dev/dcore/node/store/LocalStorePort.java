@@ -17,11 +17,22 @@ import java.util.function.Function;
 /// node's [ReplicaClient]. Only a member can [#watch] a state machine, so a client's blocking calls
 /// wait at its agent.
 public final class LocalStorePort implements StorePort {
+  /// Reverts the commands of one kind that take effect after their callers have timed out.
+  public interface Undo {
+    boolean appliesTo(byte[] command);
+
+    /// May block. Further commands of the kind wait until it returns.
+    void undo(byte[] command, byte[] result);
+  }
+
   private final ReplicaClient replica;
+  private final UndoableCommands undoable;
+  private final Map<String, Undo> undos = new ConcurrentHashMap<>();
   private final Map<String, Function<byte[], Refusal>> guards = new ConcurrentHashMap<>();
 
   LocalStorePort(ReplicaClient replica) {
     this.replica = replica;
+    this.undoable = new UndoableCommands(replica);
   }
 
   /// Sets a check that each command for a state machine must pass before it is submitted, including
@@ -32,12 +43,21 @@ public final class LocalStorePort implements StorePort {
     guards.put(machine, refusal);
   }
 
+  /// Sets how late commands for a state machine are undone, including clients' commands.
+  public void undoIfLate(String machine, Undo undo) {
+    undos.put(machine, undo);
+  }
+
   @Override
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {
     Refusal refusal = guards.getOrDefault(machine, _ -> Refusal.NONE).apply(command);
-    return refusal.isEmpty()
-        ? replica.submit(addressed(machine, command), replica.timeout())
-        : CompletableFuture.failedFuture(new GroupFailed(refusal.code(), refusal.sentence()));
+    if (!refusal.isEmpty()) {
+      return CompletableFuture.failedFuture(new GroupFailed(refusal.code(), refusal.sentence()));
+    }
+    Undo late = undos.get(machine);
+    return late != null && late.appliesTo(command)
+        ? undoable.submit(addressed(machine, command), result -> late.undo(command, result))
+        : replica.submit(addressed(machine, command), replica.timeout());
   }
 
   @Override

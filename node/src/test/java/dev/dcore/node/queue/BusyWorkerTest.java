@@ -7,33 +7,31 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.node.JobOptions;
+import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// The calls of a worker whose queue has two jobs. It is closed while it runs the second.
 class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   private final List<String> calls = new ArrayList<>();
-  private final AtomicLong millis = new AtomicLong();
   private final Worker<RuntimeException> worker =
       new Worker<>(
           this,
           "queue",
           Duration.ofDays(1),
           this,
-          new Retry(WorkerTest.withClock(millis), _ -> calls.add("report"), null));
+          new Retry(Scheduler.SYSTEM, _ -> calls.add("report"), null));
 
   /// Answered only by the poll that follows it.
   private final CompletableFuture<Boolean> firstAck = new CompletableFuture<>();
 
   private Runnable onPoll = () -> firstAck.complete(true);
   private boolean pollFails;
-  private long jobMillis = Worker.SHORT_JOB_MAX.toMillis();
   private int taken;
 
   @Test
@@ -47,14 +45,6 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
     onPoll = () -> firstAck.completeExceptionally(failure(ErrorCode.INDETERMINATE));
 
     assertEquals("take, run 1, ack 1, poll, report, ack 1, run 2, ack 2", run());
-  }
-
-  @Test
-  void afterALongJobTheTakeWaitsForTheAcknowledgement() throws Exception {
-    jobMillis++;
-    firstAck.complete(true);
-
-    assertEquals("take, run 1, ack 1, take, run 2, ack 2", run());
   }
 
   @Test
@@ -100,7 +90,6 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   @Override
   public Worker.Outcome run(TakenJob job) {
     calls.add("run " + job.receipt().job());
-    millis.addAndGet(jobMillis);
     if (job.receipt().job() == 2) {
       worker.close();
     }

@@ -27,7 +27,7 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
 
   private final AtomicLong millis = new AtomicLong();
   private final Worker<IOException> worker =
-      new Worker<>(this, "queue", TIME, this, Retry.logged(withClock(millis)));
+      new Worker<>(this, "queue", TIME, this, Retry.logged(withMovedClock()));
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
   private final BlockingQueue<CompletableFuture<Boolean>> extensions = new LinkedBlockingQueue<>();
   private final CompletableFuture<Worker.Outcome> outcome = new CompletableFuture<>();
@@ -80,10 +80,10 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
   }
 
   /// Waits take real time, and all else reads the test's clock.
-  static Scheduler withClock(AtomicLong millis) {
+  private Scheduler withMovedClock() {
     return (Scheduler)
         Proxy.newProxyInstance(
-            WorkerTest.class.getClassLoader(),
+            getClass().getClassLoader(),
             new Class<?>[] {Scheduler.class},
             (_, method, arguments) ->
                 method.getName().equals("nanoTime")

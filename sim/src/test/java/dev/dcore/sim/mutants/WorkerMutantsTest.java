@@ -11,8 +11,8 @@ class WorkerMutantsTest extends SoakedMutantsTest {
           new Mutant(
               "begins-the-next-job-after-a-failed-acknowledgement",
               WORKER,
-              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt, begun));",
-              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt, begun).exceptionally(_ -> false));",
+              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt));",
+              "case Outcome.Done _ -> end(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
               1),
           new Mutant(
               "strands-the-next-job-of-a-closed-worker",

@@ -111,7 +111,7 @@ final class JobBursts implements FeatureWorkload {
       boolean disturbed = runState.isDisturbedSince(put.calledNanos - AFTERMATH.toNanos());
       check(disturbed || job.attempt() == 1, "%s lost an attempt without a fault", put);
       check(before == null || !isHeld(before), "%s begins while its worker holds %s", put, before);
-      Thread.sleep(load.millis(0, 80)); // A longer job is acknowledged without a take.
+      Thread.sleep(load.millis(0, 80));
       previous = job;
       if (!hadOutage && load.sometimes(0.1)) {
         cutOff(load.incarnation);

@@ -117,24 +117,24 @@ final class JobQueueTest {
   }
 
   /// The leader keeps what it appends without a majority, and commits it after the callers gave up.
-  @Test
-  void anOutageAtTheEndOfALongJobStrandsNoOtherJob() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {12, 100})
+  void aTakeThatCommitsAfterItsTimeoutStrandsNoJob(int outageSeconds) throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int leader = cluster.leader();
     int follower = leader % 3 + 1;
     JobQueue<String> queue = cluster.node(leader).queue("jobs", String.class);
     BlockingQueue<String> said = new LinkedBlockingQueue<>();
     Semaphore mayEnd = new Semaphore(0);
-    var _ = queue.put("long").get();
+    var _ = queue.put("first").get();
     var _ = queue.put("next", JobOptions.DEFAULT.withAttempts(1)).get();
     var _ = queue.work(waiting(said, mayEnd), Duration.ofMinutes(5));
     assertEquals("attempt 1", said.take());
-    Thread.sleep(Duration.ofSeconds(1));
 
     cluster.kill(follower);
     cluster.kill(follower % 3 + 1);
     mayEnd.release(2);
-    Thread.sleep(Duration.ofSeconds(12)); // Outlasts the timeout of a call.
+    Thread.sleep(Duration.ofSeconds(outageSeconds));
     var _ = cluster.restart(follower);
 
     assertEquals("attempt 1", said.poll(30, TimeUnit.SECONDS));

@@ -1,0 +1,139 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.GroupFailed;
+import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Submits commands that must not stay in effect if their caller never gets the result, such as the
+/// take of a job. A leader without a majority keeps its entries, and may commit them at any later
+/// time. So the caller times out as usual, but the command stays in flight until the store answers,
+/// and is then undone. Thread-safe.
+///
+/// While a command is *overdue* in this way, further ones are held back. An outage of any length
+/// therefore leaves only the commands of one timeout in flight.
+final class UndoableCommands {
+  private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+
+  private static final String TIMED_OUT =
+      "no answer in time; check that a majority of the voters runs";
+
+  private static final class Call {
+    final byte[] command;
+    final Consumer<byte[]> undo;
+    final long sinceNanos;
+    final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    boolean sent;
+
+    Call(byte[] command, Consumer<byte[]> undo, long sinceNanos) {
+      this.command = command;
+      this.undo = undo;
+      this.sinceNanos = sinceNanos;
+    }
+  }
+
+  private final ReplicaClient replica;
+  private final Scheduler scheduler;
+
+  // Guarded by this, as is the state of each call.
+  /// The calls whose callers are waiting, oldest first.
+  private final SequencedSet<Call> awaited = new LinkedHashSet<>();
+
+  private int overdue;
+
+  /// One timer serves all calls, because a timer for each would slow down a busy worker.
+  private boolean timerRuns;
+
+  UndoableCommands(ReplicaClient replica) {
+    this.replica = replica;
+    this.scheduler = replica.context().scheduler();
+  }
+
+  /// @param undo gets a result that came too late, on a thread that it may block
+  CompletableFuture<byte[]> submit(byte[] command, Consumer<byte[]> undo) {
+    Call call = new Call(command, undo, scheduler.nanoTime());
+    synchronized (this) {
+      awaited.add(call);
+      if (!timerRuns) {
+        timerRuns = true;
+        scheduler.after(replica.timeout()).execute(this::onTimer);
+      }
+      if (overdue > 0) {
+        return call.answer;
+      }
+      call.sent = true;
+    }
+    send(call);
+    return call.answer;
+  }
+
+  private void send(Call call) {
+    var _ =
+        replica
+            .submit(call.command, NO_TIMEOUT)
+            .whenComplete((result, failure) -> onAnswer(call, result, failure));
+  }
+
+  private void onAnswer(Call call, byte @Nullable [] result, @Nullable Throwable failure) {
+    boolean inTime;
+    synchronized (this) {
+      inTime = awaited.remove(call);
+    }
+    if (!inTime) {
+      scheduler.execute(() -> onLateAnswer(call, result));
+    } else if (failure == null) {
+      call.answer.complete(result);
+    } else {
+      call.answer.completeExceptionally(failure);
+    }
+  }
+
+  private void onLateAnswer(Call call, byte @Nullable [] result) {
+    try {
+      if (result != null) {
+        call.undo.accept(result);
+      }
+    } finally {
+      endOverdue().forEach(this::send);
+    }
+  }
+
+  /// @return the calls that need not be held back any longer
+  private synchronized List<Call> endOverdue() {
+    overdue--;
+    List<Call> held = awaited.stream().filter(each -> overdue == 0 && !each.sent).toList();
+    held.forEach(each -> each.sent = true);
+    return held;
+  }
+
+  private void onTimer() {
+    for (Call call : expire()) {
+      ErrorCode code = call.sent ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
+      scheduler.execute(() -> call.answer.completeExceptionally(new GroupFailed(code, TIMED_OUT)));
+    }
+  }
+
+  private synchronized List<Call> expire() {
+    List<Call> expired = new ArrayList<>();
+    while (!awaited.isEmpty()) {
+      Duration left =
+          replica.timeout().minusNanos(scheduler.nanoTime() - awaited.getFirst().sinceNanos);
+      if (left.isPositive()) {
+        scheduler.after(left).execute(this::onTimer);
+        return expired;
+      }
+      Call call = awaited.removeFirst();
+      overdue += call.sent ? 1 : 0;
+      expired.add(call);
+    }
+    timerRuns = false;
+    return expired;
+  }
+}
