@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.dcore.kernel.etcd.EtcdRules;
+import dev.dcore.node.base.LastResult;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -41,22 +42,16 @@ final class GrpcEncoding implements Encoding {
   /// Frames the responses of all calls, and only once a message that several send in a row.
   /// Confined to the port's loop.
   static final class Frames {
-    /// The budget does not count the last frame, so a larger one is not kept.
-    private static final int KEPT_BYTES_MAX = 64 << 10;
+    private final LastResult<Framed> last = new LastResult<>(new Framed(null, new byte[0]));
 
-    private @Nullable Message lastMessage;
-    private byte[] lastFrame = {};
+    private record Framed(@Nullable Message message, byte[] frame) {}
 
     @SuppressWarnings("ReferenceEquality") // Comparing messages would cost as much as framing.
     private byte[] of(Message response) {
-      if (response.getSerializedSize() > KEPT_BYTES_MAX) {
-        return frame(response);
-      }
-      if (response != lastMessage) {
-        lastFrame = frame(response);
-        lastMessage = response;
-      }
-      return lastFrame;
+      Framed previous = last.get();
+      return response == previous.message
+          ? previous.frame
+          : last.offer(new Framed(response, frame(response)), response.getSerializedSize()).frame;
     }
   }
 

@@ -7,25 +7,25 @@ import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.etcd.WatchEvent;
 import dev.dcore.kernel.etcd.WatchResponse;
+import dev.dcore.node.base.LastResult;
 import dev.dcore.node.etcd.EtcdElections;
 import dev.dcore.node.etcd.EtcdLocks;
 import dev.dcore.node.etcd.EtcdMembers;
 import dev.dcore.node.etcd.EtcdService;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Converts the service's records to responses for the wire, which refer to the keys and values
 /// without copying them. [#watch] is confined to the port's loop.
 final class Responses {
   private final EtcdService service;
 
-  // Watches that get the same events share one list, so it is converted once.
-  private List<WatchEvent> lastEvents = List.of();
-  private List<Wire.Event> lastConverted = List.of();
+  private final LastResult<Converted> last =
+      new LastResult<>(
+          new Converted(
+              WatchResponse.events(0, 0, false, List.of()),
+              Wire.WatchResponse.getDefaultInstance()));
 
-  // Streams with one watch each get equal responses, and share the message.
-  private @Nullable WatchResponse lastResponse;
-  private Wire.WatchResponse lastMessage = Wire.WatchResponse.getDefaultInstance();
+  private record Converted(WatchResponse response, Wire.WatchResponse message) {}
 
   Responses(EtcdService service) {
     this.service = service;
@@ -209,23 +209,30 @@ final class Responses {
     return out.build();
   }
 
+  /// Watches that get the same events share one list, which is converted once. Streams with one
+  /// watch each get equal responses, and share the whole message.
+  @SuppressWarnings("ReferenceEquality") // Comparing the events would cost as much as converting.
   Wire.WatchResponse watch(WatchResponse in) {
-    if (!repeatsLast(in)) {
-      lastMessage = convert(in);
-      lastResponse = in;
+    if (in.events().isEmpty()) {
+      return convert(in, List.of());
     }
-    return lastMessage;
+    Converted previous = last.get();
+    boolean sameEvents = in.events() == previous.response.events();
+    if (sameEvents
+        && in.equals(previous.response)
+        && previous.message.getHeader().getRaftTerm() == service.header(in.revision()).raftTerm()) {
+      return previous.message;
+    }
+    Wire.WatchResponse message =
+        convert(
+            in,
+            sameEvents
+                ? previous.message.getEventsList()
+                : in.events().stream().map(Responses::event).toList());
+    return last.offer(new Converted(in, message), message.getSerializedSize()).message;
   }
 
-  @SuppressWarnings("ReferenceEquality") // As in events().
-  private boolean repeatsLast(WatchResponse in) {
-    return !in.events().isEmpty()
-        && in.events() == lastEvents
-        && in.equals(lastResponse)
-        && lastMessage.getHeader().getRaftTerm() == service.header(in.revision()).raftTerm();
-  }
-
-  private Wire.WatchResponse convert(WatchResponse in) {
+  private Wire.WatchResponse convert(WatchResponse in, List<Wire.Event> events) {
     return Wire.WatchResponse.newBuilder()
         .setHeader(header(in.revision()))
         .setWatchId(in.watchId())
@@ -234,17 +241,8 @@ final class Responses {
         .setCompactRevision(in.compactRevision())
         .setCancelReason(in.cancelReason())
         .setFragment(in.fragment())
-        .addAllEvents(events(in.events()))
+        .addAllEvents(events)
         .build();
-  }
-
-  @SuppressWarnings("ReferenceEquality") // Comparing the events would cost as much as converting.
-  private List<Wire.Event> events(List<WatchEvent> in) {
-    if (in != lastEvents) {
-      lastConverted = in.stream().map(Responses::event).toList();
-      lastEvents = in;
-    }
-    return lastConverted;
   }
 
   private static Wire.Event event(WatchEvent in) {

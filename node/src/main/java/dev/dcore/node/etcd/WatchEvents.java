@@ -7,6 +7,7 @@ import dev.dcore.kernel.etcd.WatchRequest.Create;
 import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.node.base.LastResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +25,16 @@ final class WatchEvents {
 
   /// Gives the same events to all streams that take the same notices in a row. Thread-safe.
   static final class Shared {
-    private volatile WatchEvents last = new WatchEvents(List.of());
+    private final LastResult<WatchEvents> last = new LastResult<>(new WatchEvents(List.of()));
 
     /// @param revisions all are [FeedMessages.Changed]
     WatchEvents of(List<FeedMessages.Notice> revisions) {
-      WatchEvents events = last;
-      if (!events.isOf(revisions)) {
-        events = new WatchEvents(revisions);
-        last = events;
+      WatchEvents previous = last.get();
+      if (previous.isOf(revisions)) {
+        return previous;
       }
-      return events;
+      WatchEvents events = new WatchEvents(revisions);
+      return last.offer(events, events.heldBytes);
     }
   }
 
@@ -41,15 +42,20 @@ final class WatchEvents {
   private final List<WatchEvent> all = new ArrayList<>();
   private final Map<Options, List<List<WatchEvent>>> byOptions = new ConcurrentHashMap<>(2);
 
+  /// The size of the revisions' changes, including those that give no event.
+  private long heldBytes;
+
   private record Options(boolean noPut, boolean noDelete, boolean fragment) {}
 
   private WatchEvents(List<FeedMessages.Notice> revisions) {
     this.revisions = List.copyOf(revisions);
     for (FeedMessages.Notice revision : revisions) {
       for (KvChange change : ((FeedMessages.Changed) revision).changes().changes()) {
+        KeyValue previous = change.previous().map(WatchEvents::keyValue).orElse(null);
+        WatchEvent event = new WatchEvent(keyValue(change.item()), previous);
+        heldBytes += bytes(event);
         if (!EtcdKeys.isReserved(change.item().key())) {
-          KeyValue previous = change.previous().map(WatchEvents::keyValue).orElse(null);
-          all.add(new WatchEvent(keyValue(change.item()), previous));
+          all.add(event);
         }
       }
     }

@@ -2,6 +2,7 @@ package dev.dcore.node.store;
 
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.node.base.LastResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,16 +15,13 @@ final class SharedNotices<T> {
   /// A smaller notice is decoded faster than it is looked up under a lock.
   private static final int SHARED_BYTES_MIN = 1 << 10;
 
-  /// No budget counts the previous take, so a larger one is not kept.
-  private static final int KEPT_BYTES_MAX = 64 << 10;
-
   private final MessageTable.Typed<T> table;
 
   /// An entry lasts as long as any watcher may still get its key.
   @SuppressWarnings("UndefinedEquals") // Identity is what it needs.
   private final Map<byte[], T> decoded = new WeakHashMap<>();
 
-  private volatile Take<T> last = new Take<>(List.of(), List.of());
+  private final LastResult<Take<T>> last = new LastResult<>(new Take<>(List.of(), List.of()));
 
   private record Take<T>(List<byte[]> encoded, List<T> notices) {}
 
@@ -34,7 +32,7 @@ final class SharedNotices<T> {
   /// Decodes the notices of one take, except those that the previous take had in the same place.
   /// One write gives equal takes to all feeds that watch its key.
   List<T> decodeAll(List<byte[]> encoded) throws MalformedFrame {
-    Take<T> previous = last;
+    Take<T> previous = last.get();
     List<T> notices = new ArrayList<>(encoded.size());
     long bytes = 0;
     boolean differs = false;
@@ -45,10 +43,7 @@ final class SharedNotices<T> {
       differs |= !known;
       bytes += each.length;
     }
-    if (differs && bytes <= KEPT_BYTES_MAX) {
-      last = new Take<>(encoded, List.copyOf(notices));
-    }
-    return notices;
+    return differs ? last.offer(new Take<>(encoded, List.copyOf(notices)), bytes).notices : notices;
   }
 
   T decode(byte[] encoded) throws MalformedFrame {
