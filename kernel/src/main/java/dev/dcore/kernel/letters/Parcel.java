@@ -3,6 +3,7 @@ package dev.dcore.kernel.letters;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /// Letters without an answer that travel together.
 ///
@@ -35,19 +36,33 @@ record Parcel(boolean topic, long position, List<Item> items) {
     return items;
   }
 
-  /// @throws IllegalArgumentException when one of them is none
-  List<Letter> letters() {
-    List<Letter> letters = new ArrayList<>(Math.max(1, items.size()));
-    String name = Messenger.SETTLE;
-    long end = position;
+  /// The inverse of [#items].
+  ///
+  /// @param unnamed the name of the leading items that have none
+  /// @param letter makes a letter from a name and a body, for each item in order
+  static List<Letter> letters(
+      List<Item> items, String unnamed, BiFunction<String, byte[], Letter> letter) {
+    List<Letter> letters = new ArrayList<>(items.size());
+    String name = unnamed;
     for (Item item : items) {
       name = item.name().isEmpty() ? name : item.name();
-      end += SendWindow.cost(item.body());
-      letters.add(new Letter(name, topic, item.body(), 0, end));
-    }
-    if (letters.isEmpty()) {
-      letters.add(new Letter(name, topic, new byte[0], 0, end));
+      letters.add(letter.apply(name, item.body()));
     }
     return letters;
+  }
+
+  /// @throws IllegalArgumentException when one of them is none
+  List<Letter> letters() {
+    if (items.isEmpty()) {
+      return List.of(new Letter(Messenger.SETTLE, topic, new byte[0], 0, position));
+    }
+    long[] end = {position};
+    return letters(
+        items,
+        Messenger.SETTLE,
+        (name, body) -> {
+          end[0] += SendWindow.cost(body);
+          return new Letter(name, topic, body, 0, end[0]);
+        });
   }
 }

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.letters;
 
 import dev.dcore.kernel.transport.RecordCodec;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Requests to one member that travel as one call, and share its timeout.
@@ -44,12 +43,6 @@ record RequestBatch(long id, long timeoutNanos, List<Parcel.Item> items) {
 
   /// @throws IllegalArgumentException when one of them is invalid
   List<Letter> letters() {
-    List<Letter> letters = new ArrayList<>(items.size());
-    String name = items.getFirst().name();
-    for (Parcel.Item item : items) {
-      name = item.name().isEmpty() ? name : item.name();
-      letters.add(new Letter(name, false, item.body(), timeoutNanos));
-    }
-    return letters;
+    return Parcel.letters(items, "", (name, body) -> new Letter(name, false, body, timeoutNanos));
   }
 }
