@@ -15,6 +15,9 @@ final class PackedLeaf extends TreeNode.Leaf {
   /// Larger records are few for their size, so copying them would cost more than it saves.
   private static final int BYTES_MAX = 128 << 10;
 
+  /// It has no heads, and compares whole keys.
+  private static final long NO_HEAD = 0;
+
   private final byte[] bytes;
   private final int[] offsets;
 
@@ -48,7 +51,7 @@ final class PackedLeaf extends TreeNode.Leaf {
   }
 
   boolean beginsWith(byte[] key) {
-    return compare(0, key) == 0;
+    return compare(0, key, NO_HEAD) == 0;
   }
 
   PackedLeaf withoutFirst() {
@@ -57,21 +60,7 @@ final class PackedLeaf extends TreeNode.Leaf {
 
   @Override
   int search(byte[] key) {
-    int low = 0;
-    int high = size - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      int order = compare(middle, key);
-      if (order == 0) {
-        return middle;
-      }
-      if (order < 0) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return -1 - low;
+    return bisect(key, NO_HEAD, 0);
   }
 
   @Override
@@ -98,7 +87,8 @@ final class PackedLeaf extends TreeNode.Leaf {
     return new TreeNode.Leaf(edit, allKeys, allValues, size);
   }
 
-  private int compare(int at, byte[] key) {
+  @Override
+  int compare(int at, byte[] key, long head) {
     return Arrays.compareUnsigned(bytes, offset(at, 0), offset(at, 1), key, 0, key.length);
   }
 

@@ -96,18 +96,25 @@ abstract sealed class TreeNode {
   /// @return the key's index, or `-1 - insertionPoint` if it is absent
   int search(byte[] key) {
     int low = lowest();
-    int high = size - 1;
     int compareToPrefix = compareToPrefix(key);
     if (compareToPrefix != 0) {
       return -1 - (compareToPrefix < 0 ? low : size);
     }
     long head = head(key, shared.length);
     // A linear scan lets the processor prefetch; a binary search would wait for each load.
-    while (low <= high && heads[low] < head) {
+    while (low < size && heads[low] < head) {
       low++;
     }
+    return bisect(key, head, low);
+  }
+
+  /// Like [#search], among the keys from `low` on. That key is the likeliest, and is tried first.
+  ///
+  /// @param head the key's head, in a node that has heads
+  final int bisect(byte[] key, long head, int low) {
+    int high = size - 1;
     for (int middle = low; low <= high; middle = (low + high) >>> 1) {
-      int order = heads[middle] == head ? afterHeads(middle, key) : 1;
+      int order = compare(middle, key, head);
       if (order == 0) {
         return middle;
       }
@@ -118,6 +125,11 @@ abstract sealed class TreeNode {
       }
     }
     return -1 - low;
+  }
+
+  /// Compares the key at an index with another, whose head is not greater than that key's.
+  int compare(int at, byte[] key, long head) {
+    return heads[at] == head ? afterHeads(at, key) : 1;
   }
 
   /// @return 0 if the key begins with [#shared]; otherwise negative or positive if it sorts before
