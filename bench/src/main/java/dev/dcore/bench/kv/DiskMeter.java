@@ -11,7 +11,8 @@ final class DiskMeter {
   private final Path directory;
   private long writtenBytes;
   private long operations;
-  private @Nullable String error;
+  private double lastPerPayload;
+  private @Nullable TestbedFailed failure;
 
   DiskMeter(Path directory) {
     this.directory = directory;
@@ -21,7 +22,9 @@ final class DiskMeter {
       throws TestbedFailed, InterruptedException {
     long before = read();
     KvMeasured measured = turn.take(loader);
-    writtenBytes += read() - before;
+    long written = read() - before;
+    lastPerPayload = perPayload(written, measured.operations());
+    writtenBytes += written;
     operations += measured.operations();
     return measured;
   }
@@ -31,14 +34,28 @@ final class DiskMeter {
     try {
       return Machine.diskWrittenBytes(directory);
     } catch (TestbedFailed e) {
-      error = e.sentence();
+      failure = e;
       return 0;
     }
   }
 
   /// Bytes written for each byte of a value, provided that all turns so far were writes.
   Samples writtenPerPayload() {
-    double payloadBytes = (double) operations * KvRecords.VALUE_BYTES;
-    return Samples.of(operations == 0 ? 0 : writtenBytes / payloadBytes).withErrors(error);
+    return Samples.of(perPayload(writtenBytes, operations))
+        .withErrors(failure == null ? null : failure.sentence());
+  }
+
+  /// The same for the last turn alone.
+  ///
+  /// @throws TestbedFailed if the disk has no counter
+  double lastPerPayload() throws TestbedFailed {
+    if (failure != null) {
+      throw failure;
+    }
+    return lastPerPayload;
+  }
+
+  private static double perPayload(long bytes, long writes) {
+    return writes == 0 ? 0 : bytes / ((double) writes * KvRecords.VALUE_BYTES);
   }
 }

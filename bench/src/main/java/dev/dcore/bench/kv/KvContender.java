@@ -1,7 +1,6 @@
 package dev.dcore.bench.kv;
 
 import dev.dcore.bench.figures.Rounds;
-import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -137,17 +136,14 @@ final class KvContender implements AutoCloseable {
     attempt(
         () -> {
           List<Long> before = system.syncs();
-          long written = Machine.diskWrittenBytes(system.place().home());
           double operations = run(turn).operations();
-          written = Machine.diskWrittenBytes(system.place().home()) - written;
           Thread.sleep(KvSystem.COUNTS_LATE);
           List<Double> perOperation = new ArrayList<>();
           List<Long> after = system.syncs();
           for (int node = 0; node < KvSystem.NODES; node++) {
             perOperation.add((after.get(node) - before.get(node)) / operations);
           }
-          double payload = operations * KvRecords.VALUE_BYTES;
-          counts.put(load, new Counted(perOperation, written / payload));
+          counts.put(load, new Counted(perOperation, disk.lastPerPayload()));
         });
   }
 
