@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What a program that is no member gets: keys beside etcd, and jobs beside other queues.
+/// What a program that is no member gets: keys beside etcd.
 ///
 /// @param progress told in a few words what is measured next
 record ClientRaces(Consumer<String> progress) {
   static final List<KvKind> KEYS = List.of(KvKind.DCORE, KvKind.CLIENT, KvKind.ETCD);
-  static final List<KvKind> QUEUES = List.of(KvKind.QUEUE, KvKind.BEANSTALKD, KvKind.NATS);
 
   private static final int MANY = 256;
   private static final double MANY_RATIO = 2;
@@ -35,7 +34,8 @@ record ClientRaces(Consumer<String> progress) {
   private List<Row> keys(
       List<KvContender> contenders, String load, double target, KvContender.Turn work)
       throws InterruptedException {
-    race(contenders, load, work);
+    progress.accept(load);
+    KvContender.race(contenders, load, KvContender.WARM_TURNS_MAX, ROUNDS, work);
     KvContender member = contenders.get(0);
     KvContender client = contenders.get(1);
     KvContender etcd = contenders.get(2);
@@ -45,23 +45,5 @@ record ClientRaces(Consumer<String> progress) {
         KvRows.own(etcd, "etcd", load, "operations/s"),
         KvRows.rates(client, "our client", etcd, load, target),
         KvRows.rates(member, "our member", etcd, load, Figure.NONE));
-  }
-
-  /// @param contenders as in [#QUEUES]
-  List<Row> queues(List<KvContender> contenders) throws InterruptedException {
-    String load = "jobs, " + JobLoad.WORKERS + " workers";
-    race(contenders, load, loader -> loader.write(MANY, TURN));
-    List<Row> rows = new ArrayList<>();
-    contenders.forEach(each -> rows.add(KvRows.own(each, each.kind().title(), load, "jobs/s")));
-    for (KvContender peer : contenders.subList(1, contenders.size())) {
-      rows.add(KvRows.rates(contenders.getFirst(), "ours", peer, load, 1));
-    }
-    return rows;
-  }
-
-  private void race(List<KvContender> contenders, String load, KvContender.Turn work)
-      throws InterruptedException {
-    progress.accept(load);
-    KvContender.race(contenders, load, KvContender.WARM_TURNS_MAX, ROUNDS, work);
   }
 }

@@ -63,6 +63,8 @@ public final class Kv {
           "failover",
           "restart");
 
+  private static final List<KvKind> QUEUES = List.of(KvKind.QUEUE, KvKind.BEANSTALKD, KvKind.NATS);
+
   private static final List<Integer> OUTSTANDING = List.of(1, 16, 64, 256, 1_000);
   private static final List<Integer> QUICK_OUTSTANDING = List.of(1, 256);
   private static final int READS_OUTSTANDING = 256;
@@ -112,8 +114,12 @@ public final class Kv {
                 () -> kv.beside(all, each -> kv.load(each, OUTSTANDING, ROUNDS, TURN, 1_000))),
             new Benchmark.Part("client", () -> kv.among(ClientRaces.KEYS, clients::keys)),
             new Benchmark.Part(
-                "etcd", () -> kv.among(EtcdApiRace.KINDS, new EtcdApiRace(progress)::rows)),
-            new Benchmark.Part("queues", () -> kv.among(ClientRaces.QUEUES, clients::queues)),
+                "etcd",
+                () ->
+                    kv.among(
+                        PublishedRaces.ETCD_KINDS, each -> kv.races(each).etcdApiWithTargets())),
+            new Benchmark.Part(
+                "queues", () -> kv.among(QUEUES, each -> kv.races(each).queuesWithTargets())),
             // A leader that is killed, and a restart with a large log, beside etcd alone.
             new Benchmark.Part("failures", () -> kv.beside(etcd, new KvFailures(progress)::rows)),
             new Benchmark.Part("state", () -> new KvLargeState(dcore, progress).rows()),
@@ -142,9 +148,9 @@ public final class Kv {
       throws InterruptedException {
     return new Kv(dcore, progress)
         .among(
-            EtcdApiRace.KINDS,
+            PublishedRaces.ETCD_KINDS,
             KvContender.FEW_KEYS,
-            all -> new PublishedRaces(all, extent, progress).etcdApi());
+            all -> new PublishedRaces(all, extent, progress).etcdApi(false));
   }
 
   /// Published figures: how soon a write succeeds after the leader is killed, here and in etcd.
@@ -165,6 +171,10 @@ public final class Kv {
             List.of(KvKind.QUEUE, KvKind.NATS),
             KvContender.FEW_KEYS,
             all -> new PublishedRaces(all, extent, progress).queues());
+  }
+
+  private PublishedRaces races(List<KvContender> contenders) {
+    return new PublishedRaces(contenders, Extent.FULL, progress);
   }
 
   /// @param words on the command line

@@ -1,6 +1,7 @@
 package dev.dcore.bench.kv;
 
 import dev.dcore.bench.figures.Extent;
+import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
@@ -14,6 +15,12 @@ import java.util.function.Function;
 final class PublishedRaces {
   private static final int ROUNDS = 3;
   private static final int MANY = 256;
+  private static final int WATCHERS = 1_000;
+
+  static final List<KvKind> ETCD_KINDS = List.of(KvKind.ETCD_API, KvKind.ETCD);
+
+  private static final String WATCHED = "jetcd, a write reaches " + WATCHERS + " watchers";
+  private static final String JOBS = "jobs, " + JobLoad.WORKERS + " workers";
 
   /// Writes a second: a fraction of what the slowest store completes with many in flight.
   private static final int FIXED_RATE = 1_000;
@@ -42,6 +49,7 @@ final class PublishedRaces {
   }
 
   private static final Load WRITES = (loader, time) -> loader.write(MANY, time);
+  private static final Load ONE_WRITE = (loader, time) -> loader.write(1, time);
   private static final Load READS = (loader, time) -> loader.read(MANY, time);
 
   private final List<KvContender> contenders;
@@ -63,38 +71,68 @@ final class PublishedRaces {
     add(KvRows::written);
 
     String one = "writes, 1 in flight";
-    Load oneWrite = (loader, time) -> loader.write(1, time);
-    warmUp(WARM_UP, oneWrite);
-    race(one, SHORT_TURN, oneWrite);
-    addRates(one, "operations/s");
+    rates(one, ONE_WRITE);
     add(each -> KvRows.tail(each, one));
 
     String fixed = "writes, " + FIXED_RATE + " a second";
     race(fixed, SHORT_TURN, (loader, time) -> loader.writePaced(FIXED_RATE, time));
     add(each -> KvRows.tail(each, fixed));
 
-    manyReads("reads, " + MANY + " in flight");
+    rates("reads, " + MANY + " in flight", READS);
     return rows;
   }
 
-  List<Row> etcdApi() throws InterruptedException {
-    manyWrites("jetcd, writes, " + MANY + " in flight");
-    manyReads("jetcd, reads, " + MANY + " in flight");
+  /// @param singles whether to race one operation in flight too
+  List<Row> etcdApi(boolean singles) throws InterruptedException {
+    manyWrites(jetcd("writes", MANY));
+    if (singles) {
+      rates(jetcd("writes", 1), ONE_WRITE);
+    }
+    rates(jetcd("reads", MANY), READS);
+    if (singles) {
+      rates(jetcd("reads", 1), (loader, time) -> loader.read(1, time));
+    }
     // Last, since the watchers stay and would slow the other writes.
-    String name = "jetcd, a write reaches " + EtcdApiRace.WATCHERS + " watchers";
-    Load watched = (loader, time) -> loader.writeWatched(EtcdApiRace.WATCHERS, time);
+    Load watched = (loader, time) -> loader.writeWatched(WATCHERS, time);
     warmUp(WARM_UP.multipliedBy(2), watched);
-    race(name, TURN, watched);
-    add(each -> KvRows.latency(each, name));
+    race(WATCHED, TURN, watched);
+    add(each -> KvRows.latency(each, WATCHED));
     return rows;
   }
 
   List<Row> queues() throws InterruptedException {
-    String jobs = "jobs, " + JobLoad.WORKERS + " workers";
     warmUp(FIRST_WARM_UP, WRITES);
-    race(jobs, TURN, WRITES);
-    addRates(jobs, "jobs/s");
+    race(JOBS, TURN, WRITES);
+    addRates(JOBS, "jobs/s");
     return rows;
+  }
+
+  /// All loads of [#etcdApi], with our ratios to etcd and their targets. The contenders are as in
+  /// [#ETCD_KINDS].
+  List<Row> etcdApiWithTargets() throws InterruptedException {
+    var _ = etcdApi(true);
+    KvContender ours = contenders.getFirst();
+    KvContender etcd = contenders.getLast();
+    for (String operations : List.of("writes", "reads")) {
+      rows.add(KvRows.rates(ours, "ours", etcd, jetcd(operations, MANY), 2));
+      rows.add(KvRows.rates(ours, "ours", etcd, jetcd(operations, 1), 1));
+    }
+    Figure ratio = Figure.atMost("p50 ÷ etcd: " + WATCHED, "ratio", 1);
+    rows.add(KvRows.ratio(ratio, ours, etcd, WATCHED, KvMeasured::p50Nanos));
+    return rows;
+  }
+
+  /// As [#queues], with the ratios of the first contender to the others and their targets.
+  List<Row> queuesWithTargets() throws InterruptedException {
+    var _ = queues();
+    for (KvContender peer : contenders.subList(1, contenders.size())) {
+      rows.add(KvRows.rates(contenders.getFirst(), "ours", peer, JOBS, 1));
+    }
+    return rows;
+  }
+
+  private static String jetcd(String operations, int inFlight) {
+    return "jetcd, " + operations + ", " + inFlight + " in flight";
   }
 
   private void manyWrites(String name) throws InterruptedException {
@@ -107,9 +145,9 @@ final class PublishedRaces {
     addRates(name, "operations/s");
   }
 
-  private void manyReads(String name) throws InterruptedException {
-    warmUp(WARM_UP, READS);
-    race(name, SHORT_TURN, READS);
+  private void rates(String name, Load load) throws InterruptedException {
+    warmUp(WARM_UP, load);
+    race(name, SHORT_TURN, load);
     addRates(name, "operations/s");
   }
 
