@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// would not be waiting for it. In general it reads the key. But the first waiter of a queue
 /// watches the whole queue from the revision that created its key. If that watch reports the
 /// predecessor's deletion, and no deletion of the own key before it, the contender held the lock at
-/// that revision, and needs no read.
+/// that revision, and needs no read. After a longer wait it reads all the same ([#VOUCH_NANOS]).
 ///
 /// Enqueueing is idempotent, so it is retried when its outcome is unknown. But a delayed request
 /// could create the key after the contender has given up, and block the queue until the session
@@ -58,6 +58,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
 
   /// A waiting contender rereads the queue this often, in case its watch has failed silently.
   private static final long REREAD_NANOS = 30_000_000_000L;
+
+  /// A watch replaces the read of the own key only this soon after the enqueue was sent. An etcd
+  /// that is restored from a snapshot may lack the key, and resumes the watch without a sign of it.
+  /// A restore takes longer than this, and a read adds little to such a wait.
+  private static final long VOUCH_NANOS = 1_000_000_000L;
 
   /// How often a holder polls its key.
   private static final long POLL_NANOS = 2_000_000_000L;
@@ -154,6 +159,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// deletion of it.
   private boolean watchVouches;
 
+  /// When the latest enqueue request was sent.
+  private long enqueuedNanos;
+
   /// Why it leaves the queue, or null if it does so on request.
   private @Nullable String leaveReason;
 
@@ -247,6 +255,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
       }
     }
     watchVouches &= deleted.stream().noneMatch(key -> Arrays.equals(key, place.key()));
+    watchVouches &= nowNanos - enqueuedNanos < VOUCH_NANOS;
     if (deleted.stream().anyMatch(this::waitsFor)) {
       onUnblocked(nowNanos, effects);
     }
@@ -269,6 +278,7 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   }
 
   private void enqueue(long nowNanos, Effects<HolderEffect> effects) {
+    enqueuedNanos = nowNanos;
     List<KvOp> steps = new ArrayList<>();
     steps.add(new KvOp.Put(place.key(), place.value(), place.lease()));
     if (place.looks()) {

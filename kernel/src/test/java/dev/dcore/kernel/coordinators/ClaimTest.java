@@ -30,6 +30,7 @@ final class ClaimTest {
       ((KvAnswer.Granted) keys.execute(0, new KvMutation.GrantLease(0, 10_000_000_000L))).lease();
   private Claim claim = claim(OWN, Watches.EVERY_CHANGE);
   private int watch;
+  private long nowNanos;
 
   @Test
   void theNoticeOfTheReleaseIsEnough() {
@@ -74,6 +75,19 @@ final class ClaimTest {
     write(KvOp.Delete.of(HOLDER));
 
     assertEquals(List.of("read", "read", "ended"), done);
+  }
+
+  /// The key vanishes without a notice, as it does when etcd is restored from a snapshot.
+  @Test
+  void aWaitThatARestoreFitsIntoEndsWithARead() {
+    enqueue();
+    var _ = keys.execute(0, KvOp.Delete.of(OWN));
+    var _ = keys.take(watch);
+    nowNanos = 1_000_000_000L;
+
+    write(KvOp.Delete.of(HOLDER));
+
+    assertEquals(List.of("read", "ended"), done);
   }
 
   @Test
@@ -150,7 +164,7 @@ final class ClaimTest {
   }
 
   private void step(HolderInput input) {
-    claim.step(0, input, effects::add);
+    claim.step(nowNanos, input, effects::add);
     serve();
   }
 
