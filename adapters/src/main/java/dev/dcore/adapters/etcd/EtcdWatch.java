@@ -105,7 +105,7 @@ final class EtcdWatch implements KvStore.Notices {
           cancel();
           latest = stream;
           CompletableFuture.delayedExecutor(afterNanos, TimeUnit.NANOSECONDS, executor)
-              .execute(() -> begin(stream, calls.watch(request(stream, from), new Stream(stream))));
+              .execute(() -> open(stream, from));
         }
         // Whoever waits for it runs elsewhere: it may call this watch.
         case Effect.Give(List<WatchNotice> notices) -> {
@@ -134,9 +134,15 @@ final class EtcdWatch implements KvStore.Notices {
 
   /// A stream that begins at the revision of a compaction lacks its deletions, and etcd does not
   /// say so (its issue 18089). So it begins one earlier, unless that would only delay it: the first
-  /// one of a watch of what is still to come.
-  private WatchRequest request(long stream, long from) {
-    long start = stream == 1 && from > position ? from : Math.max(1, from - 1);
+  /// one of a watch of what is still to come. If that revision has come by the time that etcd
+  /// creates the stream, the next stream replaces it.
+  private void open(long stream, long from) {
+    boolean ahead = stream == 1 && from > position;
+    WatchRequest request = request(ahead ? from : Math.max(1, from - 1));
+    begin(stream, calls.watch(request, new Stream(stream, ahead ? from : Long.MAX_VALUE)));
+  }
+
+  private WatchRequest request(long start) {
     WatchCreateRequest create =
         WatchCreateRequest.newBuilder()
             .setKey(range.getKey())
@@ -149,8 +155,12 @@ final class EtcdWatch implements KvStore.Notices {
   private final class Stream implements StreamObserver<WatchResponse> {
     private final long number;
 
-    Stream(long number) {
+    /// The stream may lack deletions if it is created at this revision or later.
+    private final long tooLate;
+
+    Stream(long number, long tooLate) {
       this.number = number;
+      this.tooLate = tooLate;
     }
 
     @Override
@@ -159,6 +169,8 @@ final class EtcdWatch implements KvStore.Notices {
         step(new Input.Forgotten(number, response.getCompactRevision()));
       } else if (response.getCanceled()) {
         examine(false);
+      } else if (response.getCreated() && response.getHeader().getRevision() >= tooLate) {
+        step(new Input.Broken(number));
       } else {
         step(
             new Input.Changed(
