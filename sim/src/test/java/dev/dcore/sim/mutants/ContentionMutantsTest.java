@@ -46,13 +46,19 @@ class ContentionMutantsTest {
               CLAIM,
               "watchVouches &= deleted.stream().noneMatch(key -> Arrays.equals(key, place.key()));",
               "",
-              3),
+              106),
           new Mutant(
               "first-waiter-takes-any-deletion-for-the-release",
               CLAIM,
               "return predecessor == null || Arrays.equals(key, predecessor.key());",
               "return true;",
               49),
+          new Mutant(
+              "first-read-of-the-queue-vouches-for-the-key-on-every-store",
+              CLAIM,
+              "if (waited || (place.looks() && state == State.READING)) {",
+              "if (waited) {",
+              238),
           new Mutant(
               "repeated-request-makes-another-place",
               CLAIM,
