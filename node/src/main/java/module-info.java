@@ -38,6 +38,8 @@ module dev.dcore.node {
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.sim;
+  exports dev.dcore.node.json to
+      dev.dcore.jackson;
   exports dev.dcore.node.properties to
       dcore.spring.boot.starter,
       dev.dcore.vertx;

@@ -4,13 +4,15 @@ import dev.dcore.kernel.annotations.ExtensionPoint;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Serializes and deserializes messages. The sender and the receiver must use the same codec.
-/// Implementations must be thread-safe.
+/// Serializes and deserializes messages, jobs and replicated values. A reader's codec must
+/// understand the writer's. Implementations must be thread-safe.
 @ExtensionPoint
 public interface Codec {
   /// The default codec, which uses JSON and needs no schema. It supports records of strings,
-  /// numbers, booleans, enums, byte arrays, lists, maps and nested records. The receiver skips
-  /// unknown fields, reads missing fields as null or zero, and rejects a field of the wrong type.
+  /// numbers, booleans, enums, dates, arrays, collections, maps, nested records and sealed
+  /// interfaces. It refuses a value that it would not read back equal. The receiver skips unknown
+  /// fields, reads missing fields as null or zero, and rejects a field of the wrong type.
+  @SuppressWarnings("ClassInitializationDeadlock") // Nothing else can initialize JsonCodec.
   Codec JSON_RECORDS = new JsonCodec();
 
   /// Serializes a message.
@@ -18,6 +20,14 @@ public interface Codec {
   /// @param message null if a handler returns no response
   /// @throws IOException if this codec cannot serialize the message; say why in one sentence
   byte[] encode(@Nullable Object message) throws IOException;
+
+  /// Serializes a value for a queue, topic or replicated type whose readers will pass `type` to
+  /// [#decode]. By default, this ignores the type.
+  ///
+  /// @throws IOException if the value could not be read back as this type; say why in one sentence
+  default byte[] encode(Object value, Class<?> type) throws IOException {
+    return encode(value);
+  }
 
   /// Deserializes a message.
   ///

@@ -8,7 +8,15 @@ import org.jspecify.annotations.Nullable;
 record CompressingCodec(Codec codec, int aboveBytes) implements Codec {
   @Override
   public byte[] encode(@Nullable Object message) throws IOException {
-    byte[] plain = codec.encode(message);
+    return pack(codec.encode(message));
+  }
+
+  @Override
+  public byte[] encode(Object value, Class<?> type) throws IOException {
+    return pack(codec.encode(value, type));
+  }
+
+  private byte[] pack(byte[] plain) throws IOException {
     if (plain.length <= aboveBytes) {
       return plain;
     }

@@ -1,14 +1,21 @@
 package dev.dcore.node;
 
+import dev.dcore.node.json.CheckedFormat;
+import dev.dcore.node.json.ExactTypes;
 import dev.dcore.node.json.JsonRecords;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The default codec.
-final class JsonCodec implements Codec {
+final class JsonCodec extends CheckedFormat implements Codec {
   @Override
-  public byte[] encode(@Nullable Object message) throws IOException {
-    return JsonRecords.MESSAGES.encode(message);
+  protected byte[] write(@Nullable Object value, Class<?> type) throws IOException {
+    return JsonRecords.MESSAGES.encode(value, type);
+  }
+
+  @Override
+  protected boolean isExact(Class<?> type) {
+    return ExactTypes.has(type);
   }
 
   @Override

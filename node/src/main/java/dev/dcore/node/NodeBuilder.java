@@ -156,8 +156,8 @@ public abstract class NodeBuilder {
   /// same on every node, and at every start with the same data directory.
   public abstract NodeBuilder stateMachine(StateMachine machine);
 
-  /// Sets the codec for the messages of [Node#messages], such as one for Protobuf. It must be the
-  /// same on all nodes. The default is JSON.
+  /// Sets the codec for messages, jobs, topics and replicated values, such as one for Protobuf. It
+  /// must read what the other nodes and clients write. The default is [Codec#JSON_RECORDS].
   public abstract NodeBuilder codec(Codec codec);
 
   /// Adds a service, such as a custom protocol. Add it on every node that should take part, and

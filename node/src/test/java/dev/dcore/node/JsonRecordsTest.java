@@ -14,7 +14,10 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -22,11 +25,13 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -82,6 +87,22 @@ class JsonRecordsTest {
 
   record Rows(List<Dot>[] rows) {}
 
+  sealed interface Result<T> {}
+
+  record Ok<T>(T value) implements Result<T> {}
+
+  sealed interface Failure<T> extends Result<T> {}
+
+  record Partial<T>(List<T> done) implements Failure<T> {}
+
+  record Results(List<Result<Dot>> all) {}
+
+  sealed interface Shape {}
+
+  record Circle(int radius) implements Shape {}
+
+  record Pending(Collection<String> names, Queue<String> next) {}
+
   enum Kind {
     GOOD;
 
@@ -119,6 +140,7 @@ class JsonRecordsTest {
             new EnumMap<>(Map.of(Kind.GOOD, 1L)),
             new ConcurrentHashMap<>(Map.of(1L, "a")),
             Collections.singletonMap("phone", null)),
+        new Results(List.of(new Ok<>(dot), new Partial<>(List.of(dot)))),
         new Zeros(-0.0, -0.0f, -0.0, 0.0),
         new Exact(new BigDecimal("-0." + "9".repeat(999)), BigInteger.ONE, DIGITS_1000.negate()),
         new Anything(Map.of("é".repeat(25_000), 1)),
@@ -158,11 +180,61 @@ class JsonRecordsTest {
   @Test
   void theSenderRefusesValuesThatNoMessageHas() {
     assertEquals(
-        "value is of type java.util.Locale; use a text, a number or a record",
-        refusal(new Anything(Optional.of(Locale.ROOT))));
+        "value is of type java.util.BitSet; use a text, a number or a record, or the codec for Jackson",
+        refusal(new Anything(Optional.of(new BitSet()))));
     List<Object> itself = new ArrayList<>();
     itself.add(itself);
     assertEquals("it is nested too deeply, or contains itself", refusal(itself));
+  }
+
+  @Test
+  void aRecordNamesItsClassOnlyWhereItMayBeReadAsASealedType() throws IOException {
+    Codec codec = Codec.JSON_RECORDS;
+    String named = "{\"@type\":\"Circle\",\"radius\":1}";
+
+    assertEquals("{\"radius\":1}", Texts.of(codec.encode(new Circle(1), Circle.class)));
+    assertEquals(named, Texts.of(codec.encode(new Circle(1), Shape.class)));
+    assertEquals(named, Texts.of(codec.encode(new Circle(1))));
+    assertEquals(new Circle(1), codec.decode(Texts.utf8(named), Shape.class));
+    assertEquals(new Circle(1), codec.decode(Texts.utf8(named), Circle.class));
+    byte[] newer = Texts.utf8("{\"@type\":\"Square\"}");
+    assertEquals(
+        "it is of type Square, so it is not one of the records of Shape",
+        assertThrows(IOException.class, () -> codec.decode(newer, Shape.class)).getMessage());
+  }
+
+  /// Jackson's default limit is lower than that of a message.
+  @Test
+  void aVeryLongTextIsReadBack() throws IOException {
+    byte[] bytes = Codec.JSON_RECORDS.encode("x".repeat(20_000_001));
+    assertEquals(20_000_001, Codec.JSON_RECORDS.decode(bytes, String.class).length());
+  }
+
+  @Test
+  void aCollectionIsAMessageOfItsOwn() throws IOException {
+    Codec codec = Codec.JSON_RECORDS;
+
+    assertEquals(Set.of("a"), codec.decode(codec.encode(Set.of("a"), Set.class), Set.class));
+    assertEquals(Map.of("a", 1), codec.decode(codec.encode(Map.of("a", 1)), TreeMap.class));
+    assertEquals(new Dot(1), codec.decode(codec.encode(List.of(new Dot(1))), Dot[].class)[0]);
+    assertThrows(IOException.class, () -> codec.encode(List.of(new Dot(1)), List.class));
+  }
+
+  @Test
+  @SuppressWarnings("NullOptional") // That mistake is under test.
+  void theSenderRefusesWhatWouldBeReadBackDifferently() {
+    assertEquals("value would be read back as Integer instead of Long", refusal(new Anything(1L)));
+    assertEquals(
+        "value would be read back as Map instead of Dot",
+        refusal(List.of(new Anything(new Dot(1)))));
+    assertEquals(
+        "names would be read back as List instead of Set", refusal(new Pending(Set.of(), null)));
+    assertEquals(
+        "next would be read back as List instead of a queue with a comparator",
+        refusal(new Pending(null, new PriorityQueue<>(Comparator.reverseOrder()))));
+    assertEquals(
+        "dot would be read back as Optional instead of null",
+        refusal(new Maybe(null, List.of(), OptionalInt.empty())));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.letters.Messenger;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /// Messages between three real nodes.
 class MessagesTest {
@@ -478,6 +480,36 @@ class MessagesTest {
     } finally {
       release.countDown();
     }
+  }
+
+  interface Open {}
+
+  sealed interface Sealed {}
+
+  record Event(int number) implements Open, Sealed {}
+
+  @Test
+  void eachHandleRefusesWhatItsTypeCannotReadBack() throws Exception {
+    Node node = cluster.node(1);
+    Event event = new Event(1);
+    List<Executable> writes =
+        List.of(
+            () -> Dcore.await(node.queue("open", Open.class).put(event)),
+            () -> Dcore.await(node.durableTopic("open", Open.class).publish(event)),
+            () -> Dcore.await(one.topic("open", Open.class).publish(event)),
+            () -> node.crdts().map("open", Open.class).put("k", event),
+            () -> node.crdts().map("open", Object.class).put("k", event));
+    for (Executable write : writes) {
+      DcoreException refused = assertThrows(DcoreException.class, write);
+      assertEquals(ErrorCode.INVALID_ARGUMENT, refused.code(), refused::toString);
+    }
+
+    CrdtMap<Sealed> events = node.crdts().map("sealed", Sealed.class);
+    events.put("k", event);
+    assertEquals(event, events.get("k").orElseThrow());
+    Dcore.await(node.queue("any", Object.class).put(event));
+    var jobs = Dcore.await(node.queue("any", Sealed.class).take(1, PATIENCE, PATIENCE));
+    assertEquals(event, jobs.getFirst().body());
   }
 
   /// Else a mistyped number would be 0.

@@ -74,7 +74,7 @@ public final class SettingState<T> {
 
   /// @throws IOException in one sentence, when the value cannot be written
   public byte[] encode(T next) throws IOException {
-    return values.write(next);
+    return values.writeExactly(next);
   }
 
   SettingValues<T> values() {

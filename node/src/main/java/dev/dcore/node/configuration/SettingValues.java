@@ -8,6 +8,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.node.base.Texts;
+import dev.dcore.node.json.Comparison;
 import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.json.Mapper;
 import dev.dcore.node.json.Shape;
@@ -50,6 +51,15 @@ record SettingValues<T>(Class<T> type, T initial) {
       case Enum<?> constant -> Bytes.utf8(constant.name());
       default -> JSON.encode(value);
     };
+  }
+
+  /// Writes what a program sets, unless a field would change. Null stands for the field's default.
+  byte[] writeExactly(T value) throws IOException {
+    byte[] bytes = write(value);
+    if (value instanceof Record) {
+      Comparison.requireEqual(value, read(bytes, _ -> false), (_, _, field) -> field == null);
+    }
+    return bytes;
   }
 
   /// Returns the bytes that replace a stored value, with the fields that this type lacks.

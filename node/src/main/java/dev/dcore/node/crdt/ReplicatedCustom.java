@@ -83,7 +83,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
   }
 
   private int information(T state) throws DcoreException {
-    return defaults.information(object.encode(state));
+    return defaults.information(object.encode(state, values.type()));
   }
 
   private T decode(byte[] stored) throws DcoreException {
@@ -96,7 +96,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
 
   private byte[] encode(T state) throws DcoreException {
     try {
-      return ReplicatedObject.value(defaults.withNulls(object.encode(state)));
+      return ReplicatedObject.value(defaults.withNulls(object.encode(state, values.type())));
     } catch (IOException e) {
       throw ReplicatedObject.unencodable(e);
     }
@@ -105,7 +105,7 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
   /// An initial state that the codec refuses supplies no defaults.
   private byte @Nullable [] encodedOrNull(T state) {
     try {
-      return object.encode(state);
+      return object.encode(state, values.type());
     } catch (DcoreException | RuntimeException _) {
       return null;
     }

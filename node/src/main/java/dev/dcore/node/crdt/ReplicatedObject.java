@@ -46,7 +46,7 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return session.replica().add(id.name(), amount, quorum(level));
   }
 
-  public CompletableFuture<Void> put(String key, Object value, Consistency level) {
+  public CompletableFuture<Void> put(String key, byte[] value, Consistency level) {
     try {
       return write(List.of(putting(key, value)), level);
     } catch (DcoreException e) {
@@ -63,8 +63,8 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     }
   }
 
-  public Change putting(String key, Object value) throws DcoreException {
-    return new Change.Put(key(key), value(encode(value)));
+  public Change putting(String key, byte[] value) throws DcoreException {
+    return new Change.Put(key(key), value(value));
   }
 
   /// Writes any number of changes, in batches.
@@ -218,10 +218,10 @@ public record ReplicatedObject(CrdtSession session, ObjectId id) {
     return within(Limits.VALUE_BYTES_MAX, "a value", encoded);
   }
 
-  byte[] encode(Object value) throws DcoreException {
+  byte[] encode(Object value, Class<?> type) throws DcoreException {
     Objects.requireNonNull(value, "the value is null: give an object");
     try {
-      return session.payloads().encode(value);
+      return session.payloads().encodeAs(value, type);
     } catch (IOException e) {
       throw unencodable(e);
     }

@@ -101,7 +101,7 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
   }
 
   private byte[] replacing(String key, List<byte[]> read, V value) throws DcoreException {
-    byte[] written = object.encode(value);
+    byte[] written = object.encode(value, type);
     try {
       return ReplicatedObject.value(
           object.session().keepsUnknownFields()

@@ -10,6 +10,8 @@ import java.util.Map;
 
 /// The declared type of a value, with the arguments of the generic record that declares it.
 public final class Declared {
+  private static final Declared OBJECT = of(Object.class);
+
   public final Class<?> raw;
 
   /// Never a variable or a wildcard.
@@ -59,6 +61,38 @@ public final class Declared {
       arguments[i] = of(given[i], variables);
     }
     return arguments;
+  }
+
+  /// Returns one of the type's arguments, or `Object` if it does not have that many.
+  Declared argument(int index) {
+    return type instanceof ParameterizedType generic
+            && index < generic.getActualTypeArguments().length
+        ? of(generic.getActualTypeArguments()[index], variables)
+        : OBJECT;
+  }
+
+  /// Returns a class that implements this interface, with the arguments that follow from this
+  /// type's: `Ok<Order>` for `Result<Order>`. Any other class gets no arguments.
+  Declared narrowedTo(Class<?> subtype) {
+    if (subtype == raw) {
+      return this;
+    }
+    Map<Type, Declared> inside = new LinkedHashMap<>();
+    for (Type parent : subtype.getGenericInterfaces()) {
+      if (parent instanceof ParameterizedType generic
+          && generic.getRawType() instanceof Class<?> between
+          && raw.isAssignableFrom(between)) {
+        Map<Type, Declared> known = narrowedTo(between).variablesInside();
+        Type[] given = generic.getActualTypeArguments();
+        for (int i = 0; i < given.length; i++) {
+          Declared argument = known.get(between.getTypeParameters()[i]);
+          if (argument != null) {
+            inside.put(given[i], argument);
+          }
+        }
+      }
+    }
+    return new Declared(subtype, subtype, inside);
   }
 
   /// Returns the type of an array's items.

@@ -25,7 +25,7 @@ public interface Dialect {
   Map<String, @Nullable Object> newObject();
 
   /// Whether a record is written without this field.
-  boolean omits(Part part, @Nullable Object value);
+  boolean omits(Part part, @Nullable Object value) throws IOException;
 
   /// Returns a scalar in a form that Jackson prints.
   Object write(Object scalar, String where) throws IOException;

@@ -1,5 +1,6 @@
 package dev.dcore.node.json;
 
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
@@ -11,20 +12,29 @@ import java.io.IOException;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.Period;
+import java.time.Year;
 import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Currency;
+import java.util.IllformedLocaleException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
@@ -42,15 +52,18 @@ public final class JsonRecords implements Dialect {
   /// For what people write, where null is a mistake unless it stands for an empty `Optional`.
   public static final JsonRecords SETTINGS = new JsonRecords(false);
 
+  /// Jackson applies these only when it reads, so the sender has to check them. A text needs no
+  /// limit besides that of its message.
+  private static final StreamReadConstraints LIMITS =
+      StreamReadConstraints.defaults().rebuild().maxStringLength(Integer.MAX_VALUE).build();
+
   /// Else decimals would be rounded to a `double` before the field's type is known.
   public static final JSON EXACT =
-      JSON.std
+      JSON.builder(new JsonFactoryBuilder().streamReadConstraints(LIMITS).build())
+          .build()
           .with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS)
           .with(JSON.Feature.WRITE_NULL_PROPERTIES)
           .without(JSON.Feature.USE_DEFERRED_MAPS);
-
-  /// Jackson applies these only when it reads, so the sender has to check them.
-  private static final StreamReadConstraints LIMITS = StreamReadConstraints.defaults();
 
   /// Stands for `-0.0` by its identity, because a decimal zero has no sign.
   private static final BigDecimal NEGATIVE_ZERO = new BigDecimal("0.0");
@@ -58,19 +71,29 @@ public final class JsonRecords implements Dialect {
   /// Values of floating-point types that JSON writes as texts.
   private static final List<String> NO_NUMBERS = List.of("NaN", "Infinity", "-Infinity");
 
-  /// Types whose values are written by `toString`, each with what reads that.
+  /// Types whose values are written as texts, each with what reads that.
   private static final Map<Class<?>, Function<String, Object>> TEXTS =
-      Map.of(
-          UUID.class, UUID::fromString,
-          Duration.class, text -> TypedSpan.duration(text).orElseGet(() -> Duration.parse(text)),
-          Period.class, Period::parse,
-          Instant.class, Instant::parse,
-          LocalDate.class, LocalDate::parse,
-          LocalTime.class, LocalTime::parse,
-          LocalDateTime.class, LocalDateTime::parse,
-          OffsetDateTime.class, OffsetDateTime::parse,
-          ZonedDateTime.class, ZonedDateTime::parse,
-          YearMonth.class, YearMonth::parse);
+      Map.ofEntries(
+          Map.entry(UUID.class, UUID::fromString),
+          Map.entry(URI.class, URI::create),
+          Map.entry(Locale.class, JsonRecords::locale),
+          Map.entry(Currency.class, Currency::getInstance),
+          Map.entry(ZoneId.class, ZoneId::of),
+          Map.entry(ZoneOffset.class, ZoneOffset::of),
+          Map.entry(
+              Duration.class,
+              text -> TypedSpan.duration(text).orElseGet(() -> Duration.parse(text))),
+          Map.entry(Period.class, Period::parse),
+          Map.entry(Instant.class, Instant::parse),
+          Map.entry(LocalDate.class, LocalDate::parse),
+          Map.entry(LocalTime.class, LocalTime::parse),
+          Map.entry(LocalDateTime.class, LocalDateTime::parse),
+          Map.entry(OffsetTime.class, OffsetTime::parse),
+          Map.entry(OffsetDateTime.class, OffsetDateTime::parse),
+          Map.entry(ZonedDateTime.class, ZonedDateTime::parse),
+          Map.entry(Year.class, Year::parse),
+          Map.entry(YearMonth.class, YearMonth::parse),
+          Map.entry(MonthDay.class, MonthDay::parse));
 
   private final Mapper mapper = new Mapper(this);
   private final boolean acceptsNull;
@@ -81,12 +104,17 @@ public final class JsonRecords implements Dialect {
 
   /// Whether values of this type are texts in JSON.
   public static boolean isText(Class<?> type) {
-    return TEXTS.containsKey(type);
+    return TEXTS.containsKey(type) || ZoneId.class.isAssignableFrom(type);
   }
 
-  public byte[] encode(@Nullable Object message) throws IOException {
+  /// Writes a value in which no record names its class.
+  public byte[] encode(@Nullable Object value) throws IOException {
+    return encode(value, null);
+  }
+
+  public byte[] encode(@Nullable Object value, @Nullable Class<?> type) throws IOException {
     try {
-      return EXACT.asBytes(mapper.write(message));
+      return EXACT.asBytes(type == null ? mapper.write(value) : mapper.write(value, type));
     } catch (StackOverflowError e) {
       throw new IOException("it is nested too deeply, or contains itself", e);
     }
@@ -138,7 +166,10 @@ public final class JsonRecords implements Dialect {
   }
 
   @Override
-  public boolean omits(Part part, @Nullable Object value) {
+  public boolean omits(Part part, @Nullable Object value) throws IOException {
+    if (value == null && acceptsNull && Mapper.isOptional(part.type)) {
+      throw new IOException(part.name + " would be read back as Optional instead of null");
+    }
     return value == null;
   }
 
@@ -157,9 +188,15 @@ public final class JsonRecords implements Dialect {
     } else if (scalar instanceof CharSequence
         || scalar instanceof Character
         || isText(scalar.getClass())) {
-      return scalar.toString();
+      return textOf(scalar);
     }
     throw unsendable(scalar, where);
+  }
+
+  private static String textOf(Object scalar) {
+    return scalar instanceof Locale locale && !locale.equals(Locale.ROOT)
+        ? locale.toLanguageTag()
+        : scalar.toString();
   }
 
   @Override
@@ -168,7 +205,7 @@ public final class JsonRecords implements Dialect {
         switch (key) {
           case Enum<?> constant -> constant.name();
           case String _, Number _, Boolean _, Character _ -> String.valueOf(key);
-          case Object other when isText(other.getClass()) -> other.toString();
+          case Object other when isText(other.getClass()) -> textOf(other);
           case null, default -> throw unsendable(key, "a key of " + where);
         };
     try {
@@ -190,7 +227,8 @@ public final class JsonRecords implements Dialect {
 
   private static IOException unsendable(@Nullable Object value, String where) {
     String type = value == null ? "null" : "of type " + value.getClass().getName();
-    return new IOException(where + " is " + type + "; use a text, a number or a record");
+    return new IOException(
+        where + " is " + type + "; use a text, a number or a record, or the codec for Jackson");
   }
 
   // --------------------------------------------------------------------------------------- reading
@@ -280,7 +318,7 @@ public final class JsonRecords implements Dialect {
       } else if (NO_NUMBERS.contains(text) && (type == float.class || type == Float.class)) {
         return Float.valueOf(text);
       }
-    } catch (IllegalArgumentException | DateTimeParseException _) {
+    } catch (IllegalArgumentException | DateTimeException | IllformedLocaleException _) {
       throw other(text, type, where);
     }
     if (type.isEnum()) {
@@ -293,6 +331,11 @@ public final class JsonRecords implements Dialect {
       return text.charAt(0);
     }
     throw other(text, type, where);
+  }
+
+  /// Jackson too spells the root locale as an empty text.
+  private static Locale locale(String tag) {
+    return tag.isEmpty() ? Locale.ROOT : new Locale.Builder().setLanguageTag(tag).build();
   }
 
   private static IOException other(Object json, Class<?> type, String where) {

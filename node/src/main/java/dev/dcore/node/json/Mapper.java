@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// back.
 ///
 /// A record or a map is an object, a collection or an array is a list, and an `Optional` is its
-/// value or null. Readers ignore unknown fields. The [Dialect] decides everything else.
+/// value or null. A record that is declared as a sealed interface also names its class: see
+/// [Variants]. Readers ignore unknown fields. The [Dialect] decides everything else.
 ///
 /// Every command runs this code, so it has no lambda and no switch on types: linking one takes
 /// milliseconds.
@@ -47,52 +48,74 @@ public final class Mapper {
 
   // --------------------------------------------------------------------------------------- writing
 
+  /// Writes a value regardless of declared types, so no record names its class.
   public @Nullable Object write(@Nullable Object value) throws IOException {
-    return write(value, ROOT);
+    return write(value, null, ROOT);
   }
 
-  private @Nullable Object write(@Nullable Object value, String where) throws IOException {
+  @Nullable Object write(@Nullable Object value, Class<?> type) throws IOException {
+    return write(value, Declared.of(type), ROOT);
+  }
+
+  private @Nullable Object write(@Nullable Object value, @Nullable Declared type, String where)
+      throws IOException {
     if (value == null || value instanceof String || value instanceof Boolean) {
       return value;
     } else if (value instanceof Number || value instanceof Enum || value instanceof CharSequence) {
       return dialect.write(value, where);
     } else if (value instanceof Record) {
       Map<String, @Nullable Object> object = dialect.newObject();
-      addFields(object, value, where);
+      Class<?> own = value.getClass();
+      if (type != null && type.raw != own && !Variants.of(type.raw).isEmpty()) {
+        object.put(Variants.FIELD, own.getSimpleName());
+      }
+      addFields(object, value, type == null ? null : type.narrowedTo(own), where);
       return object;
     } else if (value instanceof Map<?, ?> map) {
-      return writeMap(map, where);
+      return writeMap(map, argument(type, 1), where);
     } else if (value instanceof Collection<?> items) {
-      return writeItems(items.toArray(), where);
+      return writeItems(items.toArray(), argument(type, 0), where);
     } else if (value.getClass().isArray() && !(value instanceof byte[])) {
-      return writeItems(value, where);
+      Declared item = type != null && type.raw.isArray() ? type.component() : null;
+      return writeItems(value, item, where);
     }
     return isOptional(value.getClass())
-        ? write(content(value), where)
+        ? write(content(value), argument(type, 0), where)
         : dialect.write(value, where);
   }
 
-  private void addFields(Map<String, @Nullable Object> object, Object record, String where)
+  private static @Nullable Declared argument(@Nullable Declared type, int index) {
+    return type == null ? null : type.argument(index);
+  }
+
+  private void addFields(
+      Map<String, @Nullable Object> object, Object record, @Nullable Declared type, String where)
       throws IOException {
     try {
+      Map<Type, Declared> variables = type == null ? null : type.variablesInside();
       for (Part part : dialect.shape(record.getClass()).parts) {
-        addField(object, part, part.accessor.invoke(record));
+        Declared declared = variables == null ? null : part.typeWith(variables);
+        addField(object, part, part.accessor.invoke(record), declared);
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw dialect.failure(where + " cannot be read", e);
     }
   }
 
-  private void addField(Map<String, @Nullable Object> object, Part part, @Nullable Object value)
+  private void addField(
+      Map<String, @Nullable Object> object,
+      Part part,
+      @Nullable Object value,
+      @Nullable Declared type)
       throws IOException {
     if (part.flat) {
       if (value != null) {
-        addFields(object, value, part.name);
+        addFields(object, value, type, part.name);
       }
     } else if (value instanceof byte[] bytes && part.encoding != null) {
       EncodedBytes.put(object, part.name, part.encoding, bytes);
     } else if (!dialect.omits(part, value)) {
-      Object json = write(value, part.name);
+      Object json = write(value, type, part.name);
       object.put(part.name, json);
       if (part.alias != null) {
         object.put(part.alias, json);
@@ -100,23 +123,25 @@ public final class Mapper {
     }
   }
 
-  private Object writeMap(Map<?, ?> map, String where) throws IOException {
+  private Object writeMap(Map<?, ?> map, @Nullable Declared values, String where)
+      throws IOException {
     Map<String, @Nullable Object> object = dialect.newObject();
     for (Map.Entry<?, ?> entry : map.entrySet()) {
       String key = dialect.writeKey(entry.getKey(), where);
       if (entry.getValue() != null || dialect.keepsNullEntries()) {
-        object.put(key, write(entry.getValue(), dialect.namesItems() ? key : where));
+        object.put(key, write(entry.getValue(), values, dialect.namesItems() ? key : where));
       }
     }
     return object;
   }
 
-  private Object writeItems(Object array, String where) throws IOException {
+  private Object writeItems(Object array, @Nullable Declared items, String where)
+      throws IOException {
     int length = Array.getLength(array);
     String item = itemOf(where);
     List<@Nullable Object> list = new ArrayList<>(length);
     for (int i = 0; i < length; i++) {
-      list.add(write(array instanceof Object[] all ? all[i] : Array.get(array, i), item));
+      list.add(write(array instanceof Object[] all ? all[i] : Array.get(array, i), items, item));
     }
     return list;
   }
@@ -152,21 +177,44 @@ public final class Mapper {
       if (type.isRecord()) {
         return readRecord(fields, type, where);
       }
-      Declared[] of = type.arguments();
-      if (of.length == 2 && Map.class.isAssignableFrom(raw)) {
-        return readMap(fields, raw, of[0], of[1], where);
+      if (Map.class.isAssignableFrom(raw) && isContainer(type, 2, json)) {
+        return readMap(fields, raw, type.argument(0), type.argument(1), where);
+      }
+      if (!raw.isInstance(json) && !Variants.of(raw).isEmpty()) {
+        return readRecord(fields, type.narrowedTo(variant(fields, raw, where)), where);
       }
     } else if (json instanceof List<?> items) {
       if (raw.isArray() && (raw != byte[].class || dialect.readsBytesFromLists())) {
         return readArray(items, type.component(), where);
       }
-      Declared[] of = type.arguments();
-      if (of.length == 1 && Iterable.class.isAssignableFrom(raw) && !type.isRecord()) {
-        List<@Nullable Object> read = readItems(items, of[0], where);
-        return raw.isInstance(read) ? read : Containers.collection(raw, of[0].raw, read, where);
+      if (Iterable.class.isAssignableFrom(raw) && !type.isRecord() && isContainer(type, 1, json)) {
+        Declared item = type.argument(0);
+        List<@Nullable Object> read = readItems(items, item, where);
+        return raw.isInstance(read) ? read : Containers.collection(raw, item.raw, read, where);
       }
     }
     return dialect.read(json, raw, where);
+  }
+
+  /// Whether the type has parameters for its contents. The dialect reads a raw `List` or `Map`,
+  /// which the JSON already is.
+  private static boolean isContainer(Declared type, int parameters, Object json) {
+    return type.arguments().length == parameters
+        || (!type.raw.isInstance(json) && type.raw.getTypeParameters().length == parameters);
+  }
+
+  private static Class<?> variant(Map<?, ?> fields, Class<?> sealed, String where)
+      throws IOException {
+    Object name = fields.get(Variants.FIELD);
+    Class<?> variant = Variants.of(sealed).get(String.valueOf(name));
+    if (variant == null || !variant.isRecord()) {
+      throw new IOException(
+          where
+              + (name == null ? " has no " + Variants.FIELD : " is of type " + name)
+              + ", so it is not one of the records of "
+              + sealed.getSimpleName());
+    }
+    return variant;
   }
 
   private Object readRecord(Map<?, ?> fields, Declared type, String where) throws IOException {
@@ -176,9 +224,7 @@ public final class Mapper {
       @Nullable Object[] values = new Object[shape.parts.size()];
       for (int i = 0; i < values.length; i++) {
         Part part = shape.parts.get(i);
-        Declared declared =
-            variables.isEmpty() ? part.declared : Declared.of(part.generic, variables);
-        values[i] = readField(fields, part, declared);
+        values[i] = readField(fields, part, part.typeWith(variables));
       }
       return shape.constructor.newInstance(values);
     } catch (ReflectiveOperationException | RuntimeException e) {
@@ -275,8 +321,6 @@ public final class Mapper {
       Object number = json == null ? null : dialect.read(json, Double.class, where);
       return number == null ? OptionalDouble.empty() : OptionalDouble.of((Double) number);
     }
-    Declared[] of = type.arguments();
-    Declared content = of.length == 0 ? Declared.of(Object.class) : of[0];
-    return Optional.ofNullable(json == null ? null : read(json, content, where));
+    return Optional.ofNullable(json == null ? null : read(json, type.argument(0), where));
   }
 }

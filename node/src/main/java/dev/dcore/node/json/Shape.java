@@ -128,6 +128,11 @@ public final class Shape {
       return element.isEmpty() ? null : element;
     }
 
+    /// @param variables what the record's type variables stand for
+    Declared typeWith(Map<Type, Declared> variables) {
+      return variables.isEmpty() ? declared : Declared.of(generic, variables);
+    }
+
     public boolean isNullable() {
       Boolean known = nullable;
       if (known == null) {

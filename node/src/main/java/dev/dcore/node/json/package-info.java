@@ -1,5 +1,6 @@
 /// Maps records to JSON and back. Start at [Mapper]; a [Dialect] holds what differs between users'
-/// values and the admin API. Jackson parses and prints the text.
+/// values and the admin API. Jackson parses and prints the text. [CheckedFormat] refuses a user's
+/// value that would not be read back equal.
 ///
 /// Invariant: this package never names a package of this module other than `base`.
 @NullMarked

@@ -6,13 +6,13 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.KvMachine;
-import dev.dcore.node.Codec;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Release;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StoreTiming;
 import java.io.IOException;
@@ -94,7 +94,7 @@ public final class Reports {
   }
 
   private byte[] answer() throws IOException {
-    return Codec.JSON_RECORDS.encode(new Answer(report(), context.scheduler().currentMillis()));
+    return JsonRecords.MESSAGES.encode(new Answer(report(), context.scheduler().currentMillis()));
   }
 
   private MemberReport report() {

@@ -7,7 +7,6 @@ import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.node.Codec;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Overview;
@@ -16,6 +15,7 @@ import dev.dcore.node.RoundTrip;
 import dev.dcore.node.Topology;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.json.JsonRecords;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ public final class Surveyor {
   /// @param ahead gets by how much its clock differs, if that is more than the way explains
   private MemberReport report(byte[] answer, long sent, Map<String, Long> ahead) {
     try {
-      Reports.Answer read = Codec.JSON_RECORDS.decode(answer, Reports.Answer.class);
+      Reports.Answer read = JsonRecords.MESSAGES.decode(answer, Reports.Answer.class);
       long clock = read.clockMillis();
       long off =
           clock - Math.clamp(clock, sent, Math.max(sent, context.scheduler().currentMillis()));

@@ -5,8 +5,10 @@ import dev.dcore.node.MessageWatch;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Topic;
 import dev.dcore.node.context.OrderlyStop;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// A topic on the [MessageBus].
 public final class BusTopic<T> extends Topic<T> {
@@ -22,12 +24,21 @@ public final class BusTopic<T> extends Topic<T> {
 
   @Override
   public CompletableFuture<Integer> publish(T message) {
-    return bus.publish(name, message);
+    return encoded(message, body -> bus.publish(name, body));
   }
 
   @Override
   public CompletableFuture<Void> send(String member, T message) {
-    return bus.send(member, name, true, message);
+    return encoded(message, body -> bus.send(member, name, true, body));
+  }
+
+  /// The bus passes bytes on as they are.
+  private <A> CompletableFuture<A> encoded(T message, Function<Object, CompletableFuture<A>> post) {
+    try {
+      return post.apply(type == byte[].class ? message : bus.payloads().encodeFor(message, type));
+    } catch (IOException | IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(Payloads.unsendable(name, e));
+    }
   }
 
   @Override

@@ -30,12 +30,23 @@ public final class Payloads {
     return body;
   }
 
+  /// Encodes a value that must be readable as this type.
+  public byte[] encodeAs(@Nullable Object value, Class<?> type) throws IOException {
+    return value == null || type == byte[].class ? encode(value) : codec.encode(value, type);
+  }
+
+  /// Encodes a value for a queue or topic of this type. A producer that declares `Object` leaves
+  /// the type to the consumers, as the sender of a message does.
+  public byte[] encodeFor(@Nullable Object value, Class<?> type) throws IOException {
+    return type == Object.class ? encode(value) : encodeAs(value, type);
+  }
+
   public <T> T decode(byte[] body, Class<T> type) throws IOException {
     return type.equals(byte[].class) ? type.cast(body) : codec.decode(body, type);
   }
 
   public Reencoding reencoding(Class<?> type) {
-    return body -> encode(decode(body.clone(), type));
+    return body -> encodeAs(decode(body.clone(), type), type);
   }
 
   /// @throws CompletionException of a [MessageFailed], when it is not of this type

@@ -202,7 +202,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   byte[] encode(T job) throws GroupFailed {
     byte[] body;
     try {
-      body = payloads.encode(job);
+      body = payloads.encodeFor(job, type);
     } catch (IOException e) {
       throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "the job cannot be put: " + e.getMessage());
     }

@@ -10,9 +10,9 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvDeletions;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
-import dev.dcore.node.Codec;
 import dev.dcore.node.Messages;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.store.KeyTimes;
 import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class OwnCopies {
   OwnCopies(StoreFeature store, Messages messages) {
     this.store = store;
     this.times = store.ownWrites().times();
-    Codec json = Codec.JSON_RECORDS;
+    JsonRecords json = JsonRecords.MESSAGES;
     messages.onUnordered(READ, (body, _) -> json.encode(read(json.decode(body, Question.class))));
     for (String name : List.of(WRITE, DELETE)) {
       messages.onUnordered(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));

@@ -10,7 +10,6 @@ import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
 import dev.dcore.kernel.reconciliation.Reconciliation;
 import dev.dcore.kernel.reconciliation.Rule;
-import dev.dcore.node.Codec;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Reconciled;
 import dev.dcore.node.admin.Routes;
@@ -19,6 +18,7 @@ import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
+import dev.dcore.node.json.JsonRecords;
 import dev.dcore.node.reconciliation.ReconciliationApi.Comparison;
 import dev.dcore.node.reconciliation.ReconciliationApi.Reconcile;
 import dev.dcore.node.reconciliation.ReconciliationApi.Step;
@@ -253,11 +253,11 @@ public final class ReconciliationFeature implements Feature, Served {
   private <T> CompletableFuture<T> ask(String id, String name, Object question, Class<T> type) {
     try {
       return messages
-          .request(id, name, Codec.JSON_RECORDS.encode(question), byte[].class, TIMEOUT)
+          .request(id, name, JsonRecords.MESSAGES.encode(question), byte[].class, TIMEOUT)
           .thenApply(
               answer -> {
                 try {
-                  return Codec.JSON_RECORDS.decode(answer, type);
+                  return JsonRecords.MESSAGES.decode(answer, type);
                 } catch (IOException e) {
                   throw new CompletionException(e);
                 }

@@ -130,7 +130,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
     String refused = "the message cannot be published: ";
     byte[] body;
     try {
-      body = payloads.encode(Names.requireMessage(message));
+      body = payloads.encodeFor(Names.requireMessage(message), type);
     } catch (IOException e) {
       throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, refused + e.getMessage());
     }

@@ -59,6 +59,15 @@ class SettingValuesTest {
   }
 
   @Test
+  void aFieldThatWouldChangeIsRefusedUnlessItIsNull() throws Exception {
+    record Loose(Object value) {}
+    SettingValues<Loose> values = new SettingValues<>(Loose.class, new Loose("default"));
+
+    assertThrows(IOException.class, () -> values.writeExactly(new Loose(1L)));
+    assertEquals(new Loose("default"), read(values, values.writeExactly(new Loose(null))));
+  }
+
+  @Test
   void whatIsNotOfTheTypeIsRefusedInOneSentence() {
     assertThrows(IOException.class, () -> read(Integer.class, 1, ""));
     assertThrows(IOException.class, () -> read(Integer.class, 1, "1.5"));

@@ -189,7 +189,7 @@ public final class CrdtLaws<T extends Crdt<T>> {
 
   private static <T> void roundTrip(T state, Codec codec, Class<T> type) {
     try {
-      T decoded = codec.decode(codec.encode(state), type);
+      T decoded = codec.decode(codec.encode(state, type), type);
       require(
           decoded.equals(state),
           "serialization changes a state",

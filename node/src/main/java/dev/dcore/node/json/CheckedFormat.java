@@ -1,0 +1,123 @@
+package dev.dcore.node.json;
+
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A format that writes a value only if it can read it back equal, as [Comparison] defines that.
+/// The default codec and the one for Jackson extend it. Thread-safe.
+public abstract class CheckedFormat {
+  /// For each class of a message, the type that it is written as.
+  private static final ClassValue<Class<?>> WRITTEN_AS =
+      new ClassValue<>() {
+        @Override
+        protected Class<?> computeValue(Class<?> type) {
+          return type.isEnum() ? type : Variants.parentOf(type);
+        }
+      };
+
+  protected CheckedFormat() {}
+
+  /// Writes a value without checking it.
+  ///
+  /// @param type if it has [Variants], the bytes name the value's class
+  protected abstract byte[] write(@Nullable Object value, Class<?> type) throws IOException;
+
+  public abstract <T> T decode(byte[] bytes, Class<T> type) throws IOException;
+
+  /// Whether every value of this type that can be written is known to be read back equal.
+  protected boolean isExact(Class<?> type) {
+    return false;
+  }
+
+  /// Whether the author of a class has excluded this field from the format.
+  protected boolean ignores(Class<?> type, String field) {
+    return false;
+  }
+
+  /// Writes a value that will be read as this type.
+  public final byte[] encode(Object value, Class<?> type) throws IOException {
+    byte[] bytes = write(value, type);
+    requireReadBack(value, type, bytes);
+    return bytes;
+  }
+
+  /// Writes a message whose reader chooses the type: its class, or a sealed type that permits it. A
+  /// collection does not know the type of its items, so each must be readable as its own class.
+  public final byte[] encode(@Nullable Object message) throws IOException {
+    Class<?> type = classOf(message);
+    byte[] bytes = write(message, WRITTEN_AS.get(type));
+    if (message != null && hasOwnType(message)) {
+      requireReadBack(message, type, bytes);
+    } else {
+      for (Object item : itemsOf(message)) {
+        if (!isExact(classOf(item))) {
+          byte[] _ = encode(item);
+        }
+      }
+    }
+    return bytes;
+  }
+
+  private static Class<?> classOf(@Nullable Object value) {
+    if (value instanceof Enum<?> constant) {
+      return constant.getDeclaringClass();
+    }
+    return value == null ? Object.class : value.getClass();
+  }
+
+  /// Not so a container, or a value such as a `StringBuilder` that is read as another of the JDK's.
+  private static boolean hasOwnType(Object message) {
+    return message instanceof Record
+        || !(message instanceof Collection
+            || message instanceof Map
+            || message instanceof CharSequence
+            || message instanceof Number
+            || message.getClass() == Object[].class
+            || (!message.getClass().isArray() && isOfJdk(message.getClass())));
+  }
+
+  private void requireReadBack(Object value, Class<?> type, byte[] bytes) throws IOException {
+    if (type.isInstance(value) && isExact(type)) {
+      return;
+    }
+    Object copy;
+    try {
+      copy = decode(bytes, type);
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      String why = e instanceof IOException ? e.getMessage() : e.toString();
+      throw new IOException("it could not be read back as " + type.getSimpleName() + ": " + why, e);
+    }
+    try {
+      Comparison.requireEqual(value, copy, (owner, field, _) -> ignores(owner, field));
+    } catch (RuntimeException | StackOverflowError e) {
+      throw new IOException("it cannot be compared with its copy: " + e, e);
+    }
+  }
+
+  /// Returns what a collection, array, `Optional` or map holds, and nothing for another value.
+  static Collection<?> itemsOf(@Nullable Object value) {
+    if (value instanceof Collection<?> items) {
+      return items;
+    } else if (value instanceof Map<?, ?> map) {
+      return map.values();
+    } else if (value instanceof Optional<?> optional) {
+      return optional.stream().toList();
+    } else if (value == null || !value.getClass().isArray()) {
+      return List.of();
+    }
+    Object[] items = new Object[Array.getLength(value)];
+    Arrays.setAll(items, i -> Array.get(value, i));
+    return Arrays.asList(items);
+  }
+
+  static boolean isOfJdk(Class<?> type) {
+    String module = type.getModule().getName();
+    return module != null && (module.startsWith("java.") || module.startsWith("jdk."));
+  }
+}

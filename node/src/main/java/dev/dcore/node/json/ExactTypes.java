@@ -1,0 +1,109 @@
+package dev.dcore.node.json;
+
+import dev.dcore.node.json.Shape.Part;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/// The types of which [JsonRecords] reads back every value that it writes. Most messages have such
+/// a type, so [CheckedFormat] need not read them back. A type that is missing here only costs time.
+public final class ExactTypes extends ClassValue<Boolean> {
+  private static final ExactTypes CACHE = new ExactTypes();
+
+  /// These are also exact as the keys of a map.
+  private static final Set<Class<?>> KEYS =
+      Set.of(
+          String.class,
+          Boolean.class,
+          Character.class,
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          UUID.class,
+          Duration.class,
+          Period.class,
+          Instant.class,
+          LocalDate.class,
+          LocalTime.class,
+          LocalDateTime.class,
+          OffsetDateTime.class,
+          ZonedDateTime.class);
+
+  private static final Set<Class<?>> NUMBERS =
+      Set.of(Float.class, Double.class, BigInteger.class, BigDecimal.class);
+  private static final Set<Class<?>> COLLECTIONS =
+      Set.of(List.class, ArrayList.class, Set.class, HashSet.class, LinkedHashSet.class);
+  private static final Set<Class<?>> MAPS = Set.of(Map.class, HashMap.class, LinkedHashMap.class);
+
+  private ExactTypes() {}
+
+  public static boolean has(Class<?> type) {
+    return CACHE.get(type);
+  }
+
+  @Override
+  protected Boolean computeValue(Class<?> type) {
+    try {
+      return isExact(Declared.of(type), new ArrayList<>());
+    } catch (RuntimeException _) {
+      return false; // A record is not accessible, which writing it reports.
+    }
+  }
+
+  /// @param outer the records that contain this type
+  private static boolean isExact(Declared type, List<Class<?>> outer) {
+    Class<?> raw = type.raw;
+    Declared[] of = type.arguments();
+    if (raw.isArray()) {
+      return isExact(type.component(), outer);
+    } else if (type.isRecord()) {
+      return outer.contains(raw) ? raw.getTypeParameters().length == 0 : hasExactParts(type, outer);
+    } else if (COLLECTIONS.contains(raw)) {
+      return of.length == 1 && isExact(of[0], outer);
+    } else if (MAPS.contains(raw)) {
+      return of.length == 2 && isKey(of[0].raw) && isExact(of[1], outer);
+    }
+    return raw.isPrimitive() || isKey(raw) || NUMBERS.contains(raw);
+  }
+
+  private static boolean isKey(Class<?> type) {
+    return KEYS.contains(type) || type.isEnum();
+  }
+
+  /// An `Optional` is exact only as a field, where [JsonRecords#omits] refuses null in its place.
+  private static boolean hasExactParts(Declared record, List<Class<?>> outer) {
+    List<Class<?>> path = new ArrayList<>(outer);
+    path.add(record.raw);
+    Map<Type, Declared> variables = record.variablesInside();
+    for (Part part : Shape.plain(record.raw).parts) {
+      Declared type = part.typeWith(variables);
+      boolean exact =
+          part.type == Optional.class
+              ? isExact(type.argument(0), path)
+              : Mapper.isOptional(part.type) || isExact(type, path);
+      if (!exact) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

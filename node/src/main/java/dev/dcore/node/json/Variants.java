@@ -1,0 +1,67 @@
+package dev.dcore.node.json;
+
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The concrete classes of an application's sealed type. JSON names one by its simple name, in the
+/// field [#FIELD]. A reader finds only the classes that the declared type permits, so stored bytes
+/// can never make it load another.
+public final class Variants extends ClassValue<Map<String, Class<?>>> {
+  public static final String FIELD = "@type";
+
+  private static final Variants CACHE = new Variants();
+
+  private Variants() {}
+
+  /// Returns the variants by name. There are none if the type is not sealed and abstract, or if two
+  /// of them have the same name.
+  public static Map<String, Class<?>> of(Class<?> type) {
+    return CACHE.get(type);
+  }
+
+  /// Returns the nearest sealed type of which the class is a variant, or else the class itself.
+  static Class<?> parentOf(Class<?> type) {
+    List<Class<?>> parents = new ArrayList<>(List.of(type.getInterfaces()));
+    if (type.getSuperclass() != null) {
+      parents.add(type.getSuperclass());
+    }
+    for (Class<?> parent : parents) {
+      if (of(parent).containsValue(type)) {
+        return parent;
+      }
+    }
+    return type;
+  }
+
+  @Override
+  protected Map<String, Class<?>> computeValue(Class<?> type) {
+    Map<String, Class<?>> variants = new LinkedHashMap<>();
+    boolean named =
+        Modifier.isAbstract(type.getModifiers())
+            && type.isSealed()
+            && !type.isEnum()
+            && !CheckedFormat.isOfJdk(type)
+            && addPermitted(type, variants);
+    return named ? Collections.unmodifiableMap(variants) : Map.of();
+  }
+
+  /// Returns whether all names are distinct.
+  private static boolean addPermitted(Class<?> sealed, Map<String, Class<?>> variants) {
+    for (Class<?> each : sealed.getPermittedSubclasses()) {
+      if (each.isEnum() || !Modifier.isAbstract(each.getModifiers())) {
+        Class<?> namesake = variants.put(each.getSimpleName(), each);
+        if (namesake != null && namesake != each) {
+          return false;
+        }
+      }
+      if (each.isSealed() && !each.isEnum() && !addPermitted(each, variants)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
