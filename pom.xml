@@ -26,6 +26,7 @@
     <module>etcd-server</module>
     <module>cli</module>
     <module>testbed</module>
+    <module>integrations/jackson</module>
     <module>integrations/spring-boot-starter</module>
     <module>integrations/vertx</module>
     <module>bench</module>
@@ -161,6 +162,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-jackson</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -46,6 +46,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-jackson</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -57,15 +57,14 @@
     </dependency>
 
     <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-jackson</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
       <optional>true</optional>
-    </dependency>
-    <!-- The compiler warns without the annotations on Spring Boot's Health. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-annotations</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>

@@ -27,7 +27,7 @@ if (($# > 1)); then
     -doctitle distributed-core -overview "${BASH_SOURCE[0]%/*}/overview.md"
     -group 'Members and clients' 'dev.dcore.node*'
     -group 'Simulator' 'dev.dcore.sim.*'
-    -group 'Integrations' 'dev.dcore.etcd*:dev.dcore.spring:dev.dcore.vertx'
+    -group 'Integrations' 'dev.dcore.etcd*:dev.dcore.jackson:dev.dcore.spring:dev.dcore.vertx'
     -group 'Locks, logs and HTTP' 'dev.dcore.io.*'
     -group 'Kernel' 'dev.dcore.kernel.*'
   )

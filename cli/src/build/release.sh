@@ -1,6 +1,6 @@
 # Sourced by ./dcore: what leaves the checkout, libraries, their Javadoc and an archive.
 
-libraries=(kernel io sim adapters node etcd-server integrations/spring-boot-starter integrations/vertx)
+libraries=(kernel io sim adapters node etcd-server integrations/jackson integrations/spring-boot-starter integrations/vertx)
 
 # Puts the libraries into the local Maven repository, with sources and documentation.
 release_install() {

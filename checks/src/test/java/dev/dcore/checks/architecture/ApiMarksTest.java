@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// that breaks it.
 class ApiMarksTest {
   private static final List<String> LIBRARIES =
-      List.of("kernel", "io", "node", "sim", "adapters", "etcd", "spring", "vertx");
+      List.of("kernel", "io", "node", "sim", "adapters", "etcd", "jackson", "spring", "vertx");
 
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```");
   private static final MarkedApi API = new MarkedApi(exportedSources());

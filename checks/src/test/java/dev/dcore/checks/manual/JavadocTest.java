@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds the Javadoc as `./dcore javadoc` does, without the modules for Spring and Vert.x, whose
-/// frameworks are not on this class path. A bad reference or bad syntax fails the build.
+/// Builds the Javadoc as `./dcore javadoc` does, without the modules for Jackson, Spring and
+/// Vert.x, which are not on this class path. A bad reference or bad syntax fails the build.
 @Tag("slow")
 class JavadocTest {
   private static final List<String> MODULES = List.of("kernel", "io", "node", "sim", "etcd-server");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /// Programs written against a released API compile and link with this one.
 class ReleasedApiTest {
-  /// The modules for Spring and Vert.x have a test of their own each.
+  /// The modules for Jackson, Spring and Vert.x have a test of their own each.
   @Test
   void everyReleasedExportIsKeptAndEveryNewOneIsListed() throws Exception {
     ReleasedApi.assertKept(

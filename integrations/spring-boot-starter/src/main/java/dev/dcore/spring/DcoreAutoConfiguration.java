@@ -2,6 +2,7 @@ package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.node.Application;
+import dev.dcore.node.Codec;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -93,8 +94,10 @@ public final class DcoreAutoConfiguration {
         ConfigurableApplicationContext context)
         throws InterruptedException {
       prepare(Mode.MEMBER, properties, context.getBeanFactory());
+      Codec codec = Codecs.chosen(context);
       Consumer<NodeBuilder> all =
           builder -> {
+            builder.codec(codec);
             applications.forEach(builder::application);
             customizers.forEach(each -> each.customize(builder));
           };
@@ -122,15 +125,18 @@ public final class DcoreAutoConfiguration {
   @Conditional(IsClient.class)
   static class Client {
     @Bean(BEAN)
-    DcoreClient dcore(DcoreProperties properties, ConfigurableListableBeanFactory beans)
+    DcoreClient dcore(DcoreProperties properties, ConfigurableApplicationContext context)
         throws InterruptedException {
+      ConfigurableListableBeanFactory beans = context.getBeanFactory();
       prepare(Mode.CLIENT, properties, beans);
       if (beans.getBeanNamesForType(Application.class, true, false).length > 0) {
         throw new Misconfigured(
             "dcore.client makes this instance a client, but only a member runs an Application",
             "remove either dcore.client or the beans of that type");
       }
-      return Readiness.await(ClientStart.start(properties.start()), properties.startTimeout());
+      Codec codec = Codecs.chosen(context);
+      DcoreClient client = ClientStart.start(properties.start()).withCodec(codec);
+      return Readiness.await(client, properties.startTimeout());
     }
   }
 

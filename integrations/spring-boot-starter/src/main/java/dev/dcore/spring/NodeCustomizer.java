@@ -3,9 +3,9 @@ package dev.dcore.spring;
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.node.NodeBuilder;
 
-/// A bean that configures the member beyond its properties, for example with a state machine or a
-/// codec. Customizers run after the properties are applied, in their `@Order`. One that adds seeds
-/// or voters needs `dcore.expect`, because the instance otherwise bootstraps a store of its own.
+/// A bean that configures the member beyond its properties, for example with a state machine.
+/// Customizers run after the properties are applied, in their `@Order`. One that adds seeds or
+/// voters needs `dcore.expect`, because the instance otherwise bootstraps a store of its own.
 ///
 /// A customizer is called again, with a new builder, if the default port turns out to be in use.
 @ExtensionPoint

@@ -57,6 +57,20 @@ final class TypedValues extends AbstractBindHandler {
         : ApplicationConversionService.getSharedInstance().convert(text, type);
   }
 
+  /// Binds the property that [Codecs] reads, so that Spring does not refuse it as unknown.
+  @Override
+  public void onFinish(
+      ConfigurationPropertyName name,
+      Bindable<?> target,
+      BindContext context,
+      @Nullable Object result)
+      throws Exception {
+    if (name.equals(PREFIX)) {
+      var _ = context.getBinder().bind(Codecs.PROPERTY, Bindable.of(String.class), this);
+    }
+    super.onFinish(name, target, context, result);
+  }
+
   private static Duration duration(String text) {
     try {
       return DurationStyle.detectAndParse(text);

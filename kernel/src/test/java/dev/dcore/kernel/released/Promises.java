@@ -30,15 +30,21 @@ public final class Promises {
 
   /// The promises of each release that has this file, by version.
   public static SortedMap<String, Promises> released(String file) throws IOException {
+    SortedMap<String, Promises> releases = recorded(file);
+    if (releases.isEmpty()) {
+      throw new AssertionError("no release in " + RELEASES + " has " + file);
+    }
+    return releases;
+  }
+
+  /// Like [#released], but empty for a module that is newer than all releases.
+  static SortedMap<String, Promises> recorded(String file) throws IOException {
     SortedMap<String, Promises> releases = new TreeMap<>();
     try (Stream<Path> versions = Files.list(RELEASES)) {
       for (Path version : versions.filter(each -> Files.exists(each.resolve(file))).toList()) {
         releases.put(
             version.getFileName().toString(), parse(Files.readAllLines(version.resolve(file))));
       }
-    }
-    if (releases.isEmpty()) {
-      throw new AssertionError("no release in " + RELEASES + " has " + file);
     }
     return releases;
   }

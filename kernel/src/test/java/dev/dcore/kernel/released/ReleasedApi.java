@@ -30,7 +30,7 @@ public final class ReleasedApi {
     Promises offered = today.promises();
     offered.recordIfAsked(file);
 
-    SortedMap<String, Promises> releases = Promises.released(file);
+    SortedMap<String, Promises> releases = Promises.recorded(file);
     for (Map.Entry<String, Promises> release : releases.entrySet()) {
       List<String> breaks = today.breaks(release.getValue());
       for (String withdrawn : Promises.withdrawn(release.getKey())) {
@@ -45,7 +45,8 @@ public final class ReleasedApi {
               + release.getKey()
               + " rely on these: keep them, deprecated if need be");
     }
-    assertListed(offered, releases.lastEntry().getValue(), Promises.additions());
+    Promises latest = releases.isEmpty() ? new Promises() : releases.lastEntry().getValue();
+    assertListed(offered, latest, Promises.additions());
   }
 
   /// Requires that the list names exactly what is new since the latest release.

@@ -1,0 +1,124 @@
+package dev.dcore.jackson;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.dcore.node.json.Variants;
+import java.time.Month;
+import java.time.Year;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
+
+/// Makes a mapper spell values as the default codec does, and lets classes change between versions.
+/// An application's own annotations take precedence.
+final class Conventions extends AnnotationIntrospectorPair {
+  private static final long serialVersionUID = 1;
+
+  private static final JsonTypeInfo.Value BY_NAME =
+      JsonTypeInfo.Value.construct(
+          JsonTypeInfo.Id.SIMPLE_NAME, JsonTypeInfo.As.PROPERTY, Variants.FIELD, null, false, true);
+
+  private Conventions(AnnotationIntrospector annotations) {
+    super(annotations, AnnotationIntrospector.nopInstance());
+  }
+
+  static JsonMapper applyTo(JsonMapper mapper) {
+    JsonMapper.Builder copy = mapper.rebuild();
+    return copy.annotationIntrospector(new Conventions(copy.annotationIntrospector()))
+        .deactivateDefaultTyping()
+        .addModule(
+            new SimpleModule("dcore")
+                .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+                .addSerializer(Month.class, ToStringSerializer.instance))
+        .withConfigOverride(
+            Year.class, year -> year.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
+        .changeDefaultPropertyInclusion(
+            _ ->
+                JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
+        .disable(
+            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+            DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+            DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+            DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+            DeserializationFeature.ACCEPT_FLOAT_AS_INT,
+            DeserializationFeature.UNWRAP_ROOT_VALUE)
+        .disable(SerializationFeature.INDENT_OUTPUT, SerializationFeature.WRAP_ROOT_VALUE)
+        .enable(SerializationFeature.WRITE_CHAR_ARRAYS_AS_JSON_ARRAYS)
+        .disable(
+            EnumFeature.READ_ENUMS_USING_TO_STRING,
+            EnumFeature.WRITE_ENUMS_USING_TO_STRING,
+            EnumFeature.WRITE_ENUMS_TO_LOWERCASE,
+            EnumFeature.WRITE_ENUMS_USING_INDEX,
+            EnumFeature.WRITE_ENUM_KEYS_USING_INDEX)
+        .disable(
+            DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE,
+            DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID,
+            DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ,
+            DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE,
+            DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS,
+            DateTimeFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS,
+            DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
+            DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        .build();
+  }
+
+  /// A sealed type needs no annotation.
+  @Override
+  public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+      MapperConfig<?> config, Annotated on) {
+    JsonTypeInfo.Value own = super.findPolymorphicTypeInfo(config, on);
+    return own == null && hasVariants(on) ? BY_NAME : own;
+  }
+
+  @Override
+  public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated of) {
+    List<NamedType> own = super.findSubtypes(config, of);
+    return (own == null || own.isEmpty()) && hasVariants(of)
+        ? Variants.of(of.getRawType()).values().stream().map(NamedType::new).toList()
+        : own;
+  }
+
+  private static boolean hasVariants(Annotated type) {
+    return type instanceof AnnotatedClass
+        && !Variants.of(type.getRawType()).isEmpty()
+        && !type.hasAnnotation(JsonDeserialize.class);
+  }
+
+  /// The default codec has stored a record's fields under their Java names, whatever an annotation
+  /// or a naming strategy calls them.
+  @Override
+  public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated of) {
+    List<PropertyName> own = super.findPropertyAliases(config, of);
+    String name =
+        of instanceof AnnotatedMember member && member.getDeclaringClass().isRecord()
+            ? findImplicitPropertyName(config, member)
+            : null;
+    if (name == null) {
+      return own;
+    }
+    List<PropertyName> aliases = new ArrayList<>(own == null ? List.of() : own);
+    aliases.add(PropertyName.construct(name));
+    return aliases;
+  }
+}

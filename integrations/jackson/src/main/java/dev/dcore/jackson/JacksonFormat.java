@@ -1,0 +1,118 @@
+package dev.dcore.jackson;
+
+import dev.dcore.node.Codec;
+import dev.dcore.node.json.CheckedFormat;
+import dev.dcore.node.json.Variants;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.ClassIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The codec behind [JacksonCodec].
+final class JacksonFormat extends CheckedFormat implements Codec {
+  /// The path to a field of a value that contains itself has hundreds of names.
+  private static final int PATH_NAMES_MAX = 8;
+
+  private final JsonMapper mapper;
+
+  private final ClassValue<Set<String>> ignored =
+      new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+          return ignoredProperties(type);
+        }
+      };
+
+  JacksonFormat(JsonMapper mapper) {
+    this.mapper = mapper;
+  }
+
+  @Override
+  protected byte[] write(@Nullable Object value, Class<?> type) throws IOException {
+    try {
+      return Variants.of(type).isEmpty()
+          ? mapper.writeValueAsBytes(value)
+          : mapper.writerFor(type).writeValueAsBytes(value);
+    } catch (JacksonException e) {
+      throw failure(e);
+    } catch (StackOverflowError e) {
+      throw new IOException("it is nested too deeply, or contains itself", e);
+    }
+  }
+
+  @Override
+  public <T> T decode(byte[] bytes, Class<T> type) throws IOException {
+    try {
+      return mapper.readValue(bytes, type);
+    } catch (JacksonException e) {
+      T earlier = storedByDefaultCodec(bytes, type);
+      if (earlier == null) {
+        throw failure(e);
+      }
+      return earlier;
+    }
+  }
+
+  /// A class may have got its own format since the default codec stored it. That codec skips the
+  /// fields that it does not know, so its result counts only if it gives the same bytes again.
+  private static <T> @Nullable T storedByDefaultCodec(byte[] bytes, Class<T> type) {
+    try {
+      T value = JSON_RECORDS.decode(bytes, type);
+      boolean same =
+          value != null
+              && (Arrays.equals(bytes, JSON_RECORDS.encode(value, type))
+                  || Arrays.equals(bytes, JSON_RECORDS.encode(value)));
+      return same ? value : null;
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  @Override
+  protected boolean ignores(Class<?> type, String field) {
+    return ignored.get(type).contains(field);
+  }
+
+  private Set<String> ignoredProperties(Class<?> type) {
+    DeserializationConfig config = mapper.deserializationConfig();
+    ClassIntrospector classes = config.classIntrospectorInstance().forOperation(config);
+    JavaType resolved = config.constructType(type);
+    AnnotatedClass annotated = classes.introspectClassAnnotations(resolved);
+    BeanDescription bean = classes.introspectForDeserialization(resolved, annotated);
+    var _ = bean.findProperties(); // Collects the ignored ones too.
+    Set<String> names = new LinkedHashSet<>(bean.getIgnoredPropertyNames());
+    for (AnnotatedField field : annotated.fields()) {
+      if (config.getAnnotationIntrospector().hasIgnoreMarker(config, field)) {
+        names.add(field.getName()); // A private field is no property, not even an ignored one.
+      }
+    }
+    var listed = config.getDefaultPropertyIgnorals(type, annotated);
+    if (listed != null) {
+      names.addAll(listed.getIgnored());
+    }
+    return names;
+  }
+
+  /// Jackson's own message has several lines, and names the field last.
+  private static IOException failure(JacksonException e) {
+    String path =
+        e.getPath().stream()
+            .map(JacksonException.Reference::getPropertyName)
+            .filter(Objects::nonNull)
+            .limit(PATH_NAMES_MAX)
+            .collect(Collectors.joining("."));
+    String why = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
+    return new IOException(path.isEmpty() ? why : path + ": " + why, e);
+  }
+}

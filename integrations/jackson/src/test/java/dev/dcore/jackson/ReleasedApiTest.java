@@ -1,0 +1,12 @@
+package dev.dcore.jackson;
+
+import dev.dcore.kernel.released.ReleasedApi;
+import org.junit.jupiter.api.Test;
+
+/// Programs written against a released API compile and link with this one.
+class ReleasedApiTest {
+  @Test
+  void everyReleasedExportIsKeptAndEveryNewOneIsListed() throws Exception {
+    ReleasedApi.assertKept("api-jackson.txt", JacksonCodec.class);
+  }
+}

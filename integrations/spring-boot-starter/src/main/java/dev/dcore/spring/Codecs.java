@@ -1,0 +1,68 @@
+package dev.dcore.spring;
+
+import dev.dcore.jackson.JacksonCodec;
+import dev.dcore.node.Codec;
+import dev.dcore.node.properties.Misconfigured;
+import dev.dcore.node.properties.StartProperties;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Finds the codec that `dcore.codec` names. A mapper or a `Codec` bean alone changes nothing,
+/// because the choice of a codec concerns stored data and the other instances.
+final class Codecs {
+  /// Not in [DcoreProperties], whose components are promised.
+  static final ConfigurationPropertyName PROPERTY = ConfigurationPropertyName.of("dcore.codec");
+
+  private Codecs() {}
+
+  static Codec chosen(ApplicationContext context) {
+    String typed =
+        Binder.get(context.getEnvironment())
+            .bind(PROPERTY, Bindable.of(String.class))
+            .orElseGet(() -> "");
+    String name = StartProperties.unquoted(typed);
+    return named(name.isEmpty() ? null : name, context);
+  }
+
+  static Codec named(@Nullable String name, ListableBeanFactory beans) {
+    if (name == null) {
+      return Codec.JSON_RECORDS;
+    } else if (beans.containsBean(name) && beans.isTypeMatch(name, Codec.class)) {
+      return beans.getBean(name, Codec.class);
+    } else if (!name.equalsIgnoreCase("jackson")) {
+      throw new Misconfigured(
+          "dcore.codec is "
+              + name
+              + ", but the beans of type Codec are "
+              + List.of(beans.getBeanNamesForType(Codec.class)),
+          "set dcore.codec to jackson or to the name of such a bean");
+    } else if (!ClassUtils.isPresent(
+        "dev.dcore.jackson.JacksonCodec", Codecs.class.getClassLoader())) {
+      throw new Misconfigured("dcore.codec=jackson needs its library", "add dcore-jackson");
+    }
+    return WithJackson.codec(beans);
+  }
+
+  /// Loaded only if Jackson is on the class path.
+  private static final class WithJackson {
+    static Codec codec(ListableBeanFactory beans) {
+      try {
+        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class).getIfAvailable();
+        return mapper == null ? JacksonCodec.create() : JacksonCodec.of(mapper);
+      } catch (NoUniqueBeanDefinitionException e) {
+        throw new Misconfigured(
+            "dcore.codec is jackson, but the application has several beans of type JsonMapper",
+            "mark one @Primary, or set dcore.codec to a bean that JacksonCodec.of creates",
+            e);
+      }
+    }
+  }
+}
