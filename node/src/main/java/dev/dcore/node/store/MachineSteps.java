@@ -9,6 +9,7 @@ import dev.dcore.kernel.store.StoreTransaction;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.GroupFailed;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +35,16 @@ public final class MachineSteps {
   }
 
   public void add(String machine, byte[] command) {
-    require(machine, command, new byte[0]);
+    steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), new byte[0]));
   }
 
-  /// Adds a command, and aborts the transaction unless the command gets this answer.
+  /// Adds a command, and aborts the transaction unless the command gets this answer. A repeated
+  /// command is added once, since a second acknowledgement of a job would abort the transaction.
   public void require(String machine, byte[] command, byte[] answer) {
-    steps.add(new StoreTransaction.Step(NamedMachines.request(machine, command), answer));
+    byte[] request = NamedMachines.request(machine, command);
+    if (steps.stream().noneMatch(step -> Arrays.equals(step.command(), request))) {
+      steps.add(new StoreTransaction.Step(request, answer));
+    }
   }
 
   /// Wraps the commit, for a step that has to know when it begins and how it ends.
