@@ -61,11 +61,12 @@ public abstract class JobQueue<T> {
   /// A job is done when the handler returns, however long that takes. If the handler throws, the
   /// failure is logged and the job is retried after a backoff ([Job#delayAfter]).
   ///
-  /// Closing the worker lets a running job finish, and [Dcore#close] waits for it. If the shutdown
-  /// interrupts a job, the job returns to the queue and the attempt is not counted. A handler is
-  /// also interrupted if its job is deleted. If the worker cannot reach the store, the handler is
-  /// interrupted before another worker can take the job. A handler that acknowledges or releases
-  /// its own job is safe from these two interrupts once that call has succeeded.
+  /// Closing the worker lets a running job finish, and [Dcore#close] waits for it. To wait for one
+  /// worker, or to pause it, use a [WorkerGroup]. If the shutdown interrupts a job, the job returns
+  /// to the queue and the attempt is not counted. A handler is also interrupted if its job is
+  /// deleted. If the worker cannot reach the store, the handler is interrupted before another
+  /// worker can take the job. A handler that acknowledges or releases its own job is safe from
+  /// these two interrupts once that call has succeeded.
   ///
   /// @throws IllegalArgumentException if the queue's name is invalid
   /// @throws IllegalStateException if the node or client is stopping or closed

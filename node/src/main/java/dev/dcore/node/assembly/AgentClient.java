@@ -19,12 +19,14 @@ import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.Requests;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.configuration.StoredConfiguration;
+import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.crdt.SessionCrdts;
@@ -316,12 +318,13 @@ public final class AgentClient extends DcoreClient {
     var reading =
         new TopicFollower.Reading(
             topic, Topics.subscriber(subscriber), Instant.EPOCH, TopicFollower.LEASE);
-    TopicFollower follower =
-        session
-            .ports(storeTimeout)
-            .topics()
-            .subscribe(reading, message -> listener.accept(payloads.decode(message.bytes(), type)));
-    return () -> follower.stop(OrderlyStop.TIMEOUT);
+    return session
+        .ports(storeTimeout)
+        .topics()
+        .subscribe(
+            reading,
+            message -> listener.accept(payloads.decode(message.bytes(), type)),
+            follower -> follower.stop(OrderlyStop.TIMEOUT));
   }
 
   @Override
@@ -332,6 +335,10 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public <T> Subscription subscribe(String topic, Class<T> type, Consumer<? super T> listener) {
+    return WorkerGroup.open(() -> listen(topic, type, listener));
+  }
+
+  private <T> HandlerRun listen(String topic, Class<T> type, Consumer<? super T> listener) {
     RemoteSubscriber messages =
         new RemoteSubscriber(session.scheduler, topic, LegacyRequests::subscribe);
     RemoteSubscriber.Handler<IOException> handler =
@@ -348,14 +355,13 @@ public final class AgentClient extends DcoreClient {
         };
     Subscription stop = () -> messages.stop(OrderlyStop.TIMEOUT);
     Subscription step = session.stop.add(OrderlyStop.Stage.WORK, stop);
-    session.scheduler.start(
-        "dcore-subscriber",
+    Runnable loop =
         () -> {
           try (step) {
             read(messages, handler);
           }
-        });
-    return stop;
+        };
+    return new HandlerRun(session.stop, messages::cancel, stop).start("dcore-subscriber", loop);
   }
 
   private void read(RemoteSubscriber messages, RemoteSubscriber.Handler<IOException> handler) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,9 +203,15 @@ public final class OrderlyStop {
 
   /// Interrupts the work of a node that is gone, except the caller's own.
   public void cutShort() {
-    running.stream()
-        .filter(work -> !work.thread.equals(Thread.currentThread()))
-        .forEach(Work::cutShort);
+    cutShort(thread -> !thread.equals(Thread.currentThread()));
+  }
+
+  void cutShort(Predicate<Thread> threads) {
+    running.stream().filter(work -> threads.test(work.thread)).forEach(Work::cutShort);
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /// Runs the stages, after [#begin].

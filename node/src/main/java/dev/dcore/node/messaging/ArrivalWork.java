@@ -108,7 +108,7 @@ final class ArrivalWork implements Runnable {
         return;
       }
       Channel.Handling<?> handling = channel.handlers.get(item.name());
-      if (handling == null) {
+      if (handling == null || !handling.run.enter()) {
         save(true, 0, "it has no handler for \"" + item.name() + "\"");
         return;
       }
@@ -125,6 +125,8 @@ final class ArrivalWork implements Runnable {
         LOG.warn("The handler for \"{}\" failed", item.name(), e);
         save(true, item.number(), "the handler for \"" + item.name() + "\" failed: " + e);
         return;
+      } finally {
+        handling.run.exit();
       }
       handled = item.number();
       boolean late = bus.scheduler().nanoTime() - savedNanos > SAVE_NANOS;
@@ -137,9 +139,9 @@ final class ArrivalWork implements Runnable {
 
   private <M> void handle(Channel.Handling<M> handling, Item item) throws Exception {
     Values values = new Values(item);
-    M message = bus.payloads().decode(item.body(), handling.type());
+    M message = bus.payloads().decode(item.body(), handling.type);
     try {
-      handling.handler().handle(message, values);
+      handling.handler.handle(message, values);
     } finally {
       values.end();
     }

@@ -4,6 +4,8 @@ import dev.dcore.node.Backlog;
 import dev.dcore.node.MessageWatch;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Topic;
+import dev.dcore.node.WorkerGroup;
+import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -43,11 +45,14 @@ public final class BusTopic<T> extends Topic<T> {
 
   @Override
   public Subscription subscribe(Backlog<T> backlog, Consumer<? super T> listener) {
+    return WorkerGroup.open(() -> listen(backlog, listener));
+  }
+
+  private HandlerRun listen(Backlog<T> backlog, Consumer<? super T> listener) {
     OrderlyStop stop = bus.context().orderlyStop();
     stop.requireRunning();
     var calls = new TopicListener<T>(stop, name, bus.watch(name, type, backlog), listener);
-    bus.scheduler().execute(calls);
-    return calls;
+    return new HandlerRun(stop, calls::close, calls).start("dcore-subscriber", calls);
   }
 
   @Override

@@ -5,6 +5,8 @@ import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.ReliableHandler;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.WorkerGroup;
+import dev.dcore.node.context.HandlerRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -14,7 +16,19 @@ import java.util.concurrent.Semaphore;
 
 /// The handlers and the sends of one reliable channel, which all its handles share. Thread-safe.
 public final class Channel {
-  record Handling<M>(Class<M> type, ReliableHandler<? super M> handler) {}
+  /// The registration of one handler.
+  final class Handling<M> {
+    final Class<M> type;
+    final ReliableHandler<? super M> handler;
+    final HandlerRun run;
+
+    private Handling(String kind, Class<M> type, ReliableHandler<? super M> handler) {
+      this.type = type;
+      this.handler = handler;
+      Subscription remove = () -> handlers.remove(kind, this);
+      this.run = new HandlerRun(bus.context().orderlyStop(), remove::close, remove);
+    }
+  }
 
   final Map<String, Handling<?>> handlers = new ConcurrentHashMap<>();
 
@@ -22,21 +36,25 @@ public final class Channel {
   /// no thread, since a handler may use several.
   final Semaphore values = new Semaphore(1, true);
 
-  private final Payloads payloads;
+  private final MessageBus bus;
   private final ReliableSends sends;
 
   Channel(MessageBus bus, String name) {
-    this.payloads = bus.payloads();
+    this.bus = bus;
     this.sends = new ReliableSends(bus, name);
   }
 
   public <M> Subscription on(String kind, Class<M> type, ReliableHandler<? super M> handler) {
     Letter.requireName(kind);
-    Handling<M> handling = new Handling<>(type, handler);
+    return WorkerGroup.open(() -> register(kind, type, handler));
+  }
+
+  private <M> HandlerRun register(String kind, Class<M> type, ReliableHandler<? super M> handler) {
+    var handling = new Handling<M>(kind, type, handler);
     if (handlers.putIfAbsent(kind, handling) != null) {
       throw new IllegalArgumentException("there is a handler for \"" + kind + "\" already");
     }
-    return () -> handlers.remove(kind, handling);
+    return handling.run;
   }
 
   public CompletableFuture<Long> send(
@@ -44,7 +62,7 @@ public final class Channel {
     byte[] body;
     try {
       Letter.requireName(kind);
-      body = payloads.encode(message, Courier.BODY_BYTES_MAX);
+      body = bus.payloads().encode(message, Courier.BODY_BYTES_MAX);
     } catch (IOException | IllegalArgumentException e) {
       return CompletableFuture.failedFuture(Payloads.unsendable(kind, e));
     }

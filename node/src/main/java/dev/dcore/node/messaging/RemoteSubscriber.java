@@ -87,6 +87,14 @@ public final class RemoteSubscriber {
     return stopped;
   }
 
+  /// No call begins after this. One that runs continues.
+  public synchronized void cancel() {
+    stopped = true;
+    if (handling == null && events != null) {
+      events.close();
+    }
+  }
+
   /// No call begins after this. It waits for one that runs on another thread, and interrupts it
   /// when the time is over, or when the caller is interrupted during the wait.
   public synchronized void stop(Duration time) {

@@ -2,6 +2,7 @@ package dev.dcore.node.queue;
 
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.store.Retry;
@@ -46,21 +47,22 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   }
 
   /// @throws IllegalStateException when the stop has begun
-  Subscription start() {
+  HandlerRun start() {
     Subscription step = stop.add(OrderlyStop.Stage.WORK, this::finish);
-    scheduler.execute(
-        () -> {
-          try (step;
-              OrderlyStop.Work tracked = stop.track()) {
-            work = tracked;
-            worker.run(null);
-          } catch (DcoreException e) {
-            LOG.error("A worker of the queue \"{}\" ends: {}", queue, e.getMessage());
-          } catch (InterruptedException _) {
-            // The stop has run out of time while the store did not answer.
-          }
-        });
-    return worker::close;
+    Subscription close = worker::close;
+    return new HandlerRun(stop, worker::close, close).start("dcore-worker", () -> work(step));
+  }
+
+  private void work(Subscription step) {
+    try (step;
+        OrderlyStop.Work tracked = stop.track()) {
+      work = tracked;
+      worker.run(null);
+    } catch (DcoreException e) {
+      LOG.error("A worker of the queue \"{}\" ends: {}", queue, e.getMessage());
+    } catch (InterruptedException _) {
+      // The stop has run out of time while the store did not answer.
+    }
   }
 
   /// When the time is over, the stop interrupts both this and the handler.

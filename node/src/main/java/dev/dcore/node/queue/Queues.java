@@ -5,6 +5,7 @@ import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.node.JobOptions;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
@@ -65,7 +66,9 @@ public final class Queues {
   ///
   /// @throws IllegalStateException when that stop has begun
   public Subscription work(String queue, Duration visibility, Handler handler) {
-    return new HandlerWorker(port, queue, visibility, handler, attempts, stop, scheduler).start();
+    return WorkerGroup.open(
+        () ->
+            new HandlerWorker(port, queue, visibility, handler, attempts, stop, scheduler).start());
   }
 
   /// As [JobPort#take], on another thread. Completing the future ends the wait, and so does the

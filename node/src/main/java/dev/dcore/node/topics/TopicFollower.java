@@ -126,6 +126,12 @@ public final class TopicFollower {
     this.cursor = new Cursor(topic, reading.from(), null, 0);
   }
 
+  /// Takes the position of a reader that has ended. Call it before [#run].
+  void continueAfter(TopicFollower previous) {
+    cursor = previous.cursor;
+    lastNumber = previous.lastNumber;
+  }
+
   /// Reads on the calling thread until this is closed, or its node or client is. Then it saves its
   /// progress and releases the subscriber.
   ///

@@ -11,8 +11,10 @@ import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.base.Names;
+import dev.dcore.node.context.HandlerRun;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.messaging.Payloads;
@@ -26,7 +28,10 @@ import dev.dcore.node.topics.TopicPort.Progress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,9 +92,11 @@ public final class Topics {
 
   /// Starts a reader, which the orderly stop waits for.
   ///
+  /// @param close what closing the subscription does outside a [WorkerGroup]
   /// @throws IllegalArgumentException when the topic's name is not legal
   /// @throws IllegalStateException when the stop has begun
-  public TopicFollower subscribe(Reading reading, TopicFollower.Handler handler) {
+  public Subscription subscribe(
+      Reading reading, TopicFollower.Handler handler, Consumer<TopicFollower> close) {
     var _ = Names.require("a topic's name", reading.topic());
     TopicFollower.Handler tracked =
         message -> {
@@ -97,20 +104,31 @@ public final class Topics {
             handler.handle(message);
           }
         };
-    TopicFollower follower =
-        new TopicFollower(
-            port, reading, tracked, Job::delayAfter, stop::hasBegun, Retry.logged(scheduler));
+    AtomicReference<@Nullable TopicFollower> latest = new AtomicReference<>();
+    return WorkerGroup.open(
+        () -> {
+          TopicFollower follower =
+              new TopicFollower(
+                  port, reading, tracked, Job::delayAfter, stop::hasBegun, Retry.logged(scheduler));
+          TopicFollower previous = latest.getAndSet(follower);
+          if (previous != null) {
+            follower.continueAfter(previous);
+          }
+          return start(reading, follower, () -> close.accept(follower));
+        });
+  }
+
+  private HandlerRun start(Reading reading, TopicFollower follower, Subscription close) {
     Subscription step = stop.add(OrderlyStop.Stage.WORK, () -> finish(follower));
-    scheduler.start(
-        "dcore-subscriber",
+    Runnable loop =
         () -> {
           try (step) {
             follower.run(null);
           } catch (DcoreException e) {
             LOG.error("A reader of \"{}\" ends: {}", reading.topic(), e.getMessage());
           }
-        });
-    return follower;
+        };
+    return new HandlerRun(stop, follower::close, close).start("dcore-subscriber", loop);
   }
 
   private static void finish(TopicFollower follower) throws InterruptedException {

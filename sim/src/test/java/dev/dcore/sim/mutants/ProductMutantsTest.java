@@ -69,8 +69,8 @@ class ProductMutantsTest extends SoakedMutantsTest {
           new Mutant(
               "lets-a-closed-worker-take-the-next-job",
               NODE + "queue/HandlerWorker.java",
-              "return worker::close;",
-              "return () -> scheduler.execute(() -> { try { Thread.sleep(10_000); }"
+              "close = worker::close;",
+              "close = () -> scheduler.execute(() -> { try { Thread.sleep(10_000); }"
                   + " catch (InterruptedException _) {} worker.close(); });",
               169),
           new Mutant(

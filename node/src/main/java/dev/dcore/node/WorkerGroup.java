@@ -1,0 +1,186 @@
+package dev.dcore.node;
+
+import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Queue workers, topic subscribers and handlers of reliable channels that start, stop and drain
+/// together, independently of their node or client. A new group is stopped. Thread-safe.
+///
+/// ```java
+/// WorkerGroup group = new WorkerGroup();
+/// group.collect(() -> mails.work((mail, job) -> send(mail)));
+/// group.start();       // once the handler's dependencies are ready
+/// group.stop().join(); // the running job has finished
+/// ```
+///
+/// To *drain* a worker or subscriber is to start no new call of its handler, and to wait for the
+/// running call. After the stop timeout of its node or client, that call is interrupted and gets
+/// three more seconds. Its job then returns to the queue without losing an attempt.
+@Api
+public final class WorkerGroup implements Subscription {
+  private static final ScopedValue<WorkerGroup> COLLECTING = ScopedValue.newInstance();
+
+  /// A worker or subscriber from one start to the next stop.
+  ///
+  /// @hidden
+  @Internal
+  public interface Run extends Subscription {
+    /// Drains it. Does not block, and the future does not fail.
+    CompletableFuture<Void> drain();
+
+    /// Completes when its handler will never run again.
+    CompletableFuture<Void> whenEnded();
+
+    /// Whether the calling thread is in any handler of its node or client.
+    boolean isCallerAHandler();
+  }
+
+  // Guarded by this, as is the state of each member.
+  private final List<Member> members = new ArrayList<>();
+  private boolean started;
+
+  /// Creates a group that is stopped and has no members.
+  public WorkerGroup() {}
+
+  /// Runs the code, and adds each worker, subscriber and channel handler that it creates on the
+  /// calling thread to this group. They run only while the group is started. Closing the
+  /// [Subscription] of such a member drains it, as [#close] does.
+  ///
+  /// @return the result of the code
+  public <T extends @Nullable Object> T collect(Supplier<T> code) {
+    return ScopedValue.where(COLLECTING, this).call(code::get);
+  }
+
+  /// Starts the members, or resumes them after [#stop].
+  ///
+  /// @throws IllegalStateException if a member's node or client is stopping or closed
+  public synchronized void start() {
+    started = true;
+    List.copyOf(members).forEach(Member::startIfDue);
+  }
+
+  /// Drains the members, which stay in the group. Other programs get their jobs and take over their
+  /// named subscribers. A subscriber of a plain [Topic] misses the messages until [#start].
+  ///
+  /// @return a future that completes when they are drained. If a member's handler calls this, the
+  ///   future does not wait for that handler
+  public synchronized CompletableFuture<Void> stop() {
+    started = false;
+    return all(Member::drain);
+  }
+
+  /// Returns a future that completes when all current members have been closed and their handlers
+  /// have returned. A running worker or subscriber also closes with its node or client.
+  public synchronized CompletableFuture<Void> whenClosed() {
+    return all(member -> member.removed);
+  }
+
+  /// Closes the members and waits until they are drained. A handler that calls this does not wait,
+  /// so handlers can close their own worker and each other's.
+  @Override
+  public void close() {
+    CompletableFuture<Void> drained;
+    synchronized (this) {
+      drained = all(Member::beginClose);
+    }
+    drained.join();
+  }
+
+  /// Starts a worker or subscriber, unless a group collects it.
+  ///
+  /// @param start called for each start, and never before the previous run has ended
+  /// @hidden
+  @Internal
+  public static Subscription open(Supplier<Run> start) {
+    return COLLECTING.isBound() ? COLLECTING.get().add(start) : start.get();
+  }
+
+  private synchronized Subscription add(Supplier<Run> start) {
+    Member member = new Member(start);
+    members.add(member);
+    member.startIfDue();
+    return member;
+  }
+
+  private CompletableFuture<Void> all(Function<Member, CompletableFuture<Void>> action) {
+    return CompletableFuture.allOf(
+        List.copyOf(members).stream().map(action).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private final class Member implements Subscription {
+    private final Supplier<Run> start;
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
+    private @Nullable Run run;
+
+    /// Whether the group has stopped the current run. One that ends otherwise is not restarted.
+    private boolean draining;
+
+    private boolean closed;
+
+    Member(Supplier<Run> start) {
+      this.start = start;
+    }
+
+    void startIfDue() {
+      if (!started || run != null) {
+        return;
+      }
+      try {
+        run = start.get();
+      } catch (RuntimeException e) {
+        remove();
+        throw e;
+      }
+      draining = false;
+      var _ = run.whenEnded().thenRun(this::onEnded);
+    }
+
+    private void onEnded() {
+      synchronized (WorkerGroup.this) {
+        run = null;
+        if (closed || !draining) {
+          remove();
+        } else {
+          startIfDue();
+        }
+      }
+    }
+
+    CompletableFuture<Void> drain() {
+      draining = true;
+      return run == null ? CompletableFuture.completedFuture(null) : run.drain();
+    }
+
+    /// @return what the caller has to wait for
+    CompletableFuture<Void> beginClose() {
+      closed = true;
+      if (run == null) {
+        remove();
+        return removed;
+      }
+      boolean waits = !run.isCallerAHandler();
+      CompletableFuture<Void> drained = drain();
+      return waits ? drained : CompletableFuture.completedFuture(null);
+    }
+
+    private void remove() {
+      members.remove(this);
+      removed.complete(null);
+    }
+
+    @Override
+    public void close() {
+      CompletableFuture<Void> drained;
+      synchronized (WorkerGroup.this) {
+        drained = beginClose();
+      }
+      drained.join();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package dev.dcore.node.context;
+
+import dev.dcore.node.Subscription;
+import dev.dcore.node.WorkerGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The threads that call one handler. They can be drained while the node runs, with the timeout and
+/// the interrupt of its [OrderlyStop], which must track their work. Thread-safe.
+public final class HandlerRun implements WorkerGroup.Run {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerRun.class);
+
+  private final OrderlyStop stop;
+  private final Runnable cancel;
+  private final Subscription subscription;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  // Guarded by this.
+  private final List<Thread> threads = new ArrayList<>();
+  private boolean admits = true;
+
+  /// Later callers share the first one's timeout.
+  private @Nullable CompletableFuture<Void> drained;
+
+  /// @param cancel prevents further calls, and does not block
+  /// @param subscription what closing does outside a group
+  public HandlerRun(OrderlyStop stop, Runnable cancel, Subscription subscription) {
+    this.stop = stop;
+    this.cancel = cancel;
+    this.subscription = subscription;
+  }
+
+  /// Starts the only thread of a worker or subscriber, and ends with it.
+  ///
+  /// @param loop calls the handler until it is cancelled
+  public synchronized HandlerRun start(String name, Runnable loop) {
+    admits = false;
+    Runnable task =
+        () -> {
+          try {
+            loop.run();
+          } finally {
+            exit();
+          }
+        };
+    threads.add(stop.scheduler().start(name, task));
+    return this;
+  }
+
+  /// Begins a call on the current thread, which [#exit] ends.
+  ///
+  /// @return false if no call may begin any more
+  public synchronized boolean enter() {
+    return admits && threads.add(Thread.currentThread());
+  }
+
+  public void exit() {
+    synchronized (this) {
+      threads.remove(Thread.currentThread());
+    }
+    endIfIdle();
+  }
+
+  /// Holds no lock while it completes the future, whose actions take the group's lock.
+  private void endIfIdle() {
+    synchronized (this) {
+      if (admits || !threads.isEmpty()) {
+        return;
+      }
+    }
+    ended.complete(null);
+  }
+
+  @Override
+  public CompletableFuture<Void> drain() {
+    cancel.run();
+    synchronized (this) {
+      admits = false;
+    }
+    endIfIdle();
+    return runsOn(Thread.currentThread()) ? CompletableFuture.completedFuture(null) : drained();
+  }
+
+  private synchronized boolean runsOn(Thread thread) {
+    return threads.contains(thread);
+  }
+
+  private synchronized CompletableFuture<Void> drained() {
+    if (drained == null) {
+      Duration timeout = Duration.ofNanos(stop.timeoutNanos());
+      drained = within(timeout).exceptionallyCompose(_ -> cutShort(timeout));
+    }
+    return drained;
+  }
+
+  private CompletableFuture<Void> cutShort(Duration timeout) {
+    LOG.warn(
+        "A handler still runs after the stop timeout of {} ms: it is interrupted",
+        timeout.toMillis());
+    stop.cutShort(this::runsOn);
+    return within(OrderlyStop.CLEANUP).exceptionally(_ -> null);
+  }
+
+  private CompletableFuture<Void> within(Duration time) {
+    return stop.scheduler().timeout(ended.copy(), time);
+  }
+
+  @Override
+  public CompletableFuture<Void> whenEnded() {
+    return ended;
+  }
+
+  @Override
+  public boolean isCallerAHandler() {
+    return stop.awaitsCaller();
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
+  }
+}
