@@ -32,7 +32,8 @@ final class Apps implements AfterEachCallback {
               DcoreHealthAutoConfiguration.class,
               DcoreIntegrationAutoConfiguration.class,
               DcoreMetricsAutoConfiguration.class,
-              DcoreSchedulingAutoConfiguration.class));
+              DcoreSchedulingAutoConfiguration.class,
+              DcoreWorkersAutoConfiguration.class));
 
   /// Registers an application's own beans.
   interface Beans extends Consumer<AnnotationConfigApplicationContext> {

@@ -20,7 +20,6 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   private final Queues.Handler handler;
   private final Attempts attempts;
   private final OrderlyStop stop;
-  private final Scheduler scheduler;
   private final Worker<RuntimeException> worker;
 
   /// Confined to the worker's thread.
@@ -42,7 +41,6 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
     this.handler = handler;
     this.attempts = attempts;
     this.stop = stop;
-    this.scheduler = scheduler;
     this.worker = new Worker<>(port, queue, visibility, this, Retry.logged(scheduler));
   }
 

@@ -1,0 +1,147 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Job;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.TextTransaction;
+import dev.dcore.node.properties.Misconfigured;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/// A method that handles jobs or messages: checks its signature, and passes it the arguments that
+/// it declares. Immutable.
+final class HandlerMethod {
+  /// A parameter of any other type is the body.
+  private static final List<Class<?>> EXTRAS =
+      List.of(Job.class, KeptMessage.class, TextTransaction.class);
+
+  /// A codec gets only the body's class, so it cannot convert elements to other types than these.
+  private static final List<Class<?>> UNTYPED = List.of(Object.class, String.class, Boolean.class);
+
+  private final String subject;
+  private final Method method;
+
+  /// For each parameter its type among [#EXTRAS], or `Object` for the body.
+  private final List<Class<?>> roles = new ArrayList<>();
+
+  private final Class<?> bodyType;
+
+  /// @param subject begins each refusal
+  /// @param owner the bean's class, which may resolve type variables
+  /// @param extras the types of the parameters that it may have besides the body
+  /// @throws Misconfigured if the method cannot be a handler
+  HandlerMethod(String subject, Class<?> owner, Method method, List<Class<?>> extras) {
+    this.subject = subject;
+    this.method = method;
+    requireSynchronous(owner);
+    ResolvableType body = ResolvableType.forClass(byte[].class);
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      ResolvableType type = ResolvableType.forMethodParameter(method, i, owner);
+      Class<?> role = EXTRAS.contains(type.toClass()) ? type.toClass() : Object.class;
+      if (roles.contains(role) || (role != Object.class && !extras.contains(role))) {
+        throw new Misconfigured(
+            subject + " cannot get its parameter of type " + type.toClass().getSimpleName(),
+            "declare at most one each of: the body, "
+                + extras.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));
+      }
+      if (role == Object.class) {
+        body = type;
+      } else if (role == Job.class
+          && !roles.contains(Object.class)
+          && type.getGeneric().resolve() != null) {
+        body = type.getGeneric();
+      }
+      roles.add(role);
+    }
+    if (!isDecodable(body)) {
+      throw new Misconfigured(
+          subject + " takes a " + body + ", whose type arguments are lost in decoding",
+          "wrap it in a record");
+    }
+    this.bodyType = ClassUtils.resolvePrimitiveIfNecessary(body.toClass());
+  }
+
+  private void requireSynchronous(Class<?> owner) {
+    if (KotlinDetector.isSuspendingFunction(method)) {
+      throw new Misconfigured(subject + " is a suspending function", "use runBlocking instead");
+    }
+    if (method.getReturnType() != void.class) {
+      throw new Misconfigured(
+          subject + " returns " + method.getReturnType().getSimpleName(),
+          "make it void, and let it wait for its work");
+    }
+    if (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(owner, Async.class)) {
+      throw new Misconfigured(subject + " would return before its work is done", "remove @Async");
+    }
+  }
+
+  private static boolean isDecodable(ResolvableType type) {
+    return Arrays.stream(type.getGenerics()).allMatch(each -> UNTYPED.contains(each.toClass()));
+  }
+
+  @SuppressWarnings("unchecked") // Only the method receives the bodies, by reflection.
+  Class<Object> bodyType() {
+    return (Class<Object>) bodyType;
+  }
+
+  boolean takes(Class<?> extra) {
+    return roles.contains(extra);
+  }
+
+  /// Calls the method of one bean.
+  @FunctionalInterface
+  interface Bound {
+    /// @param extras an object for each parameter other than the body
+    /// @throws Exception what the method throws
+    void call(@Nullable Object body, Object... extras) throws Exception;
+  }
+
+  /// @param bean as others see it, with its proxy
+  /// @throws Misconfigured if the proxy cannot pass the call on
+  Bound bind(Object bean) {
+    Method invocable;
+    try {
+      invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    } catch (IllegalStateException e) {
+      throw unreachable(e);
+    }
+    if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
+      throw unreachable(null);
+    }
+    ReflectionUtils.makeAccessible(invocable);
+    return (body, extras) -> {
+      try {
+        invocable.invoke(bean, roles.stream().map(role -> argument(role, body, extras)).toArray());
+      } catch (InvocationTargetException e) {
+        ReflectionUtils.rethrowException(e.getTargetException());
+      }
+    };
+  }
+
+  private static @Nullable Object argument(Class<?> role, @Nullable Object body, Object[] extras) {
+    return role == Object.class
+        ? body
+        : Arrays.stream(extras).filter(role::isInstance).findFirst().orElseThrow();
+  }
+
+  private Misconfigured unreachable(@Nullable Throwable cause) {
+    return new Misconfigured(
+        subject + " cannot be called through the proxy of its bean",
+        "make it neither private nor final, and declare it in an interface if the proxy has only"
+            + " interfaces",
+        cause);
+  }
+}

@@ -1,0 +1,49 @@
+package dev.dcore.spring;
+
+import dev.dcore.kernel.annotations.Api;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.TextTransaction;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// Makes a bean's method the handler of a [JobQueue], while the application context runs.
+///
+/// ```java
+/// @JobWorker(queue = "mails", concurrency = 8)
+/// void send(Mail mail) {
+///   mailer.send(mail.to(), mail.text());
+/// }
+/// ```
+///
+/// The job is acknowledged when the method returns, and retried with a backoff if it throws. The
+/// method must therefore be `void` and not `@Async`. Proxies apply as usual, so `@Transactional`
+/// commits before the acknowledgement. The method may have these parameters, in any order:
+///
+/// - the job's body, decoded to the parameter's type
+/// - the [Job], with its number, attempt and fencing token
+/// - a [TextTransaction] of the store, which also acknowledges the job, so that its writes take
+///   effect exactly once. After a conflict the method is called again
+///
+/// Text attributes may contain `${…}` placeholders and `#{…}` expressions.
+@Api
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface JobWorker {
+  /// The queue's name, 1 to 200 characters.
+  String queue();
+
+  /// How many jobs this instance runs at once, up to 1,000. With 0 it takes no jobs.
+  int concurrency() default 1;
+
+  /// [#concurrency] as text, for a placeholder. Unless it is empty, it takes precedence.
+  String concurrencyString() default "";
+
+  /// The time after which other workers can take the job of a dead instance, such as `2m`. It is at
+  /// least a second, and 30 seconds by default. It does not limit how long the method may run.
+  String visibilityTimeout() default "";
+}

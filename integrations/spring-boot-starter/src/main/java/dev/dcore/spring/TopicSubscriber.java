@@ -1,0 +1,39 @@
+package dev.dcore.spring;
+
+import dev.dcore.kernel.annotations.Api;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.KeptTopic;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// Makes a bean's method a subscriber of a [durable topic][KeptTopic], while the application
+/// context runs.
+///
+/// ```java
+/// @TopicSubscriber(topic = "prices", name = "reports")
+/// void record(Price price) {
+///   reports.add(price);
+/// }
+/// ```
+///
+/// The method gets each message at least once, one at a time and in order. If it throws, it gets
+/// the same message again after a backoff. It must therefore be `void` and not `@Async`. Proxies
+/// apply as usual, so `@Transactional` commits before the progress is saved. Its parameters are the
+/// message's body, the [KeptMessage], or both.
+///
+/// Attributes may contain `${…}` placeholders and `#{…}` expressions.
+@Api
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+public @interface TopicSubscriber {
+  /// The topic's name, 1 to 200 characters.
+  String topic();
+
+  /// The name under which the progress is saved, 1 to 200 characters. Of all instances with one
+  /// name, one gets the messages and the others stand by. A new name starts at the oldest message.
+  String name();
+}

@@ -1,0 +1,223 @@
+package dev.dcore.spring;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobHandler;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.TextTransaction;
+import dev.dcore.node.properties.Misconfigured;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/// Finds the [JobWorker] and [TopicSubscriber] methods of each bean, checks them, and hands them to
+/// [Workers]. Thread-safe.
+final class WorkerMethods implements DestructionAwareBeanPostProcessor {
+  /// Each worker has a thread, and a request in flight while it is idle.
+  private static final int CONCURRENCY_MAX = 1_000;
+
+  /// @param path `BEAN.METHOD`
+  private record Named(String path, Method method) {}
+
+  private final ConfigurableListableBeanFactory beans;
+  private final EmbeddedValueResolver placeholders;
+  private final Map<Class<?>, List<Method>> methods = new ConcurrentHashMap<>();
+
+  /// The method for each pair of a topic and a subscriber's name.
+  private final Map<List<String>, Named> subscribers = new ConcurrentHashMap<>();
+
+  /// Looked up with the first method, because it cannot be while beans are destroyed.
+  private volatile @Nullable Workers workers;
+
+  WorkerMethods(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+    this.placeholders = new EmbeddedValueResolver(beans);
+  }
+
+  /// Returns the annotated methods in an order that is the same in each JVM.
+  static List<Method> of(Class<?> type) {
+    if (!AnnotationUtils.isCandidateClass(type, JobWorker.class)
+        || type.getName().startsWith("org.springframework.")) {
+      return List.of();
+    }
+    ReflectionUtils.MethodFilter annotated =
+        method ->
+            AnnotatedElementUtils.hasAnnotation(method, JobWorker.class)
+                || AnnotatedElementUtils.hasAnnotation(method, TopicSubscriber.class);
+    return MethodIntrospector.selectMethods(type, annotated).stream()
+        .sorted(Comparator.comparing(Method::toString))
+        .toList();
+  }
+
+  private static Class<?> typeOf(Object bean) {
+    return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+  }
+
+  @Override
+  public boolean requiresDestruction(Object bean) {
+    return !(bean instanceof AopInfrastructureBean) // A scoped proxy's target is a bean too.
+        && !methods.computeIfAbsent(typeOf(bean), WorkerMethods::of).isEmpty();
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (!requiresDestruction(bean)) {
+      return bean;
+    }
+    Class<?> type = typeOf(bean);
+    Supplier<Object> exposed = () -> exposed(bean, name);
+    List<Consumer<Dcore>> opens = new ArrayList<>();
+    for (Method method : methods.getOrDefault(type, List.of())) {
+      String path = name + "." + method.getName();
+      var worker = AnnotatedElementUtils.findMergedAnnotation(method, JobWorker.class);
+      if (worker != null) {
+        opens.add(worker(worker, path, type, method, exposed));
+      }
+      var subscriber = AnnotatedElementUtils.findMergedAnnotation(method, TopicSubscriber.class);
+      if (subscriber != null) {
+        opens.add(subscriber(subscriber, path, type, method, exposed));
+      }
+    }
+    Workers all = beans.getBean(Workers.class);
+    workers = all;
+    all.add(name, targetOf(bean), dcore -> opens.forEach(open -> open.accept(dcore)));
+    return bean;
+  }
+
+  @Override
+  public void postProcessBeforeDestruction(Object bean, String name) {
+    Workers all = workers;
+    if (all != null) {
+      all.remove(targetOf(bean));
+    }
+  }
+
+  /// In a circular reference, a post-processor sees the bean without its proxy.
+  @SuppressWarnings("ReferenceEquality") // A bean is its identity.
+  private Object exposed(Object bean, String name) {
+    Object singleton = beans.getSingleton(name);
+    return singleton != null && targetOf(singleton) == targetOf(bean) ? singleton : bean;
+  }
+
+  private static Object targetOf(Object bean) {
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    return target == null ? bean : targetOf(target);
+  }
+
+  private Consumer<Dcore> worker(
+      JobWorker worker, String path, Class<?> type, Method method, Supplier<Object> bean) {
+    String subject = "The @JobWorker method " + path;
+    var handler =
+        new HandlerMethod(subject, type, method, List.of(Job.class, TextTransaction.class));
+    String queue = check(subject, () -> resolve(worker.queue()));
+    int concurrency = check(subject, () -> concurrency(worker));
+    String timeoutText = check(subject, () -> resolve(worker.visibilityTimeout()));
+    Duration timeout =
+        timeoutText.isEmpty()
+            ? null
+            : check(subject, () -> DurationStyle.detectAndParse(timeoutText));
+    return dcore -> {
+      HandlerMethod.Bound bound = handler.bind(bean.get());
+      JobHandler<Object> handle =
+          handler.takes(TextTransaction.class)
+              ? (body, job) -> transact(dcore, bound, body, job)
+              : (body, job) -> bound.call(body, job);
+      JobQueue<Object> jobs = check(subject, () -> dcore.queue(queue, handler.bodyType()));
+      for (int i = 0; i < concurrency; i++) {
+        var _ =
+            check(subject, () -> timeout == null ? jobs.work(handle) : jobs.work(handle, timeout));
+      }
+    };
+  }
+
+  private int concurrency(JobWorker worker) {
+    String text = resolve(worker.concurrencyString());
+    String number = text.isEmpty() ? Integer.toString(worker.concurrency()) : text;
+    if (!number.matches("[0-9]{1,9}") || Integer.parseInt(number) > CONCURRENCY_MAX) {
+      throw new IllegalArgumentException(
+          "the concurrency must be 0 to " + CONCURRENCY_MAX + ", not " + number);
+    }
+    return Integer.parseInt(number);
+  }
+
+  private static void transact(Dcore dcore, HandlerMethod.Bound method, Object body, Job<?> job)
+      throws Exception {
+    var _ =
+        dcore
+            .keyValues()
+            .transact(
+                transaction -> {
+                  method.call(body, job, transaction);
+                  job.ackIn(transaction);
+                  return true;
+                });
+  }
+
+  private Consumer<Dcore> subscriber(
+      TopicSubscriber subscriber,
+      String path,
+      Class<?> type,
+      Method method,
+      Supplier<Object> bean) {
+    String subject = "The @TopicSubscriber method " + path;
+    var handler = new HandlerMethod(subject, type, method, List.of(KeptMessage.class));
+    String topic = check(subject, () -> resolve(subscriber.topic()));
+    String name = check(subject, () -> resolve(subscriber.name()));
+    Named own = new Named(path, method);
+    Named other = subscribers.putIfAbsent(List.of(topic, name), own);
+    if (other != null && !other.equals(own)) {
+      throw new Misconfigured(
+          "%s and %s both subscribe to \"%s\" as \"%s\", so only one would get its messages"
+              .formatted(other.path(), path, topic, name),
+          "give each method its own name");
+    }
+    return dcore -> {
+      HandlerMethod.Bound bound = handler.bind(bean.get());
+      var _ =
+          check(
+              subject,
+              () ->
+                  dcore
+                      .durableTopic(topic, handler.bodyType())
+                      .subscribe(name, (body, message) -> bound.call(body, message)));
+    };
+  }
+
+  /// Spring Boot leaves a placeholder without a value as it is, where it would become a name.
+  private String resolve(String text) {
+    String value = Objects.requireNonNullElse(placeholders.resolveStringValue(text), "").strip();
+    if (value.contains("${")) {
+      throw new IllegalArgumentException("the placeholder in " + value + " has no value");
+    }
+    return value;
+  }
+
+  private static <T> T check(String subject, Supplier<T> use) {
+    try {
+      return use.get();
+    } catch (IllegalArgumentException e) {
+      throw new Misconfigured(
+          subject + " has an invalid attribute (" + e.getMessage() + ")", "correct it", e);
+    }
+  }
+}

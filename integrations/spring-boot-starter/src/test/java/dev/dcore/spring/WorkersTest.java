@@ -1,0 +1,401 @@
+package dev.dcore.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Job;
+import dev.dcore.node.JobQueue;
+import dev.dcore.node.KeptMessage;
+import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Subscription;
+import dev.dcore.node.TextTransaction;
+import dev.dcore.spring.Apps.Beans;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.SimpleTransactionStatus;
+
+/// Workers and subscribers in a context. `WorkerGroupTest` in the simulator has their timeouts.
+class WorkersTest {
+  private static LocalCluster cluster;
+  private static Dcore dcore;
+  private static int names;
+
+  @RegisterExtension final Apps apps = new Apps();
+
+  private final String name = "name-" + ++names;
+  private final JobQueue<String> queue = dcore.queue(name, String.class);
+  private final Journal journal = new Journal(name);
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    cluster = LocalCluster.start(1, node -> node.stopTimeout(Apps.PATIENCE)).awaitHealthy();
+    dcore = cluster.node(1);
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  /// What the handlers use.
+  static final class Journal implements DisposableBean {
+    final String name;
+    final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    final Semaphore mayEnd = new Semaphore(0);
+
+    Journal(String name) {
+      this.name = name;
+    }
+
+    void handle(String text) throws InterruptedException {
+      lines.add(text);
+      if (text.equals("long")) {
+        mayEnd.acquire();
+        lines.add("ended");
+      }
+    }
+
+    String next() throws InterruptedException {
+      return lines.poll(Apps.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void destroy() {
+      lines.add("destroyed");
+    }
+  }
+
+  private Beans beans(Class<?>... classes) {
+    return Beans.of("node", dcore)
+        .and(app -> List.of(classes).forEach(app::register))
+        .and(Journal.class, journal);
+  }
+
+  private AnnotationConfigApplicationContext start(Beans beans, String... properties) {
+    return apps.start(
+        beans,
+        Stream.concat(Stream.of("name=" + name), Stream.of(properties)).toArray(String[]::new));
+  }
+
+  /// Adds a job and a message, of which each application reads one.
+  private void send(String text) throws Exception {
+    var _ = queue.put(text).get();
+    var _ = dcore.durableTopic(name, String.class).publish(text).get();
+  }
+
+  private void awaitEmptyQueue() throws Exception {
+    Apps.await("no jobs", () -> queue.list(false, new byte[0], 1).get().jobs().isEmpty());
+  }
+
+  private static List<Thread> keepAlive() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("dcore-keep-alive") && !thread.isDaemon())
+        .toList();
+  }
+
+  /// Lets the long job end only when the action waits.
+  private void duringTheLongJob(Runnable action) throws Exception {
+    assertThat(journal.next()).isEqualTo("long");
+    Thread thread =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  action.run();
+                  journal.lines.add("returned");
+                });
+    Apps.await("a wait", () -> thread.getState() == Thread.State.WAITING || !thread.isAlive());
+    journal.mayEnd.release();
+    thread.join();
+  }
+
+  record Worker(Journal journal) {
+    @JobWorker(queue = "${name}")
+    void handle(String text) throws InterruptedException {
+      journal.handle(text);
+    }
+  }
+
+  record Subscriber(Journal journal) {
+    @TopicSubscriber(topic = "${name}", name = "#{'reports'}")
+    void handle(KeptMessage message, String text) throws InterruptedException {
+      journal.handle(message.number() > 0 ? text : "no number");
+    }
+  }
+
+  static class WorkerBean {
+    @Bean
+    Subscription worker(Dcore dcore, Journal journal) {
+      return dcore.queue(journal.name, String.class).work((text, _) -> journal.handle(text));
+    }
+  }
+
+  static class SubscriberBeans {
+    @Bean
+    List<Subscription> subscribers(Dcore dcore, Journal journal) {
+      var topic = dcore.durableTopic(journal.name, String.class);
+      return List.of(topic.subscribe("reports", (text, _) -> journal.handle(text)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Worker.class, Subscriber.class, WorkerBean.class, SubscriberBeans.class})
+  void aHandlerPausesWithTheContextAndIsDrainedBeforeItsBeansAreDestroyed(Class<?> type)
+      throws Exception {
+    var app = start(beans(type).lazily());
+    send("long");
+
+    duringTheLongJob(app::pause);
+
+    assertThat(List.of(journal.next(), journal.next())).containsExactly("ended", "returned");
+    send("long");
+    journal.lines.add("restarts");
+    app.restart();
+    assertThat(journal.next()).isEqualTo("restarts");
+
+    duringTheLongJob(app::close);
+
+    assertThat(journal.lines).containsExactly("ended", "destroyed", "returned");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWorkerBeanTakesNoJobBeforeTheContextIsWired(boolean supplied) throws Exception {
+    send("early");
+    Beans worker =
+        supplied
+            ? beans()
+                .and(
+                    app ->
+                        app.registerBean(
+                            Subscription.class, () -> new WorkerBean().worker(dcore, journal)))
+            : beans(WorkerBean.class);
+    SmartInitializingSingleton last =
+        () -> {
+          List<Job<String>> jobs = queue.take(1, Apps.PATIENCE, Duration.ZERO).join();
+          journal.lines.add("waiting jobs: " + jobs.size());
+          jobs.forEach(job -> job.giveBack().join());
+        };
+
+    start(worker.and(SmartInitializingSingleton.class, last));
+
+    assertThat(List.of(journal.next(), journal.next())).containsExactly("waiting jobs: 1", "early");
+  }
+
+  @Test
+  void closingAWorkerBeanWaitsForItsJobAndLetsTheJvmEnd() throws Exception {
+    Apps.await("the end of earlier contexts", () -> keepAlive().isEmpty());
+    var app = start(beans(WorkerBean.class));
+    assertThat(keepAlive()).hasSize(1);
+    send("long");
+
+    duringTheLongJob(app.getBean(Subscription.class)::close);
+
+    assertThat(journal.lines).containsExactly("ended", "returned");
+    Apps.await("the end of the thread", () -> keepAlive().isEmpty());
+  }
+
+  @Test
+  void destroyingABeanDrainsItsMethods() throws Exception {
+    var app = start(beans().and(it -> it.registerBean("worker", Worker.class)));
+    send("long");
+
+    duringTheLongJob(() -> app.removeBeanDefinition("worker"));
+
+    assertThat(journal.lines).containsExactly("ended", "returned");
+  }
+
+  record Closing(ConfigurableApplicationContext app, Journal journal) {
+    @JobWorker(queue = "${name}", concurrency = 2)
+    void handle() {
+      app.close();
+      journal.lines.add("interrupted: " + Thread.interrupted());
+    }
+  }
+
+  @Test
+  void aHandlerCanCloseItsContext() throws Exception {
+    start(beans(Closing.class));
+
+    send("close");
+
+    assertThat(List.of(journal.next(), journal.next()))
+        .containsExactly("destroyed", "interrupted: false");
+    awaitEmptyQueue();
+  }
+
+  record Mail(String to) {}
+
+  abstract static class Concurrent<T> {
+    final CountDownLatch running = new CountDownLatch(3);
+    final BlockingQueue<T> bodies = new LinkedBlockingQueue<>();
+
+    @JobWorker(
+        queue = "${name}",
+        concurrencyString = "${workers}",
+        visibilityTimeout = "${time:5m}")
+    void handle(Job<T> job) throws IOException, InterruptedException {
+      running.countDown();
+      running.await();
+      bodies.add(job.body());
+    }
+  }
+
+  static class Mailer extends Concurrent<Mail> {}
+
+  @Test
+  void jobsRunConcurrentlyWithTheDeclaredType() throws Exception {
+    var app = start(beans(Mailer.class), "workers=3");
+
+    for (String to : List.of("a", "b", "c")) {
+      var _ = dcore.queue(name, Mail.class).put(new Mail(to)).get();
+    }
+
+    awaitEmptyQueue();
+    assertThat(app.getBean(Mailer.class).bodies)
+        .containsExactlyInAnyOrder(new Mail("a"), new Mail("b"), new Mail("c"));
+  }
+
+  @EnableTransactionManagement
+  static class Transactions implements PlatformTransactionManager {
+    private final Journal journal;
+
+    Transactions(Journal journal) {
+      this.journal = journal;
+    }
+
+    @Override
+    public TransactionStatus getTransaction(TransactionDefinition definition) {
+      return new SimpleTransactionStatus();
+    }
+
+    @Override
+    public void commit(TransactionStatus status) {
+      journal.lines.add("commit");
+    }
+
+    @Override
+    public void rollback(TransactionStatus status) {
+      journal.lines.add("rollback");
+    }
+  }
+
+  static class Billing {
+    @JobWorker(queue = "${name}")
+    @Transactional
+    void bill(TextTransaction keys, String key, Job<String> job) throws Exception {
+      keys.put(key, keys.get(key).orElse("") + "attempt " + job.attempt());
+      switch (job.attempt()) {
+        case 1 -> throw new IllegalStateException("the first attempt fails");
+        case 2 -> job.release(Duration.ZERO).get(); // The job is lost before the commit.
+        default -> job.ackIn(keys); // Needless, and harmless.
+      }
+    }
+  }
+
+  @Test
+  void adviceAppliesAndTheStoresTransactionCommitsOnlyWithTheAcknowledgement() throws Exception {
+    start(beans(Transactions.class, Billing.class));
+
+    send(name);
+
+    awaitEmptyQueue();
+    assertThat(dcore.keyValues().get(name)).contains("attempt 3");
+    assertThat(journal.lines).containsExactly("rollback", "commit", "commit");
+  }
+
+  @Test
+  void aDisabledStarterNeedsNoDcoreForItsWorkers() {
+    var app = start(Beans.of(Worker.class).and(Journal.class, journal), "dcore.enabled=false");
+
+    assertThat(app.getBeanNamesForType(Dcore.class)).isEmpty();
+  }
+
+  static class Returns {
+    @JobWorker(queue = "q")
+    String handle() {
+      return "";
+    }
+  }
+
+  static class Detached {
+    @JobWorker(queue = "q")
+    @Async
+    void handle() {}
+  }
+
+  static class TwoBodies {
+    @JobWorker(queue = "q")
+    void handle(Mail mail, int attempt) {}
+  }
+
+  static class Generic {
+    @JobWorker(queue = "q")
+    void handle(List<Mail> mails) {}
+  }
+
+  static class NoJob {
+    @TopicSubscriber(topic = "t", name = "s")
+    void handle(Job<Mail> job) {}
+  }
+
+  static class SameName {
+    @TopicSubscriber(topic = "t", name = "s")
+    void one() {}
+
+    @TopicSubscriber(topic = "t", name = "s")
+    void two() {}
+  }
+
+  static class Final extends Billing {
+    @JobWorker(queue = "q")
+    final void handle() {}
+  }
+
+  static Stream<Arguments> refusals() {
+    return Stream.of(
+        Arguments.of(Returns.class, "name=q", "handle returns String"),
+        Arguments.of(Detached.class, "name=q", "@Async"),
+        Arguments.of(TwoBodies.class, "name=q", "its parameter of type int"),
+        Arguments.of(Generic.class, "name=q", "in a record"),
+        Arguments.of(NoJob.class, "name=q", "one each of: the body, KeptMessage"),
+        Arguments.of(SameName.class, "name=q", "both subscribe to \"t\" as \"s\""),
+        Arguments.of(Final.class, "name=q", "neither private nor final"),
+        Arguments.of(Worker.class, "other=q", "${name} has no value"),
+        Arguments.of(Worker.class, "name=", "a queue's name"),
+        Arguments.of(Mailer.class, "name=q workers=3-5", "must be 0 to 1000, not 3-5"),
+        Arguments.of(Mailer.class, "name=q workers=1 time=30", "at least a second"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("refusals")
+  void aMethodThatCannotWorkStopsTheStart(Class<?> type, String properties, String refusal) {
+    assertThat(apps.refusal(beans(Transactions.class, type), properties.split(" ", -1)))
+        .contains(refusal);
+  }
+}
