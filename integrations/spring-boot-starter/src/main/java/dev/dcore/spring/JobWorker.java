@@ -1,16 +1,14 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.Job;
-import dev.dcore.node.JobQueue;
-import dev.dcore.node.TextTransaction;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Makes a bean's method the handler of a [JobQueue], while the application context runs.
+/// Makes a bean's method the handler of a [dev.dcore.node.JobQueue], while the application context
+/// runs.
 ///
 /// ```java
 /// @JobWorker(queue = "mails", concurrency = 8)
@@ -24,9 +22,9 @@ import java.lang.annotation.Target;
 /// commits before the acknowledgement. The method may have these parameters, in any order:
 ///
 /// - the job's body, decoded to the parameter's type
-/// - the [Job], with its number, attempt and fencing token
-/// - a [TextTransaction] of the store, which also acknowledges the job, so that its writes take
-///   effect exactly once. After a conflict the method is called again
+/// - the [dev.dcore.node.Job], with its number, attempt and fencing token
+/// - a [dev.dcore.node.TextTransaction] of the store, which also acknowledges the job, so that its
+///   writes take effect exactly once. After a conflict the method is called again
 ///
 /// Text attributes may contain `${…}` placeholders and `#{…}` expressions.
 @Api

@@ -1,16 +1,14 @@
 package dev.dcore.spring;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.node.KeptMessage;
-import dev.dcore.node.KeptTopic;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Makes a bean's method a subscriber of a [durable topic][KeptTopic], while the application
-/// context runs.
+/// Makes a bean's method a subscriber of a [durable topic][dev.dcore.node.KeptTopic], while the
+/// application context runs.
 ///
 /// ```java
 /// @TopicSubscriber(topic = "prices", name = "reports")
@@ -22,7 +20,7 @@ import java.lang.annotation.Target;
 /// The method gets each message at least once, one at a time and in order. If it throws, it gets
 /// the same message again after a backoff. It must therefore be `void` and not `@Async`. Proxies
 /// apply as usual, so `@Transactional` commits before the progress is saved. Its parameters are the
-/// message's body, the [KeptMessage], or both.
+/// message's body, the [dev.dcore.node.KeptMessage], or both.
 ///
 /// Attributes may contain `${…}` placeholders and `#{…}` expressions.
 @Api

@@ -3,8 +3,8 @@
 /// For scheduled methods, start with [dev.dcore.spring.OnOneInstance], and for workers and
 /// subscribers with `Workers`.
 ///
-/// Invariant: this package never uses more than the public API, and never loads a class of Actuator
-/// or Spring Integration unless the application has that library.
+/// Invariant: this package never uses more than the public API and `node.properties`, and never
+/// loads a class of Actuator, Jackson or Spring Integration unless the application has it.
 @NullMarked
 package dev.dcore.spring;
 
