@@ -205,9 +205,11 @@ class IntegrationTest {
     app.complete(apps.start(beans, "dcore.leader.roles=closer"));
     LeaderContext term = next(app.join(), OnGrantedEvent.class);
 
-    Thread.ofPlatform().start(alreadyClosing ? app.join()::close : term::yield);
+    Thread cause = Thread.ofPlatform().start(alreadyClosing ? app.join()::close : term::yield);
 
     Apps.await("the end of the listener", closed::isDone);
+    // Spring returns from a second close without waiting for the first.
+    Apps.await("the end of the shutdown", () -> !cause.isAlive());
     assertThat(cluster.node(2).locks().election("closer").leader()).isEmpty();
   }
 
