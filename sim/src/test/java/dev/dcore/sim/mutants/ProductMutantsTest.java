@@ -69,9 +69,17 @@ class ProductMutantsTest extends SoakedMutantsTest {
           new Mutant(
               "lets-a-closed-worker-take-the-next-job",
               NODE + "queue/HandlerWorker.java",
-              "close = worker::close;",
-              "close = () -> scheduler.execute(() -> { try { Thread.sleep(10_000); }"
-                  + " catch (InterruptedException _) {} worker.close(); });",
+              """
+              private final OrderlyStop stop;
+              this.stop = stop;
+              Subscription close = worker::close;\
+              """,
+              """
+              private final OrderlyStop stop; private final Scheduler scheduler;
+              this.stop = stop; this.scheduler = scheduler;
+              Subscription close = () -> scheduler.execute(() -> {
+                try { Thread.sleep(10_000); } catch (InterruptedException _) {} worker.close(); });
+              """,
               169),
           new Mutant(
               "lets-an-attempt-go-on-when-its-job-is-free",
