@@ -233,10 +233,15 @@ public final class FileDisk implements Disk {
     return workers.awaitClosed(most);
   }
 
-  /// Syncs a directory, so that its entries survive a power loss.
+  /// Syncs a directory, so that its entries survive a power loss. Windows does not let Java open a
+  /// directory. There the entries rely on the journal of NTFS, which a file's sync flushes.
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
+    } catch (AccessDeniedException e) {
+      if (PrivateFiles.isPosix(directory) || !Files.isDirectory(directory)) {
+        throw e;
+      }
     }
   }
 

@@ -235,7 +235,7 @@ public final class PrivateFiles {
         .user();
   }
 
-  private static boolean isPosix(Path path) {
+  static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("unix");
   }
 
