@@ -14,6 +14,12 @@
   <name>cli</name>
   <description>The dcore command and the dashboard.</description>
 
+  <properties>
+    <!-- Whatever skips the integration tests also skips the start-up caches. -->
+    <skipITs>${skipTests}</skipITs>
+    <skipTests>${maven.test.skip}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>
@@ -144,9 +150,15 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${project.basedir}/../dcore</executable>
+              <skip>${skipITs}</skip>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
-                <argument>caches</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>dev.dcore.cli.StartUpCaches</argument>
+                <argument>${project.build.directory}/lib</argument>
+                <argument>${project.build.directory}/caches</argument>
+                <argument>--wait</argument>
               </arguments>
             </configuration>
           </execution>

@@ -7,13 +7,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The functions of the launcher, called from a shell. None starts a JVM.
+/// The launcher and its functions, called from a shell. Most tests have a `java` that only prints.
 class LauncherTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+
+  private static final String PRELUDE =
+      """
+      source "$1"
+      source "$2/cli/src/build/lock.sh"
+      flag_files=$2/cli/src/main/resources/dev/dcore/cli
+      """;
 
   @TempDir private Path directory;
 
@@ -21,30 +28,106 @@ class LauncherTest {
   private String run(String script) throws IOException, InterruptedException {
     String launcher = ROOT.resolve("cli/src/dist/bin/dcore").toString();
     ProcessBuilder builder =
-        new ProcessBuilder(
-                "bash", "-c", "source \"$1\"\n" + script, "test", launcher, ROOT.toString())
+        new ProcessBuilder("bash", "-c", PRELUDE + script, "test", launcher, ROOT.toString())
             .directory(directory.toFile())
             .redirectErrorStream(true);
     builder.environment().remove("JAVA_HOME");
+    builder.environment().put("TEST_JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("TEST_CLASS_PATH", System.getProperty("java.class.path"));
     Process shell = builder.start();
     String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, shell.waitFor(), said);
     return said.strip();
   }
 
-  @Test
-  void theJdkOnThePathIsFound() throws Exception {
-    Path bin = Files.createDirectories(directory.resolve("jdk/bin"));
-    for (String program : new String[] {"java", "javac"}) {
-      Files.createFile(
-          bin.resolve(program),
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  /// Makes a Java whose programs print their own path and their arguments, and returns its home.
+  private String java(String name, String version, String... programs) throws IOException {
+    Path bin = Files.createDirectories(directory.resolve(name).resolve("bin"));
+    for (String program : programs) {
+      Files.writeString(bin.resolve(program), "#!/bin/sh\nprintf '%s\\n' \"$0\" \"$@\"\n");
+      assertTrue(bin.resolve(program).toFile().setExecutable(true));
     }
-    Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.1\"\n");
+    Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    return bin.getParent().toRealPath().toString();
+  }
 
-    String home = run("PATH=$PWD/jdk/bin:$PATH; find_jdk; echo \"$JAVA_HOME\"");
+  /// The command line of the JVM, when an archive in `my dcore` is run through two symbolic links.
+  private List<String> launch(String line) throws IOException, InterruptedException {
+    String archive =
+        """
+        mkdir -p 'my dcore'/{bin,lib} links
+        cp "$1" 'my dcore/bin'
+        cp "$flag_files"/*.flags 'my dcore/lib'
+        touch 'my dcore'/lib/{a,b}.jar
+        ln -s '../my dcore/bin/dcore' links/relative
+        ln -s "$PWD/links/relative" dcore
+        export DCORE_NO_BUILD=1
+        """;
+    return run(archive + line).lines().toList();
+  }
 
-    assertEquals(bin.getParent().toRealPath().toString(), home);
+  @Test
+  void aCheckoutPassesOverAJreForTheJdkOnThePath() throws Exception {
+    java("jre", "25", "java");
+    String jdk = java("jdk", "25.0.1", "java", "javac");
+
+    String home = run("JAVA_HOME=$PWD/jre PATH=$PWD/jdk/bin:$PATH; find_jdk; echo \"$JAVA_HOME\"");
+
+    assertEquals(jdk, home);
+  }
+
+  @Test
+  void theArchivePassesOverAnOldJavaForTheJreOnThePath() throws Exception {
+    java("old", "1.8.0_452", "java", "javac");
+    String jre = java("a jre", "25", "java");
+
+    List<String> jvm = launch("JAVA_HOME=$PWD/old PATH=\"$PWD/a jre/bin:$PATH\" ./dcore 'a \"b'");
+
+    Path lib = directory.toRealPath().resolve("my dcore/lib");
+    assertEquals(jre + "/bin/java", jvm.getFirst());
+    assertEquals(
+        List.of("-cp", lib + "/a.jar:" + lib + "/b.jar", "dev.dcore.cli.Main", "a \"b"),
+        jvm.subList(jvm.size() - 4, jvm.size()));
+  }
+
+  @Test
+  void theArchivePrefersItsOwnRuntime() throws Exception {
+    java("jdk", "25", "java", "javac");
+    String runtime = java("my dcore/runtime", "25", "java");
+
+    assertEquals(runtime + "/bin/java", launch("JAVA_HOME=$PWD/jdk ./dcore version").getFirst());
+  }
+
+  /// The JVM splits an argument file at spaces, and drops its quotes.
+  @Test
+  void theLaunchersOfBothSystemsReadTheSameFlags() throws Exception {
+    assertEquals(
+        "", run("grep -hEv '^(#.*|-[-+:=.[:alnum:]]+|)$' \"$flag_files\"/*.flags || true"));
+  }
+
+  /// Without jars the training fails, as it would on a runtime that cannot make caches.
+  @Test
+  void aTrainingIsDueOnlyAfterTheJarsOrJavaHaveChanged() throws Exception {
+    String said =
+        run(
+            """
+            lib=$PWD/lib caches=$PWD/cache class_path=$TEST_CLASS_PATH
+            state() { if aot_is_fresh; then echo fresh; else echo due; fi; }
+            mkdir lib
+            ln -s "$TEST_JAVA_HOME" java
+            use_java "$PWD/java" java
+            read_all_flags
+            state
+            (train --wait)
+            state
+            ls cache
+            (java_release+=.1; state)
+            (JAVA_HOME=$PWD; state)
+            touch -t 200001010000 cache/dcore.aot.key
+            state
+            """);
+
+    assertEquals("due\nfresh\ndcore.aot.key\nlock\ntraining.log\ndue\ndue\ndue", said);
   }
 
   @Test
@@ -103,29 +186,12 @@ class LauncherTest {
   }
 
   @Test
-  void aTiedProcessEndsWhenItsShellIsKilled() throws Exception {
-    String said =
-        run(
-            """
-            exec 2>/dev/null
-            (
-              sh -c 'for i in $(seq 120); do sleep 1; done; echo survived' &
-              tie $!
-              find_shell_id
-              kill -9 "$shell_id"
-            ) | cat || true
-            """);
-
-    assertEquals("", said);
-  }
-
-  @Test
   void asProcessOneItPassesOnTermAndTheExitCode() throws Exception {
     String said =
         run(
             """
             (as_init sh -c 'trap "exit 7" TERM; : >ready; for i in $(seq 600); do sleep 0.1; done') &
-            wait_for 60 test -e ready
+            until [[ -e ready ]] || is_over $!; do sleep 0.05; done
             kill -TERM $!
             wait $! || echo $?
             """);

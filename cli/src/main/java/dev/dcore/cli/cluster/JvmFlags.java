@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The flags of an agent's JVM, from files that `./dcore` reads too: an AOT cache fits only the
+/// The flags of dcore's JVMs, from files that the launchers read too: an AOT cache fits only the
 /// flags it was made with.
 public final class JvmFlags {
   private JvmFlags() {}
@@ -19,8 +19,13 @@ public final class JvmFlags {
   }
 
   /// The flags of every agent, whatever its options.
-  static List<String> common() {
+  public static List<String> common() {
     return Stream.concat(read("jvm-always.flags"), read("jvm-agent.flags")).toList();
+  }
+
+  /// The flags of an ordinary command.
+  public static List<String> ofCommands() {
+    return Stream.concat(read("jvm-always.flags"), read("jvm-short.flags")).toList();
   }
 
   /// A busy store needs 4 % less processor time with them, and an idle agent more memory. No other

@@ -1,0 +1,183 @@
+package dev.dcore.cli;
+
+import dev.dcore.cli.cluster.JvmFlags;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AgentFacts;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The run from which the [StartUpCaches] learn which classes to hold: an agent starts, has
+/// company, is asked for its members, and leaves.
+final class Training {
+  /// For each step. The training has the lowest priority, perhaps on a busy machine.
+  private static final Duration STEP_MAX = Duration.ofMinutes(5);
+
+  /// They would load a user's tools into each JVM, whose ports may be taken.
+  private static final List<String> JVM_OPTIONS =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  private final String classPath;
+  private final Path scratch;
+  private final Path log;
+  private final List<Process> started = new ArrayList<>();
+
+  /// An agent that cannot outlive the training, however that ends: it halts at the end of its
+  /// input. A byte of input shuts it down as SIGTERM does, which not every system can send.
+  static final class TiedAgent {
+    /// As a shell reports SIGKILL.
+    static final int ORPHANED = 137;
+
+    private TiedAgent() {}
+
+    static void main(String[] arguments) {
+      Thread.ofPlatform().daemon().start(TiedAgent::awaitEnd);
+      Main.main(arguments);
+    }
+
+    private static void awaitEnd() {
+      try {
+        while (System.in.read() >= 0) {
+          Thread.ofPlatform().start(() -> System.exit(0));
+        }
+      } catch (IOException _) {
+        // The training is gone too.
+      }
+      Runtime.getRuntime().halt(ORPHANED);
+    }
+  }
+
+  private Training(String classPath, Path scratch, Path log) {
+    this.classPath = classPath;
+    this.scratch = scratch;
+    this.log = log;
+  }
+
+  /// See [StartUpCaches.Trainer].
+  static void run(String classPath, Path scratch, Path log)
+      throws IOException, InterruptedException {
+    Training training = new Training(classPath, scratch, log);
+    try {
+      training.record();
+      training.assemble();
+    } finally {
+      for (Process each : training.started) {
+        each.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  private void record() throws IOException, InterruptedException {
+    // With certificates, as the agents of `up`: else a join is mostly the loading of what encrypts.
+    command("certs init authority");
+    command("certs issue trained --authority authority --data-dir trained");
+    command("certs issue other --authority authority --data-dir other");
+    String common = " --quiet --voters " + Node.identity(scratch.resolve("trained"));
+    Process agent =
+        start(
+            recording(JvmFlags.common(), StartUpCaches.OF_AGENTS),
+            TiedAgent.class,
+            "agent --name trained --data-dir trained" + common);
+    String seed = addressOf(agent, "trained");
+
+    // What an agent does in its first seconds among others: it lets one in, is let in itself,
+    // agrees with it on a stable view, and leads it in a store. Without this a join and an election
+    // are mostly the loading of classes, in all agents of a machine at once.
+    Process other =
+        start(
+            JvmFlags.ofCommands(),
+            TiedAgent.class,
+            "agent --name other --data-dir other --join " + seed + common);
+    command("join " + addressOf(other, "other") + " --data-dir trained");
+    command("members --view stable --data-dir trained");
+    command("kv put trained well --data-dir trained");
+    command("kv get trained --data-dir other");
+    command("metrics --data-dir trained");
+
+    List<String> flags = recording(JvmFlags.ofCommands(), StartUpCaches.OF_COMMANDS);
+    await(start(flags, Main.class, "members --data-dir trained"));
+    agent.getOutputStream().write('\n');
+    agent.getOutputStream().flush();
+    await(agent);
+    other.destroyForcibly();
+  }
+
+  private void assemble() throws IOException, InterruptedException {
+    Process ofCommands = assembling(JvmFlags.ofCommands(), StartUpCaches.OF_COMMANDS);
+    Process ofAgents = assembling(JvmFlags.common(), StartUpCaches.OF_AGENTS);
+    keep(ofCommands, StartUpCaches.OF_COMMANDS);
+    keep(ofAgents, StartUpCaches.OF_AGENTS);
+  }
+
+  /// The flags of a JVM that notes which classes it loads.
+  private static List<String> recording(List<String> flags, String cache) {
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(List.of("-XX:AOTMode=record", "-XX:AOTConfiguration=" + cache + ".config"));
+    return all;
+  }
+
+  private Process assembling(List<String> flags, String cache) throws IOException {
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(List.of("-XX:AOTMode=create", "-XX:AOTConfiguration=" + cache + ".config"));
+    all.addAll(List.of("-XX:AOTCache=" + cache + ".new", "-cp", classPath));
+    return java(all);
+  }
+
+  /// Only a complete cache gets its name.
+  private void keep(Process assembling, String cache) throws IOException, InterruptedException {
+    if (await(assembling) == 0) {
+      Files.move(scratch.resolve(cache + ".new"), scratch.resolve(cache));
+    }
+  }
+
+  /// Where the agent listens for members, once it does.
+  private String addressOf(Process agent, String name) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + STEP_MAX.toNanos();
+    while (!agent.waitFor(Duration.ofMillis(50)) && System.nanoTime() - deadline < 0) {
+      Optional<AgentFacts> facts = AgentFacts.read(scratch.resolve(name));
+      if (facts.isPresent()) {
+        return facts.get().address();
+      }
+    }
+    throw new IOException("the agent " + name + " did not start");
+  }
+
+  /// A command that fails only leaves some classes out.
+  private void command(String words) throws IOException, InterruptedException {
+    await(start(JvmFlags.ofCommands(), Main.class, words));
+  }
+
+  private static int await(Process process) throws IOException, InterruptedException {
+    if (!process.waitFor(STEP_MAX)) {
+      throw new IOException("a step of the training did not end");
+    }
+    return process.exitValue();
+  }
+
+  private Process start(List<String> flags, Class<?> main, String words) throws IOException {
+    List<String> all = new ArrayList<>(flags);
+    all.addAll(List.of("-cp", classPath, main.getName()));
+    all.addAll(List.of(words.split(" ")));
+    return java(all);
+  }
+
+  private Process java(List<String> arguments) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString())
+            .directory(scratch.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(log.toFile()));
+    builder.command().addAll(arguments);
+    // These name the user's own agent, and its options.
+    builder.environment().keySet().removeIf(name -> name.startsWith("DCORE_"));
+    JVM_OPTIONS.forEach(builder.environment()::remove);
+    Process process = builder.start();
+    started.add(process);
+    return process;
+  }
+}
