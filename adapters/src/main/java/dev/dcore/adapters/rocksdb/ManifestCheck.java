@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -34,7 +35,8 @@ final class ManifestCheck {
   static void record(Path directory) throws IOException {
     String name = current(directory);
     byte[] manifest;
-    try (FileChannel file = FileChannel.open(directory.resolve(name))) {
+    // Windows syncs a file only through a channel that may write.
+    try (FileChannel file = FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
       manifest = Files.readAllBytes(directory.resolve(name));
       file.force(true);
     } catch (NoSuchFileException e) {

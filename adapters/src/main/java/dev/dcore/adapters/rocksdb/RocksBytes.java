@@ -26,7 +26,6 @@ import org.rocksdb.Filter;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
-import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -34,7 +33,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
-import org.rocksdb.util.Environment;
 
 /// An [OrderedBytes] backend on RocksDB.
 ///
@@ -124,7 +122,7 @@ public final class RocksBytes implements OrderedBytes {
           "RocksDB cannot open " + directory + ": choose a path without characters such as emoji");
     }
     Files.createDirectories(directory);
-    load(directory);
+    NativeLibrary.load(directory);
     Path damaged = ManifestCheck.damaged(directory);
     if (damaged != null) {
       String why = damaged.getFileName() + ", its list of tables, is damaged";
@@ -191,21 +189,6 @@ public final class RocksBytes implements OrderedBytes {
                   .setIndexType(IndexType.kTwoLevelIndexSearch)
                   .setPartitionFilters(true)
                   .setCacheIndexAndFilterBlocks(true));
-    }
-  }
-
-  /// Loads the native library. RocksDB unpacks it into a file, which is deleted at once so that a
-  /// killed process does not leave it behind.
-  private static void load(Path directory) throws IOException {
-    try {
-      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-      Files.deleteIfExists(directory.resolve(Environment.getJniLibraryFileName("rocksdb")));
-    } catch (LinkageError | RuntimeException e) {
-      throw new IOException(
-          "RocksDB does not run here: it needs Linux with glibc, and a file system that is not"
-              + " mounted with noexec: "
-              + e.getMessage(),
-          e);
     }
   }
 

@@ -1,0 +1,85 @@
+package dev.dcore.adapters.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.util.Environment;
+
+/// Loads RocksDB's native library, which RocksDB unpacks from a JAR into a file. This module brings
+/// the JAR for Linux with glibc. On other systems the user adds theirs to the class path.
+final class NativeLibrary {
+  /// The release of the JAR that this module brings. A native library must be of the same one.
+  static final String VERSION = "10.10.1.1";
+
+  private static final String TEMPORARY = "dcore-rocksdb-";
+
+  /// Far longer than a process needs from unpacking the library to loading it.
+  private static final Duration ABANDONED = Duration.ofHours(1);
+
+  private static boolean loaded;
+
+  private NativeLibrary() {}
+
+  /// @param directory the database's, which is used for a moment
+  static synchronized void load(Path directory) throws IOException {
+    if (loaded) {
+      return;
+    }
+    String file = "";
+    try {
+      file = Environment.getJniLibraryFileName("rocksdb");
+      if (Environment.isWindows()) {
+        NativeLibraryLoader.getInstance().loadLibrary(temporaryDirectory().toString());
+      } else {
+        NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+        // At once, so that a killed process does not leave it behind.
+        Files.deleteIfExists(directory.resolve(file));
+      }
+      loaded = true;
+    } catch (LinkageError | RuntimeException e) {
+      throw new IOException(refusal(file, e), e);
+    }
+  }
+
+  /// @param file the name of this system's library
+  static String refusal(String file, Throwable cause) {
+    String classifier =
+        switch (file) {
+          case String name when name.contains("-osx") -> "osx";
+          case String name when name.contains("-win64") -> "win64";
+          case String name when name.contains("-musl") -> "linux64-musl";
+          default -> null;
+        };
+    if (classifier != null
+        && NativeLibraryLoader.class.getClassLoader().getResource(file) == null) {
+      return ("RocksDB's native library for this system is missing: add"
+              + " org.rocksdb:rocksdbjni:%s with the classifier %s to your dependencies, or put"
+              + " that JAR into dcore's lib directory")
+          .formatted(VERSION, classifier);
+    }
+    return "RocksDB does not run here: it needs a 64-bit Linux, macOS or Windows, and a file system"
+        + " that is not mounted with noexec: "
+        + cause.getMessage();
+  }
+
+  /// Windows cannot delete a loaded library, nor rename its directory. So each process unpacks it
+  /// outside the database, and deletes the copies of processes that have ended.
+  private static Path temporaryDirectory() throws IOException {
+    Path own = Files.createTempDirectory(TEMPORARY);
+    Instant old = Instant.now().minus(ABANDONED);
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(own.getParent(), TEMPORARY + "*")) {
+      for (Path each : all) {
+        if (each.toFile().lastModified() < old.toEpochMilli()) {
+          // Both fail while a process has the library loaded.
+          boolean _ = each.resolve(Environment.getJniLibraryFileName("rocksdb")).toFile().delete();
+          boolean _ = each.toFile().delete();
+        }
+      }
+    }
+    return own;
+  }
+}
