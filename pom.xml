@@ -68,6 +68,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.36.1</google-java-format.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jimfs.version>1.3.1</jimfs.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jnats.version>2.20.5</jnats.version>
     <jraft.version>1.4.1</jraft.version>
@@ -241,6 +242,11 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

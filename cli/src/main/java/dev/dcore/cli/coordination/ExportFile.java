@@ -4,6 +4,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.coordinators.TokenBase;
@@ -28,7 +29,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -75,11 +75,11 @@ final class ExportFile {
       throws IOException, KvStoreFailed, InterruptedException {
     Path whole = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     requireNoPipe(whole);
-    Path fresh = Files.createTempFile(whole.getParent(), ".export", ".part");
+    Path fresh = PrivateFiles.createTempFile(whole.resolveSibling(""), ".export", ".part");
     try {
       Written written =
           writeAll(store, standalone ? AROUND_SERVICES : List.of(KeyRange.ALL), fresh);
-      Files.move(fresh, whole, StandardCopyOption.REPLACE_EXISTING);
+      PrivateFiles.move(fresh, whole);
       return written;
     } finally {
       Files.deleteIfExists(fresh);

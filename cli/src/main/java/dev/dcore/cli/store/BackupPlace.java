@@ -1,6 +1,7 @@
 package dev.dcore.cli.store;
 
 import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.persistence.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,7 +11,6 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /// Destination or source of a backup: a regular file, also through links, a pipe, or `-` for the
@@ -75,15 +75,14 @@ public record BackupPlace(Path file, Kind kind) {
     if (directory == null || Files.notExists(directory)) {
       throw new IOException("there is no directory " + directory);
     }
-    return Files.createTempFile(directory, file.getFileName() + ".", ".partial");
+    return PrivateFiles.createTempFile(directory, file.getFileName() + ".", ".partial");
   }
 
   /// Puts what is in the file there; the file may be gone then.
   void take(Path whole) throws IOException {
     switch (kind) {
       case FILE -> {
-        Files.move(
-            whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        PrivateFiles.move(whole, file);
         Path directory = file.toAbsolutePath().resolveSibling("");
         if (Files.isReadable(directory)) {
           FileDisk.syncDirectory(directory);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -171,7 +170,7 @@ public final class Authority {
       Path file = directory.resolve(KEY);
       PrivateKey key = Pem.privateKeys(file).getFirst();
       if (trusted.stream().noneMatch(each -> isPair(each.getPublicKey(), key))) {
-        Files.move(file, directory.resolve("replaced-" + KEY), StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.move(file, directory.resolve("replaced-" + KEY));
       }
     }
   }

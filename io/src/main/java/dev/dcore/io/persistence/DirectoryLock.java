@@ -29,6 +29,10 @@ public final class DirectoryLock {
   /// Enough for any process id.
   private static final int OWNER_BYTES_MAX = 32;
 
+  /// The byte that is locked. It follows the process id, because on Windows others cannot read a
+  /// locked byte. Earlier releases lock the whole file, which includes it.
+  private static final long LOCKED_OFFSET = OWNER_BYTES_MAX;
+
   /// The directories that this process has locked. A POSIX lock belongs to the whole process, and
   /// closing any channel of the file releases it. So a second node in this process must not even
   /// open the file.
@@ -75,7 +79,7 @@ public final class DirectoryLock {
     }
     try (FileChannel channel = open(path, directory, StandardOpenOption.READ)) {
       // A shared lock, so that concurrent readers do not mistake each other for a node.
-      if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+      if (channel.tryLock(LOCKED_OFFSET, 1, true) == null) {
         throw inUse(path, owner(channel));
       }
     } finally {
@@ -134,7 +138,7 @@ public final class DirectoryLock {
             StandardOpenOption.WRITE);
     boolean acquired = false;
     try {
-      FileLock lock = channel.tryLock();
+      FileLock lock = channel.tryLock(LOCKED_OFFSET, 1, false);
       if (lock == null) {
         throw inUse(path, owner(channel));
       }

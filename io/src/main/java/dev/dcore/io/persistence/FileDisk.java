@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
@@ -49,9 +48,10 @@ public final class FileDisk implements Disk {
   /// blocks for themselves.
   private static final long FULL_BYTES = 1 << 20;
 
-  /// The system's messages for `ENOSPC` and `EDQUOT`.
+  /// The system's messages for `ENOSPC`, `EDQUOT` and Windows's `ERROR_DISK_FULL`.
   private static final Pattern NO_SPACE =
-      Pattern.compile("No space left on device|Dis[ck] quota exceeded");
+      Pattern.compile(
+          "No space left on device|Dis[ck] quota exceeded|not enough space on the disk");
 
   private final Path directory;
   private final Consumer<DiskEvent> sink;
@@ -150,7 +150,7 @@ public final class FileDisk implements Disk {
         () -> {
           open.drop(from);
           open.drop(to);
-          Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
+          PrivateFiles.move(path(from), path(to));
         });
   }
 
@@ -162,7 +162,7 @@ public final class FileDisk implements Disk {
         file,
         () -> {
           open.drop(file);
-          Files.deleteIfExists(path(file));
+          PrivateFiles.delete(path(file));
         });
   }
 
@@ -239,7 +239,7 @@ public final class FileDisk implements Disk {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (AccessDeniedException e) {
-      if (PrivateFiles.isPosix(directory) || !Files.isDirectory(directory)) {
+      if (!WindowsFiles.isWindows(directory) || !Files.isDirectory(directory)) {
         throw e;
       }
     }
@@ -391,7 +391,8 @@ public final class FileDisk implements Disk {
     List<DiskFile> files = new ArrayList<>();
     try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory)) {
       for (Path path : paths) {
-        size(path)
+        // Windows denies access to a file while it is being deleted.
+        WindowsFiles.whenFree(path, () -> size(path))
             .ifPresent(bytes -> files.add(new DiskFile(path.getFileName().toString(), bytes)));
       }
     } catch (DirectoryIteratorException e) {

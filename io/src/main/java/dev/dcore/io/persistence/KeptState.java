@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -265,10 +264,7 @@ public final class KeptState implements OrderedBytes {
     FileDisk.syncDirectory(directory);
     for (Path each : states(dataDirectory).reversed()) {
       if (!each.equals(kept)) {
-        Files.move(
-            each,
-            each.resolveSibling(each.getFileName() + OBSOLETE),
-            StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.move(each, each.resolveSibling(each.getFileName() + OBSOLETE));
         FileDisk.syncDirectory(directory);
       }
     }

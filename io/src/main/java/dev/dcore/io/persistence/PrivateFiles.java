@@ -16,26 +16,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Creates directories and files that only their owner can access (modes 0700 and 0600), whatever
-/// the process's umask. File systems without POSIX modes keep their defaults.
+/// Creates, replaces and deletes directories and files that only their owner can access: by the
+/// modes 0700 and 0600, or on Windows by an access control list.
 @Internal
 public final class PrivateFiles {
-  private static final Set<PosixFilePermission> DIRECTORY =
-      PosixFilePermissions.fromString("rwx------");
-
-  private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
-
   /// The names of the files that nodes and clusters create. Other files belong to the user, who may
   /// want to share them.
   private static final Pattern OWN =
@@ -43,36 +35,18 @@ public final class PrivateFiles {
           "(identity|ballot|members)\\.\\d|lock|port|token|credentials|state-machine|state|wal|checkpoint"
               + "|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
 
-  private static final int OTHERS = 077;
-  private static final int ROOT = 0;
-
-  /// The owner and the mode of a file.
-  private record Ownership(int user, int mode) {
-    static Ownership of(Path path, LinkOption... links) throws IOException {
-      Map<String, Object> found = Files.readAttributes(path, "unix:uid,mode", links);
-      return new Ownership(number(found, "uid"), number(found, "mode"));
-    }
-
-    private static int number(Map<String, Object> found, String name) {
-      return (int) Objects.requireNonNull(found.get(name));
-    }
-
-    boolean isOpen(int self) {
-      return user == self && (mode & OTHERS) != 0;
-    }
-  }
-
   private PrivateFiles() {}
 
   /// Durably creates a directory and any missing parents.
   public static void createDirectories(Path directory) throws IOException {
+    WindowsFiles.requireName(directory);
     List<Path> parents = new ArrayList<>();
     Path each = directory.toAbsolutePath();
     while (each.getParent() != null && Files.notExists(each)) {
       each = each.getParent();
       parents.add(each);
     }
-    Files.createDirectories(directory, attributes(directory, DIRECTORY));
+    Files.createDirectories(directory, attributes(directory, true));
     for (Path parent : parents) {
       if (Files.isReadable(parent)) {
         FileDisk.syncDirectory(parent);
@@ -82,23 +56,48 @@ public final class PrivateFiles {
 
   /// Opens a file. If the call creates the file, only its owner can access it.
   public static FileChannel open(Path file, OpenOption... how) throws IOException {
-    return FileChannel.open(file, Set.of(how), attributes(file, FILE));
+    WindowsFiles.requireName(file);
+    return FileChannel.open(file, Set.of(how), attributes(file, false));
+  }
+
+  /// Creates an empty file with a random name.
+  public static Path createTempFile(Path parent, String prefix, String suffix) throws IOException {
+    return Files.createTempFile(parent, prefix, suffix, attributes(parent, false));
+  }
+
+  /// Creates an empty directory with a random name.
+  public static Path createTempDirectory(Path parent, String prefix) throws IOException {
+    return Files.createTempDirectory(parent, prefix, attributes(parent, true));
+  }
+
+  /// Atomically renames a file or directory, and replaces a file that has the new name. On Windows
+  /// it waits a few seconds for readers to close the files.
+  public static void move(Path from, Path to) throws IOException {
+    WindowsFiles.requireName(to);
+    WindowsFiles.whenFree(
+        to,
+        () ->
+            Files.move(
+                from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
+  }
+
+  static boolean delete(Path file) throws IOException {
+    return WindowsFiles.whenFree(file, () -> Files.deleteIfExists(file));
   }
 
   /// Atomically replaces a file: readers see either the old or the new content, and the new content
   /// is durable when the call returns. A symbolic link with that name is replaced, not followed.
   public static void replace(Path file, String text) throws IOException {
     Path absolute = file.toAbsolutePath();
-    // The temporary file is new, has a random name, and is accessible only to its owner.
-    Path fresh = Files.createTempFile(absolute.getParent(), file.getFileName() + ".", ".new");
+    Path directory = Objects.requireNonNull(absolute.getParent());
+    Path fresh = createTempFile(directory, file.getFileName() + ".", ".new");
     try {
       try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
         Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8));
         channel.force(true);
       }
-      Files.move(
-          fresh, absolute, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      FileDisk.syncDirectory(Objects.requireNonNull(absolute.getParent()));
+      move(fresh, absolute);
+      FileDisk.syncDirectory(directory);
     } finally {
       Files.deleteIfExists(fresh);
     }
@@ -108,7 +107,7 @@ public final class PrivateFiles {
   public static void deleteTree(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
+        delete(file);
       }
     }
   }
@@ -142,12 +141,11 @@ public final class PrivateFiles {
         || (!Files.isReadable(directory) && !OWN.matcher(name).matches());
   }
 
-  /// Removes other users' access to files that earlier releases left accessible. Does nothing on a
-  /// file system without POSIX modes, such as on Windows.
+  /// Removes other users' access to files that earlier releases or the user left accessible.
   public static void tighten(Path directory) throws IOException {
     for (Path open : openToOthers(directory)) {
       try {
-        Files.setPosixFilePermissions(open, Files.isDirectory(open) ? DIRECTORY : FILE);
+        Objects.requireNonNull(Privacy.of(open)).restrict(open);
       } catch (FileSystemException _) {
         // `doctor` reports the files that stay accessible.
       }
@@ -158,8 +156,9 @@ public final class PrivateFiles {
   /// access. The directory itself is included if it contains nothing else.
   public static List<Path> openToOthers(Path directory) throws IOException {
     List<Path> open = new ArrayList<>();
-    if (isPosix(directory) && Files.isDirectory(directory)) {
-      addOpen(directory, self(), open);
+    Privacy privacy = Privacy.of(directory);
+    if (privacy != null && Files.isDirectory(directory)) {
+      addOpen(directory, privacy, open);
     }
     return open;
   }
@@ -170,41 +169,38 @@ public final class PrivateFiles {
   ///
   /// @throws IOException if another user owns the directory or link
   public static void requireOwn(Path directory) throws IOException {
-    if (!isPosix(directory) || Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
+    Privacy privacy = Privacy.of(directory);
+    if (privacy == null || Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    int self = self();
-    for (Ownership found :
-        List.of(Ownership.of(directory, LinkOption.NOFOLLOW_LINKS), Ownership.of(directory))) {
-      if (found.user() != self && found.user() != ROOT) {
-        String owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
-        throw new IOException(
-            directory
-                + " belongs to another user, "
-                + owner
-                + ": run the command as that user, with `sudo -u "
-                + owner
-                + "`, or choose a directory of your own");
-      }
+    if (!privacy.isTrusted(directory, LinkOption.NOFOLLOW_LINKS) || !privacy.isTrusted(directory)) {
+      String owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName();
+      throw new IOException(
+          directory
+              + " belongs to another user, "
+              + owner
+              + ": run the command as that user, "
+              + (privacy instanceof PosixModes ? "with `sudo -u " + owner + "`, " : "")
+              + "or choose a directory of your own");
     }
   }
 
-  private static void addOpen(Path directory, int self, List<Path> open) throws IOException {
+  private static void addOpen(Path directory, Privacy privacy, List<Path> open) throws IOException {
     boolean onlyOwnFiles = true;
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         boolean isDirectory = Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS);
         if (OWN.matcher(entry.getFileName().toString()).matches()) {
-          addIfOpen(entry, self, open);
+          addIfOpen(entry, privacy, open);
           if (isDirectory) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(entry)) {
               for (Path file : files) {
-                addIfOpen(file, self, open);
+                addIfOpen(file, privacy, open);
               }
             }
           }
         } else if (isDirectory && Files.exists(entry.resolve("identity.0"))) {
-          addOpen(entry, self, open);
+          addOpen(entry, privacy, open);
         } else {
           onlyOwnFiles = false;
         }
@@ -213,13 +209,13 @@ public final class PrivateFiles {
       throw e.getCause();
     }
     if (onlyOwnFiles) {
-      addIfOpen(directory, self, open);
+      addIfOpen(directory, privacy, open);
     }
   }
 
-  private static void addIfOpen(Path path, int self, List<Path> open) throws IOException {
+  private static void addIfOpen(Path path, Privacy privacy, List<Path> open) throws IOException {
     try {
-      if (!Files.isSymbolicLink(path) && Ownership.of(path).isOpen(self)) {
+      if (!Files.isSymbolicLink(path) && privacy.isOpen(path)) {
         open.add(path);
       }
     } catch (NoSuchFileException _) {
@@ -227,21 +223,10 @@ public final class PrivateFiles {
     }
   }
 
-  /// Returns this process's numeric user id. A user name may be missing, as in containers.
-  private static int self() throws IOException {
-    Path process = Path.of("/proc/self");
-    return Ownership.of(
-            Files.exists(process) ? process : Path.of(System.getProperty("user.home", ".")))
-        .user();
-  }
-
-  static boolean isPosix(Path path) {
-    return path.getFileSystem().supportedFileAttributeViews().contains("unix");
-  }
-
-  private static FileAttribute<?>[] attributes(Path path, Set<PosixFilePermission> permissions) {
-    return isPosix(path)
-        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)}
-        : new FileAttribute<?>[0];
+  private static FileAttribute<?>[] attributes(Path path, boolean directory) throws IOException {
+    Privacy privacy = Privacy.of(path);
+    return privacy == null
+        ? new FileAttribute<?>[0]
+        : new FileAttribute<?>[] {privacy.initial(directory)};
   }
 }

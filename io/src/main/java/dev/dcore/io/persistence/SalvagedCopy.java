@@ -10,7 +10,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
@@ -46,13 +45,13 @@ final class SalvagedCopy {
     if (!Files.isDirectory(parent)) {
       throw new IOException("there is no directory " + parent);
     }
-    Path fresh = Files.createTempDirectory(parent, ".salvage");
+    Path fresh = PrivateFiles.createTempDirectory(parent, ".salvage");
     try {
       for (Path file : segments(from)) {
         Files.copy(file, fresh.resolve(file.getFileName()));
       }
       Inspection kept = new SalvagedCopy(fresh).repair();
-      Files.move(fresh, to, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.move(fresh, to);
       FileDisk.syncDirectory(parent);
       return kept;
     } finally {

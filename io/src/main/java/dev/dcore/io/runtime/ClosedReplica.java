@@ -96,7 +96,8 @@ public final class ClosedReplica implements GroupReplica.Outputs {
     List<NodeId> first = IdentityDirectory.firstVoters(dataDirectory);
     boolean known = !first.isEmpty() || IdentityDirectory.hasOwnStore(dataDirectory);
     GroupConfig config = GroupConfig.of(known ? first : List.of(self)).withMachine(machine);
-    Path scratch = Files.createTempDirectory(file.toAbsolutePath().getParent(), "dcore");
+    Path scratch =
+        PrivateFiles.createTempDirectory(file.toAbsolutePath().resolveSibling(""), "dcore");
     ClosedReplica replica = new ClosedReplica(era);
     List<String> lacks = new ArrayList<>();
     try {

@@ -114,7 +114,7 @@ final class RestoredExtras {
     Path these = Files.createTempDirectory(aside, "");
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
       for (Path file : files) {
-        Files.move(file, these.resolve(file.getFileName()));
+        PrivateFiles.move(file, these.resolve(file.getFileName()));
       }
     }
     FileDisk.syncDirectory(these);

@@ -112,13 +112,13 @@ final class FileDiskTest extends DiskContract {
     return event;
   }
 
-  private static final class RealDisk extends RealWorld implements DiskHarness {
+  static final class RealDisk extends RealWorld implements DiskHarness {
     private final Path directory;
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final List<DiskEvent> events = new CopyOnWriteArrayList<>();
     private final FileDisk disk;
 
-    private RealDisk(Path directory) {
+    RealDisk(Path directory) {
       this.directory = directory;
       this.disk = new FileDisk("test", directory, event -> loop.execute(() -> events.add(event)));
     }

@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ final class LogReader implements AutoCloseable {
 
   private final Path path;
   private final FileChannel file;
-  private final Object key;
+  private final @Nullable Object key;
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
   private final Deque<Entry> read = new ArrayDeque<>();
   private Entry last = new Entry(Instant.EPOCH, Level.WARNING, "");
@@ -43,20 +42,21 @@ final class LogReader implements AutoCloseable {
   /// @throws NoSuchFileException when there is none
   LogReader(Path path) throws IOException {
     this.path = path;
-    this.key = key(path);
+    this.key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     this.file = FileChannel.open(path);
   }
 
-  /// Tells files of one name apart.
-  private static Object key(Path path) throws IOException {
-    BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-    return Objects.requireNonNullElse(attributes.fileKey(), attributes.creationTime());
-  }
-
   /// Whether another file has this name now: nothing more comes into this one.
+  ///
+  /// Windows has no file keys, and gives a new file the creation time of its predecessor. There
+  /// only the size tells them apart.
   boolean isReplaced() throws IOException {
     try {
-      return !key(path).equals(key);
+      long sizeBefore = file.size();
+      BasicFileAttributes named = Files.readAttributes(path, BasicFileAttributes.class);
+      return key == null
+          ? named.size() < sizeBefore || named.size() > file.size()
+          : !key.equals(named.fileKey());
     } catch (NoSuchFileException _) {
       return true;
     }

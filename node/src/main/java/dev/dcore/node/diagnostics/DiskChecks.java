@@ -120,6 +120,7 @@ public final class DiskChecks {
   private void closed() {
     try {
       PrivateFiles.requireOwn(directory);
+      boolean hasModes = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
       List<Path> open = PrivateFiles.openToOthers(directory);
       found.add(
           open.isEmpty()
@@ -129,9 +130,9 @@ public final class DiskChecks {
                   "other users can open "
                       + open.getFirst()
                       + (open.size() == 1 ? "" : " and " + (open.size() - 1) + " more")
-                      + ": fix it with `chmod -R go= "
-                      + directory
-                      + "`, or with the next `dcore up --detach`"));
+                      + ": fix it with "
+                      + (hasModes ? "`chmod -R go= " + directory + "`, or with " : "")
+                      + "the next `dcore up --detach`"));
     } catch (IOException e) {
       found.add(Finding.wrong("privacy", String.valueOf(e.getMessage())));
     }

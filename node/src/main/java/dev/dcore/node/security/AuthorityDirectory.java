@@ -81,7 +81,10 @@ public record AuthorityDirectory(Path path) {
       try {
         Files.createSymbolicLink(link, key);
       } catch (UnsupportedOperationException | FileSystemException _) {
-        authority.copyTo(credentials); // The file system has no links.
+        // The file system has no links, or Windows denies them to this user.
+      }
+      if (!Files.isSymbolicLink(link)) {
+        authority.copyTo(credentials);
       }
     }
   }

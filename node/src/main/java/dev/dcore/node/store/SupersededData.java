@@ -18,7 +18,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -74,7 +73,7 @@ final class SupersededData {
         out.force(true);
       }
       BackupFile.Summary _ = BackupFile.read(partial, _ -> {});
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.move(partial, file);
     } finally {
       Files.deleteIfExists(partial);
     }

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.testing.WindowsLike;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +57,21 @@ class AuditFilesTest {
     assertEquals(2, found.dropped());
     assertEquals(
         "audit.drop-client-writes", JsonObject.parse(found.lines().getLast()).text("operation"));
+  }
+
+  @Test
+  void rotatesOnWindowsWhileTheOldestFileIsRead() throws IOException {
+    Path newest = new WindowsLike().directory().resolve("audit.log");
+    LogFiles files = new LogFiles(newest, 2, 1);
+    for (String line : List.of("first\n", "second\n", "third\n")) {
+      List<FileChannel> searched = files.open();
+      files.add(line, Instant.EPOCH);
+      files.flush(Instant.EPOCH);
+      LogFiles.close(searched);
+    }
+
+    assertEquals("second\n", Files.readString(newest.resolveSibling("audit.log.1")));
+    assertEquals("third", Files.readAllLines(newest).getLast());
   }
 
   @Test

@@ -1,0 +1,88 @@
+package dev.dcore.io.persistence;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryFlag;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Privacy on Windows: an access control list (ACL) whose only entry is for this process's user.
+/// The entry of a directory is inherited, so it also covers files that libraries create there.
+final class AccessLists implements Privacy {
+  private record InitialAcl(String name, List<AclEntry> value)
+      implements FileAttribute<List<AclEntry>> {}
+
+  /// Cached, because looking up a user may ask a domain controller.
+  private static volatile @Nullable AccessLists last;
+
+  private final FileSystem system;
+  private final UserPrincipal self;
+
+  private AccessLists(FileSystem system) throws IOException {
+    this.system = system;
+    // The property lacks the domain, and for a service it names the machine.
+    String name = ProcessHandle.current().info().user().orElse(System.getProperty("user.name"));
+    this.self = system.getUserPrincipalLookupService().lookupPrincipalByName(name);
+  }
+
+  static AccessLists of(FileSystem system) throws IOException {
+    AccessLists known = last;
+    if (known == null || !known.system.equals(system)) {
+      known = new AccessLists(system);
+      last = known;
+    }
+    return known;
+  }
+
+  @Override
+  public FileAttribute<?> initial(boolean directory) {
+    return new InitialAcl("acl:acl", acl(directory));
+  }
+
+  @Override
+  public boolean isOpen(Path path) throws IOException {
+    AclFileAttributeView view = view(path);
+    return view.getOwner().equals(self)
+        && view.getAcl().stream()
+            .anyMatch(each -> each.type() == AclEntryType.ALLOW && !each.principal().equals(self));
+  }
+
+  @Override
+  public void restrict(Path path) throws IOException {
+    view(path).setAcl(acl(Files.isDirectory(path)));
+  }
+
+  /// What an administrator or the system creates belongs to a group.
+  @Override
+  public boolean isTrusted(Path path, LinkOption... links) throws IOException {
+    UserPrincipal owner = Files.getOwner(path, links);
+    return owner.equals(self) || owner instanceof GroupPrincipal;
+  }
+
+  private List<AclEntry> acl(boolean directory) {
+    AclEntry.Builder entry =
+        AclEntry.newBuilder()
+            .setType(AclEntryType.ALLOW)
+            .setPrincipal(self)
+            .setPermissions(Set.of(AclEntryPermission.values()));
+    if (directory) {
+      entry.setFlags(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
+    }
+    return List.of(entry.build());
+  }
+
+  private static AclFileAttributeView view(Path path) {
+    return Files.getFileAttributeView(path, AclFileAttributeView.class);
+  }
+}

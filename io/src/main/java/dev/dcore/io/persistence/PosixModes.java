@@ -1,0 +1,53 @@
+package dev.dcore.io.persistence;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/// Privacy on Linux and macOS: the modes 0700 and 0600, whatever the process's umask.
+final class PosixModes implements Privacy {
+  private static final Set<PosixFilePermission> DIRECTORY =
+      PosixFilePermissions.fromString("rwx------");
+
+  private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
+
+  private static final int OTHERS = 077;
+  private static final int ROOT = 0;
+
+  @Override
+  public FileAttribute<?> initial(boolean directory) {
+    return PosixFilePermissions.asFileAttribute(directory ? DIRECTORY : FILE);
+  }
+
+  @Override
+  public boolean isOpen(Path path) throws IOException {
+    return ((int) Files.getAttribute(path, "unix:mode") & OTHERS) != 0 && isOwn(path);
+  }
+
+  @Override
+  public void restrict(Path path) throws IOException {
+    Files.setPosixFilePermissions(path, Files.isDirectory(path) ? DIRECTORY : FILE);
+  }
+
+  @Override
+  public boolean isTrusted(Path path, LinkOption... links) throws IOException {
+    return user(path, links) == ROOT || isOwn(path, links);
+  }
+
+  /// Compares user ids where the system tells ours, because a container's user may have no name.
+  private static boolean isOwn(Path path, LinkOption... links) throws IOException {
+    Path process = Path.of("/proc/self");
+    return Files.exists(process)
+        ? user(path, links) == user(process)
+        : Files.getOwner(path, links).getName().equals(System.getProperty("user.name"));
+  }
+
+  private static int user(Path path, LinkOption... links) throws IOException {
+    return (int) Files.getAttribute(path, "unix:uid", links);
+  }
+}

@@ -1,0 +1,30 @@
+package dev.dcore.io.persistence;
+
+import java.io.IOException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import org.jspecify.annotations.Nullable;
+
+/// How a file system keeps other users away from a file.
+sealed interface Privacy permits PosixModes, AccessLists {
+  /// Returns null for a file system without users, such as the simulator's.
+  static @Nullable Privacy of(Path path) throws IOException {
+    if (path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return new PosixModes();
+    }
+    return WindowsFiles.isWindows(path) ? AccessLists.of(path.getFileSystem()) : null;
+  }
+
+  /// Returns the attribute that makes a file private from the moment it is created.
+  FileAttribute<?> initial(boolean directory);
+
+  /// Returns whether the file belongs to this user, and others can access it.
+  boolean isOpen(Path path) throws IOException;
+
+  /// Makes an existing file private.
+  void restrict(Path path) throws IOException;
+
+  /// Returns whether the file belongs to this user or to the machine's administrator.
+  boolean isTrusted(Path path, LinkOption... links) throws IOException;
+}

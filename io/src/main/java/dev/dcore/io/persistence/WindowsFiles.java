@@ -1,0 +1,68 @@
+package dev.dcore.io.persistence;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Handles what Windows refuses and POSIX allows. On other file systems it changes nothing.
+final class WindowsFiles {
+  /// Devices, which swallow what is written to them, and names whose final dot Windows drops. Java
+  /// itself rejects characters such as `:` and `*`.
+  private static final Pattern RESERVED =
+      Pattern.compile("(?i)(con|prn|aux|nul|com[1-9]|lpt[1-9])(\\..*)?|.*[^.]\\.+");
+
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  /// Five seconds of pauses. Our own readers and virus scanners hold a file for much less.
+  private static final int ATTEMPTS_MAX = 250;
+
+  /// An operation that has no effect if it fails.
+  interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  private WindowsFiles() {}
+
+  /// Returns whether the path's file system has access control lists instead of POSIX modes.
+  static boolean isWindows(Path path) {
+    Set<String> views = path.getFileSystem().supportedFileAttributeViews();
+    return views.contains("acl") && !views.contains("posix");
+  }
+
+  /// Rejects a name that Windows would take for a device or for another name.
+  static void requireName(Path path) throws FileSystemException {
+    if (isWindows(path) && RESERVED.matcher(String.valueOf(path.getFileName())).matches()) {
+      throw new FileSystemException(
+          path.toString(), null, "Windows does not allow the name " + path.getFileName());
+    }
+  }
+
+  /// Retries an operation while the file is in use. Windows does not replace a file that anyone has
+  /// open, or rename a directory with such a file. Other programs can also block a deletion.
+  static <T> T whenFree(Path path, Attempt<T> attempt) throws IOException {
+    for (int attempts = 1; ; attempts++) {
+      try {
+        return attempt.run();
+      } catch (FileSystemException e) {
+        if (!isWindows(path) || !mayBeInUse(e) || attempts == ATTEMPTS_MAX) {
+          throw e;
+        }
+        try {
+          Thread.sleep(PAUSE);
+        } catch (InterruptedException _) {
+          Thread.currentThread().interrupt();
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// A sharing violation has no exception class of its own.
+  private static boolean mayBeInUse(FileSystemException e) {
+    return e instanceof AccessDeniedException || e.getClass() == FileSystemException.class;
+  }
+}
