@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -80,11 +79,11 @@ public final class ApplicationFiles {
         Path made = Files.createTempDirectory(folder, ".new");
         if (jar) {
           Files.copy(source, made.resolve(name));
-          Files.move(made.resolve(name), copy, StandardCopyOption.ATOMIC_MOVE);
+          PrivateFiles.move(made.resolve(name), copy);
           Files.delete(made);
         } else {
           compile(parts, sources, made);
-          Files.move(made, copy, StandardCopyOption.ATOMIC_MOVE);
+          PrivateFiles.move(made, copy);
         }
       }
       return copy;
@@ -117,7 +116,7 @@ public final class ApplicationFiles {
   private static void add(Path root, List<Part> parts) throws IOException, CommandFailed {
     try (Stream<Path> all = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
       for (Path each : (Iterable<Path>) all.sorted()::iterator) {
-        String path = root.relativize(each).toString().replace('\\', '/');
+        String path = pathIn(root, each);
         if (Files.isRegularFile(each) && !path.startsWith(".") && !path.contains("/.")) {
           parts.add(new Part(each, path));
         }
@@ -127,6 +126,11 @@ public final class ApplicationFiles {
         }
       }
     }
+  }
+
+  /// Returns a file's relative path, with slashes on every system.
+  private static String pathIn(Path root, Path file) {
+    return root.relativize(file).toString().replace('\\', '/');
   }
 
   private static String hash(List<Part> parts) throws IOException {
@@ -167,7 +171,7 @@ public final class ApplicationFiles {
     try (Stream<Path> all = Files.walk(classes);
         URLClassLoader loader = loader(classes)) {
       for (Path file : (Iterable<Path>) all.filter(each -> isNamed(each, ".class"))::iterator) {
-        String path = classes.relativize(file).toString();
+        String path = pathIn(classes, file);
         String name = path.substring(0, path.length() - ".class".length()).replace('/', '.');
         Class<?> type = Class.forName(name, false, loader);
         if (Application.class.isAssignableFrom(type)
@@ -277,7 +281,12 @@ public final class ApplicationFiles {
     try (Stream<Path> copies = Files.list(folder)) {
       for (Path copy :
           copies.filter(each -> !kept.contains(each.getFileName().toString())).toList()) {
-        PrivateFiles.deleteTree(copy);
+        if (Files.isRegularFile(copy)) {
+          // Windows keeps a JAR that a process has loaded. A later start deletes it.
+          boolean _ = copy.toFile().delete();
+        } else {
+          PrivateFiles.deleteTree(copy);
+        }
       }
     } catch (IOException e) {
       throw new CommandFailed("the copies in " + folder + " cannot be deleted: " + e, e);

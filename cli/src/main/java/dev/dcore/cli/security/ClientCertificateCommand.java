@@ -11,6 +11,8 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.security.IssuedNames;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -81,7 +83,7 @@ final class ClientCertificateCommand implements Callable<Integer> {
     }
     try {
       Client client = new Client(Authority.load(issuer).cluster(), name);
-      Path to = out == null ? data.path().resolve(Client.DIRECTORY).resolve(name) : out;
+      Path to = out == null ? ownDirectory() : out;
       reserveName(issuer);
       X509Certificate issued = client.issue(issuer, valid, to);
       Instant ends = issued.getNotAfter().toInstant();
@@ -96,6 +98,17 @@ final class ClientCertificateCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /// Where names ignore case, as on macOS and Windows, two clients could get one directory.
+  private Path ownDirectory() throws CommandFailed, IOException {
+    Path own = data.path().resolve(Client.DIRECTORY).resolve(name);
+    Path taken = Files.exists(own) ? own.toRealPath(LinkOption.NOFOLLOW_LINKS) : own;
+    if (!String.valueOf(taken.getFileName()).equals(name)) {
+      throw new CommandFailed(
+          taken + " belongs to another client: choose another name, or a directory with --out");
+    }
+    return own;
   }
 
   /// The agents of `dcore up` have copies of its authority, and each of them can issue.

@@ -4,8 +4,10 @@ import static dev.dcore.node.properties.Misconfigured.check;
 
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
+import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -129,7 +131,7 @@ public final class StartProperties {
   /// literally, so a directory of that very name may have the member's data.
   @Nullable Path path(String name) {
     String typed = values.getOrDefault(name, "").strip();
-    if (isSet(name) && Files.exists(check("dcore." + name, () -> Path.of(typed)))) {
+    if (isSet(name) && exists(typed)) {
       if (!typed.equals(expanded(unquoted(typed))) || PLACEHOLDER.matcher(typed).find()) {
         LOG.warn("dcore.{} is taken literally, because {} exists", name, typed);
       }
@@ -138,9 +140,17 @@ public final class StartProperties {
     return get(name, value -> Path.of(expanded(value)));
   }
 
+  private static boolean exists(String typed) {
+    try {
+      return Files.exists(Path.of(typed));
+    } catch (InvalidPathException _) {
+      return false; // On Windows, no path has quotes or begins with `file:`.
+    }
+  }
+
   /// Replaces a leading `~` or `file:`.
   public static String expanded(String path) {
-    if (path.equals("~") || path.startsWith("~/")) {
+    if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
       return System.getProperty("user.home") + path.substring(1);
     }
     if (path.startsWith("file:/")) {
