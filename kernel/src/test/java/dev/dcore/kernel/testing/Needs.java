@@ -12,14 +12,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// A test or a class of tests that runs other programs. If one is missing, the test is skipped
-/// before its setup begins, or fails where [Programs] are required.
+/// A test or a class of tests that needs other programs, or a kind of system. If one is missing,
+/// the test is skipped before its setup begins, or fails where [Programs] are required.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @ExtendWith(Needs.Condition.class)
 public @interface Needs {
-  /// Names from the first column of `programs.txt`.
+  /// Names from the first column of `programs.txt`, or `linux` or `posix`.
   String[] value();
 
   /// Looks for the programs.

@@ -3,6 +3,7 @@ package dev.dcore.kernel.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,10 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.condition.OS;
 
 /// Finds the programs of `programs.txt`. A test that lacks one is skipped, unless they are
 /// required: `CI=true` requires them, and so does `DCORE_LEAVE_NOTHING_OUT`, which `./dcore check
-/// --install` sets. A program from conda-forge is never required.
+/// --install` sets. A program from conda-forge is never required, nor is any on another system than
+/// Linux.
+///
+/// Two further names stand for systems: `linux`, and `posix` for a shell, signals, links and file
+/// modes, which Windows lacks.
 public final class Programs {
   private record Row(String name, String command, String source) {
     String absence() {
@@ -28,23 +34,31 @@ public final class Programs {
     }
   }
 
+  private static final String LINUX = "linux";
+  private static final String POSIX = "posix";
   private static final List<Row> TABLE = table();
 
   private final Map<String, String> environment;
+  private final OS system;
 
-  Programs(Map<String, String> environment) {
+  Programs(Map<String, String> environment, OS system) {
     this.environment = environment;
+    this.system = system;
   }
 
   private static Programs ofThisMachine() {
-    return new Programs(System.getenv());
+    return new Programs(System.getenv(), OS.current());
   }
 
   /// Where the program is. If it is missing, the calling test is skipped or fails.
   public static Path path(String name) {
-    Programs programs = ofThisMachine();
-    programs.reasonToSkip(name).ifPresent(Assumptions::abort);
-    return programs.find(row(name)).orElseThrow();
+    assume(name);
+    return ofThisMachine().find(row(name)).orElseThrow();
+  }
+
+  /// As [Needs], for code that many tests call.
+  public static void assume(String name) {
+    missing(name).ifPresent(Assumptions::abort);
   }
 
   /// Why a test has to do without these programs; empty if all are installed.
@@ -55,8 +69,17 @@ public final class Programs {
   }
 
   Optional<String> reasonToSkip(String... names) {
+    if (List.of(names).contains(LINUX) && system != OS.LINUX) {
+      return Optional.of("this test needs Linux");
+    } else if (List.of(names).contains(POSIX) && system == OS.WINDOWS) {
+      return Optional.of("this test needs a POSIX system, such as Linux or macOS");
+    }
     List<Row> absent =
-        Stream.of(names).map(Programs::row).filter(row -> find(row).isEmpty()).toList();
+        Stream.of(names)
+            .filter(name -> !name.equals(LINUX) && !name.equals(POSIX))
+            .map(Programs::row)
+            .filter(row -> find(row).isEmpty())
+            .toList();
     for (Row row : absent) {
       if (areRequired() && !row.isOptional()) {
         throw new AssertionError(row.absence() + ", and this run may leave nothing out");
@@ -66,15 +89,16 @@ public final class Programs {
   }
 
   private boolean areRequired() {
-    return Boolean.parseBoolean(environment.get("CI"))
-        || environment.containsKey("DCORE_LEAVE_NOTHING_OUT");
+    return system == OS.LINUX
+        && (Boolean.parseBoolean(environment.get("CI"))
+            || environment.containsKey("DCORE_LEAVE_NOTHING_OUT"));
   }
 
   private Optional<Path> find(Row row) {
     if (row.command.startsWith("/")) {
       return Optional.of(Path.of(row.command)).filter(Files::isRegularFile);
     }
-    return Stream.of(environment.getOrDefault("PATH", "").split(":", -1))
+    return Stream.of(environment.getOrDefault("PATH", "").split(File.pathSeparator, -1))
         .filter(directory -> !directory.isEmpty())
         .map(directory -> Path.of(directory, row.command))
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +21,7 @@ class ProgramsTest {
   @Test
   void aMissingProgramIsNamedWithItsPackage() throws IOException {
     assertTrue(Files.createFile(directory.resolve("curl")).toFile().setExecutable(true));
-    Programs programs = new Programs(Map.of("PATH", directory.toString(), "CI", "false"));
+    Programs programs = new Programs(Map.of("PATH", directory.toString(), "CI", "false"), OS.LINUX);
 
     assertEquals(Optional.empty(), programs.reasonToSkip("curl"));
     assertEquals(
@@ -31,22 +32,39 @@ class ProgramsTest {
   @ParameterizedTest
   @CsvSource({"CI, true", "CI, True", "DCORE_LEAVE_NOTHING_OUT, 1"})
   void aMissingProgramFailsARunThatMayLeaveNothingOut(String variable, String value) {
-    Programs programs = new Programs(Map.of("PATH", directory.toString(), variable, value));
+    Programs programs =
+        new Programs(Map.of("PATH", directory.toString(), variable, value), OS.LINUX);
 
     assertThrows(AssertionError.class, () -> programs.reasonToSkip("etcd"));
   }
 
   @Test
   void aProgramFromCondaForgeIsNeverRequired() {
-    Programs programs = new Programs(Map.of("PATH", directory.toString(), "CI", "true"));
+    Programs programs = new Programs(Map.of("PATH", directory.toString(), "CI", "true"), OS.LINUX);
 
     assertEquals(
         Optional.of("kube-apiserver is not installed (package conda-forge::kubernetes-server)"),
         programs.reasonToSkip("kube-apiserver"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"LINUX, true, true", "MAC, false, true", "WINDOWS, false, false"})
+  void aTestRunsOnlyOnTheSystemsThatItNeeds(OS system, boolean linux, boolean posix) {
+    Programs programs = new Programs(Map.of("CI", "true"), system);
+
+    assertEquals(linux, programs.reasonToSkip("linux").isEmpty());
+    assertEquals(posix, programs.reasonToSkip("posix").isEmpty());
+  }
+
+  @Test
+  void onlyLinuxRequiresPrograms() {
+    assertTrue(new Programs(Map.of("CI", "true"), OS.MAC).reasonToSkip("etcd").isPresent());
+  }
+
   @Test
   void aNameThatIsNotInTheTableIsAMistake() {
-    assertThrows(IllegalArgumentException.class, () -> new Programs(Map.of()).reasonToSkip("ectd"));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> new Programs(Map.of(), OS.LINUX).reasonToSkip("ectd"));
   }
 }
