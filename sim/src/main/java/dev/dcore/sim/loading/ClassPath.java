@@ -118,29 +118,37 @@ public final class ClassPath {
   /// @throws IllegalArgumentException in one sentence, if an entry does not exist
   public static List<Path> parse(String typed) {
     List<Path> entries = new ArrayList<>();
-    for (String entry :
-        typed.replace("\ufeff", "").split("[\\r\\n" + File.pathSeparator + "]", -1)) {
+    for (String entry : split(typed.replace("\ufeff", ""), File.pathSeparatorChar)) {
       String name = entry.strip();
-      boolean all = name.equals("*") || name.endsWith("/*");
-      Path path = Path.of(all ? name.substring(0, name.length() - 1) : name).toAbsolutePath();
-      if (!Files.exists(path)) {
+      boolean all = name.equals("*") || name.endsWith("/*") || name.endsWith(File.separator + "*");
+      File file = new File(all ? name.substring(0, name.length() - 1) : name).getAbsoluteFile();
+      if (!file.exists()) {
         throw new IllegalArgumentException(
             "the class path names "
                 + name
                 + ", which does not exist"
                 + (name.contains("*") && !all ? ": for all jars in a directory, write DIR/*" : ""));
-      } else if (!all && !name.isEmpty() && hasOnlyJars(path)) {
+      }
+      Path path = file.toPath();
+      if (!all && !name.isEmpty() && hasOnlyJars(path)) {
         throw new IllegalArgumentException(
             "the class path names "
                 + name
                 + ", which holds only jars: for those, write '"
-                + Path.of(name, "*")
+                + new File(name, "*")
                 + "'");
       } else if (!name.isEmpty()) {
         entries.addAll(all ? jarsIn(path) : List.of(path.normalize()));
       }
     }
     return entries;
+  }
+
+  /// A colon separates entries on Windows too, unless it ends a drive, so that one test runs on
+  /// every system.
+  static List<String> split(String typed, char separator) {
+    String colon = separator == ':' ? ":" : ";|(?<!(?:^|[\\s;:])[A-Za-z]):|:(?![\\\\/])";
+    return List.of(typed.split("[\\r\\n]|" + colon, -1));
   }
 
   private static boolean hasOnlyJars(Path directory) {

@@ -65,7 +65,8 @@ public final class SimulatedMachine {
 
   /// Sets the class path for the next [#start]. By default a process has that of the test.
   ///
-  /// @param entries as for `java --class-path`, such as `shop.jar:lib/*`
+  /// @param entries as for `java --class-path`, such as `shop.jar:lib/*`; that form works on
+  ///   Windows too
   /// @throws IllegalArgumentException if an entry does not exist
   public SimulatedMachine classPath(String entries) {
     classPath = Carrier.outside(() -> ClassPath.of(ClassPath.parse(entries)));
