@@ -32,13 +32,23 @@ import org.jspecify.annotations.Nullable;
 // Only generated code calls hooks, with the arguments before those that they need.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})
 public final class FileHooks {
-  private static final String IO = "java/io/UnixFileSystem.";
+  private static final String IO = "java/io/FileSystem.";
+  private static final String CALLER = "java/io/File";
   private static final String FILE = "Ljava/io/File;";
-  private static final String NATIVE = "sun/nio/fs/UnixNativeDispatcher.";
+  private static final String NAME = "Ljava/lang/String;";
+  private static final String UNIX = "sun/nio/fs/Unix";
+  private static final String WINDOWS = "sun/nio/fs/Windows";
+  private static final String UNIX_CALL = UNIX + "NativeDispatcher.";
+  private static final String WINDOWS_CALL = WINDOWS + "NativeDispatcher.";
   private static final String PATH = "Lsun/nio/fs/UnixPath;";
   private static final String ATTRIBUTES = "[Ljava/nio/file/attribute/FileAttribute;";
+  private static final String CHECK_ACCESS =
+      "FileSystemProvider.checkAccess(Ljava/nio/file/Path;[Ljava/nio/file/AccessMode;)";
+  private static final String REAL_PATH = "Path.toRealPath([Ljava/nio/file/LinkOption;)";
+  private static final String WATCH =
+      "Path.register(Ljava/nio/file/WatchService;[Ljava/nio/file/WatchEvent$Kind;[Ljava/nio/file/WatchEvent$Modifier;)";
 
-  /// The bits of `java.io.FileSystem.getBooleanAttributes`.
+  /// The bits of `java.io.FileSystem.hasBooleanAttributes`.
   private static final int EXISTS = 1;
 
   private static final int REGULAR = 2;
@@ -47,6 +57,9 @@ public final class FileHooks {
 
   /// The flags of open(2) that ask for writing.
   private static final int WRITING = 3;
+
+  /// The same for Windows's `CreateFile`.
+  private static final int GENERIC_WRITE = 0x4000_0000;
 
   @FunctionalInterface
   private interface Attempt {
@@ -70,6 +83,11 @@ public final class FileHooks {
       onRealChange(carrier, name);
     }
     return null;
+  }
+
+  /// As [#filesOf], but a process sees even the real files through its own.
+  private static @Nullable SimFiles filesToSee(Carrier carrier, String name) {
+    return filesOf(carrier, name, Jvm.current(carrier) != null);
   }
 
   /// Not a lambda, since linking one loads classes.
@@ -102,7 +120,7 @@ public final class FileHooks {
   @Patch("java/nio/file/Files.provider(Ljava/nio/file/Path;)")
   public static @Nullable FileSystemProvider provider(Carrier carrier, Path path) {
     return carrier.hasHome() && path.getFileSystem().equals(FileSystems.getDefault())
-        ? filesOf(carrier, path.toString(), Jvm.current(carrier) != null)
+        ? filesToSee(carrier, path.toString())
         : null;
   }
 
@@ -117,8 +135,7 @@ public final class FileHooks {
   }
 
   /// `Files` has no method for this, so the zip file system and libraries ask the provider.
-  @Patch(
-      "sun/nio/fs/UnixFileSystemProvider.checkAccess(Ljava/nio/file/Path;[Ljava/nio/file/AccessMode;)")
+  @Patch({UNIX + CHECK_ACCESS, WINDOWS + CHECK_ACCESS})
   public static @Nullable Object checkAccess(Carrier carrier, FileSystemProvider real, Path path)
       throws IOException {
     SimFiles files = filesOf(carrier, path.toString(), false);
@@ -129,17 +146,23 @@ public final class FileHooks {
     return Patch.DONE;
   }
 
-  @Patch("sun/nio/fs/UnixPath.toRealPath([Ljava/nio/file/LinkOption;)")
+  /// A simulated file has only the name by which it was made, even below a real link, such as
+  /// macOS's `/tmp` and `/var`. So no link is resolved for a process.
+  @Patch({UNIX + REAL_PATH, WINDOWS + REAL_PATH})
   public static @Nullable Path realPath(Carrier carrier, Path path) throws IOException {
-    boolean simulated = checkAccess(carrier, path.getFileSystem().provider(), path) != null;
-    return simulated ? path.toAbsolutePath().normalize() : null;
+    if (!(provider(carrier, path) instanceof SimFiles files)) {
+      return null;
+    }
+    files.checkAccess(path);
+    return path.toAbsolutePath().normalize();
   }
 
   @Patch({
     "java/nio/channels/AsynchronousFileChannel.open(Ljava/nio/file/Path;Ljava/util/Set;Ljava/util/concurrent/ExecutorService;"
         + ATTRIBUTES
         + ")",
-    "sun/nio/fs/UnixPath.register(Ljava/nio/file/WatchService;[Ljava/nio/file/WatchEvent$Kind;[Ljava/nio/file/WatchEvent$Modifier;)"
+    UNIX + WATCH,
+    WINDOWS + WATCH
   })
   public static void asynchronously(Carrier carrier, Path path) {
     if (provider(carrier, path) != null) {
@@ -149,20 +172,32 @@ public final class FileHooks {
   }
 
   /// Catches what has gone past the hooks above.
-  @Patch(NATIVE + "open(" + PATH + "II)")
+  @Patch(UNIX_CALL + "open(" + PATH + "II)")
   public static void openReally(Carrier carrier, Path path, int flags) {
     if ((flags & WRITING) != 0) {
       changeReally(carrier, path);
     }
   }
 
+  @Patch(WINDOWS_CALL + "CreateFile(" + NAME + "IIJII)")
+  public static void createReally(Carrier carrier, String name, int access) {
+    if ((access & GENERIC_WRITE) != 0) {
+      changeReally(carrier, name);
+    }
+  }
+
   @Patch({
-    NATIVE + "mkdir(" + PATH + "I)",
-    NATIVE + "rmdir(" + PATH + ")",
-    NATIVE + "unlink(" + PATH + ")",
-    NATIVE + "rename(" + PATH + PATH + ")"
+    UNIX_CALL + "mkdir(" + PATH + "I)",
+    UNIX_CALL + "rmdir(" + PATH + ")",
+    UNIX_CALL + "unlink(" + PATH + ")",
+    UNIX_CALL + "rename(" + PATH + PATH + ")",
+    WINDOWS_CALL + "CreateDirectory(" + NAME + "J)",
+    WINDOWS_CALL + "RemoveDirectory(" + NAME + ")",
+    WINDOWS_CALL + "DeleteFile(" + NAME + ")",
+    WINDOWS_CALL + "MoveFileEx(" + NAME + NAME + "I)",
+    WINDOWS_CALL + "CopyFileEx(" + NAME + NAME + "IJ)"
   })
-  public static void changeReally(Carrier carrier, Path path) {
+  public static void changeReally(Carrier carrier, Object path) {
     onRealChange(carrier, path.toString());
   }
 
@@ -221,36 +256,40 @@ public final class FileHooks {
     }
   }
 
-  @Patch(IO + "getBooleanAttributes(" + FILE + ")")
-  public static @Nullable Integer kind(Carrier carrier, Object system, File file) {
+  /// See [#realPath].
+  @Patch(value = IO + "canonicalize(" + NAME + ")", callsIn = CALLER)
+  public static @Nullable String canonical(Carrier carrier, Object system, String absolute) {
+    return filesToSee(carrier, absolute) == null ? null : Path.of(absolute).normalize().toString();
+  }
+
+  @Patch(value = IO + "hasBooleanAttributes(" + FILE + "I)", callsIn = CALLER)
+  public static @Nullable Boolean isOfKind(Carrier carrier, Object system, File file, int wanted) {
     SimFiles files = filesOf(carrier, file.getPath(), false);
     if (files == null) {
       return null;
     }
     Metadata.Attributes found = attributes(files, file);
-    return (found == null ? 0 : EXISTS | (found.isRegularFile() ? REGULAR : DIRECTORY))
-        | (file.getName().startsWith(".") ? HIDDEN : 0);
+    int bits =
+        (found == null ? 0 : EXISTS | (found.isRegularFile() ? REGULAR : DIRECTORY))
+            | (file.getName().startsWith(".") ? HIDDEN : 0);
+    return (bits & wanted) == wanted;
   }
 
-  @Patch(IO + "hasBooleanAttributes(" + FILE + "I)")
-  public static @Nullable Boolean isOfKind(Carrier carrier, Object system, File file, int wanted) {
-    Integer bits = kind(carrier, system, file);
-    return bits != null ? (bits & wanted) == wanted : null;
-  }
-
-  @Patch(IO + "checkAccess(" + FILE + "I)")
+  @Patch(value = IO + "checkAccess(" + FILE + "I)", callsIn = CALLER)
   public static @Nullable Boolean isAccessible(Carrier carrier, Object system, File file) {
     return Jvm.current(carrier) != null
         ? Boolean.valueOf(file.exists())
         : isOfKind(carrier, system, file, EXISTS);
   }
 
-  @Patch({IO + "setPermission(" + FILE + "IZZ)", IO + "setReadOnly(" + FILE + ")"})
+  @Patch(
+      value = {IO + "setPermission(" + FILE + "IZZ)", IO + "setReadOnly(" + FILE + ")"},
+      callsIn = CALLER)
   public static @Nullable Boolean permit(Carrier carrier, Object system, File file) {
     return filesOf(carrier, file.getPath(), true) == null ? null : file.exists();
   }
 
-  @Patch(IO + "getLength(" + FILE + ")")
+  @Patch(value = IO + "getLength(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Long length(Carrier carrier, Object system, File file) {
     SimFiles files = filesOf(carrier, file.getPath(), false);
     if (files == null) {
@@ -260,7 +299,7 @@ public final class FileHooks {
     return found != null ? found.size() : 0L;
   }
 
-  @Patch(IO + "getLastModifiedTime(" + FILE + ")")
+  @Patch(value = IO + "getLastModifiedTime(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Long modified(Carrier carrier, Object system, File file) {
     SimFiles files = filesOf(carrier, file.getPath(), false);
     if (files == null) {
@@ -270,7 +309,7 @@ public final class FileHooks {
     return found != null ? found.lastModifiedTime().toMillis() : 0L;
   }
 
-  @Patch(IO + "setLastModifiedTime(" + FILE + "J)")
+  @Patch(value = IO + "setLastModifiedTime(" + FILE + "J)", callsIn = CALLER)
   public static @Nullable Boolean touch(Carrier carrier, Object system, File file, long millis) {
     FileTime time = FileTime.fromMillis(millis);
     SimFiles files = filesOf(carrier, file.getPath(), true);
@@ -280,7 +319,7 @@ public final class FileHooks {
   }
 
   /// @param which 0 for the total
-  @Patch(IO + "getSpace(" + FILE + "I)")
+  @Patch(value = IO + "getSpace(" + FILE + "I)", callsIn = CALLER)
   public static @Nullable Long space(Carrier carrier, Object system, File file, int which) {
     if (!(provider(carrier, file.toPath()) instanceof SimFiles files)) {
       return null;
@@ -293,7 +332,7 @@ public final class FileHooks {
     }
   }
 
-  @Patch(IO + "list(" + FILE + ")")
+  @Patch(value = IO + "list(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Object list(Carrier carrier, Object system, File directory) {
     if (!(provider(carrier, directory.toPath()) instanceof SimFiles files)) {
       return null;
@@ -307,7 +346,7 @@ public final class FileHooks {
     }
   }
 
-  @Patch(IO + "createFileExclusively(Ljava/lang/String;)")
+  @Patch(value = IO + "createFileExclusively(Ljava/lang/String;)", callsIn = CALLER)
   public static @Nullable Boolean create(Carrier carrier, Object system, String name)
       throws IOException {
     SimFiles files = filesOf(carrier, name, true);
@@ -324,19 +363,19 @@ public final class FileHooks {
     }
   }
 
-  @Patch(IO + "createDirectory(" + FILE + ")")
+  @Patch(value = IO + "createDirectory(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Boolean createDirectory(Carrier carrier, Object system, File file) {
     SimFiles files = filesOf(carrier, file.getPath(), true);
     return files != null ? succeeds(() -> files.createDirectory(file.toPath())) : null;
   }
 
-  @Patch(IO + "delete(" + FILE + ")")
+  @Patch(value = IO + "delete(" + FILE + ")", callsIn = CALLER)
   public static @Nullable Boolean delete(Carrier carrier, Object system, File file) {
     SimFiles files = filesOf(carrier, file.getPath(), true);
     return files != null ? succeeds(() -> files.delete(file.toPath())) : null;
   }
 
-  @Patch(IO + "rename(" + FILE + FILE + ")")
+  @Patch(value = IO + "rename(" + FILE + FILE + ")", callsIn = CALLER)
   public static @Nullable Boolean rename(Carrier carrier, Object system, File from, File to) {
     SimFiles source = filesOf(carrier, from.getPath(), true);
     SimFiles target = filesOf(carrier, to.getPath(), true);

@@ -6,7 +6,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The names of files and directories. A key is an absolute, normalized path without its first
-/// slash. The caller has checked that a change is possible.
+/// slash; see [Keys]. The caller has checked that a change is possible.
 interface FileTree {
   /// @param name as a program gives it
   String key(String name);

@@ -56,7 +56,7 @@ final class Mounts implements FileTree {
   /// The working directory is the root.
   @Override
   public String key(String name) {
-    return Path.of("/").resolve(name).normalize().toString().substring(1);
+    return Keys.withoutDrive(Path.of(name));
   }
 
   @Override

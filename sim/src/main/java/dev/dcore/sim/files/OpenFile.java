@@ -83,7 +83,7 @@ final class OpenFile {
   byte[] read(long offset, int most) throws IOException {
     int count = Math.clamp(size() - offset, 0, most);
     if (count > 0 && calls.feels() && disk.fails(DiskFault.READ_FAILED)) {
-      calls.note("cannot read /" + key, true);
+      calls.note("cannot read " + Keys.name(key), true);
       throw new IOException("Input/output error");
     }
     return count == 0 ? new byte[0] : file().read(offset, count);
@@ -113,7 +113,7 @@ final class OpenFile {
         target.write(at, bytes);
       }
     } catch (IOException e) {
-      calls.note("cannot write /" + key + ": " + e.getMessage(), true);
+      calls.note("cannot write " + Keys.name(key) + ": " + e.getMessage(), true);
       throw e;
     }
     position(offset < 0 ? at + bytes.length : position);
@@ -127,7 +127,7 @@ final class OpenFile {
     if (!writes) {
       throw new IOException("Invalid argument");
     } else if (length != target.length()) {
-      calls.change(disk, "/" + key);
+      calls.change(disk, Keys.name(key));
       onChange(target, length);
       target.resize(length);
     }
@@ -138,7 +138,9 @@ final class OpenFile {
     Carrier carrier = Carrier.current();
     if (from < metadata.mappedBytes && carrier != null) {
       throw carrier.refuse(
-          "changes /" + key + " while it is mapped into memory, which cannot be simulated");
+          "changes "
+              + Keys.name(key)
+              + " while it is mapped into memory, which cannot be simulated");
     }
     metadata.modifiedMillis = calls.wallMillis();
     tree.onChanged(target);
@@ -152,9 +154,9 @@ final class OpenFile {
       } else {
         syncFile(mayFail);
       }
-      calls.note("syncs /" + key, false);
+      calls.note("syncs " + Keys.name(key), false);
     } catch (IOException e) {
-      calls.note("cannot sync /" + key, true);
+      calls.note("cannot sync " + Keys.name(key), true);
       throw e;
     }
   }
@@ -183,7 +185,7 @@ final class OpenFile {
     boolean deleted = deletes && !closed && tree.isFile(key);
     closed = true;
     if (deleted) {
-      calls.change(disk, "/" + key);
+      calls.change(disk, Keys.name(key));
       tree.delete(key);
     }
   }

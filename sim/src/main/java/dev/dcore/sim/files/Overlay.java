@@ -90,7 +90,8 @@ public final class Overlay implements FileTree {
     String key = key(name);
     for (int end = key.indexOf('/'); end > 0; end = key.indexOf('/', end + 1)) {
       if (isFile(key.substring(0, end))) {
-        throw new IllegalArgumentException("/" + key.substring(0, end) + " is not a directory");
+        throw new IllegalArgumentException(
+            Keys.name(key.substring(0, end)) + " is not a directory");
       } else if (!isDirectory(key.substring(0, end))) {
         settle(key.substring(0, end), Marker.DIRECTORY);
       }
@@ -123,7 +124,7 @@ public final class Overlay implements FileTree {
 
   @Override
   public String key(String name) {
-    return Path.of(name).toAbsolutePath().normalize().toString().substring(1);
+    return Keys.ofReal(Path.of(name));
   }
 
   @Override
@@ -142,7 +143,7 @@ public final class Overlay implements FileTree {
   }
 
   private static File real(String key) {
-    return new File("/" + key);
+    return new File(Keys.name(key));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.dcore.sim.files;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.ProviderMismatchException;
@@ -11,10 +12,15 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import org.jspecify.annotations.Nullable;
 
-/// A path of a [SimFileSystem], whose working directory is its root.
+/// A path of a [SimFileSystem], whose working directory is its root. On every system it has slashes
+/// and no drive, so that a run prints and hashes the same.
 ///
 /// @param text a real path, used only for its syntax
 record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
+  SimPath {
+    text = Keys.onOneRoot(text);
+  }
+
   static SimPath of(Path path) {
     if (path instanceof SimPath own) {
       return own;
@@ -31,12 +37,12 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
   }
 
   private static Path textOf(Path path) {
-    return path instanceof SimPath own ? own.text : path;
+    return path instanceof SimPath own ? own.text : Keys.onOneRoot(path);
   }
 
   @Override
   public boolean isAbsolute() {
-    return text.isAbsolute();
+    return text.getRoot() != null;
   }
 
   @Override
@@ -96,8 +102,11 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public URI toUri() {
-    return URI.create(
-        SimFiles.SCHEME + ":" + Path.of("/").resolve(text).normalize().toUri().getRawPath());
+    try {
+      return new URI(SimFiles.SCHEME, null, toAbsolutePath().normalize().toString(), null);
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /// `java.io` finds a simulated file by its name.
@@ -126,24 +135,24 @@ record SimPath(SimFileSystem getFileSystem, Path text) implements Path {
 
   @Override
   public int compareTo(Path other) {
-    return text.compareTo(textOf(other));
+    return toString().compareTo(Keys.text(textOf(other).toString()));
   }
 
   /// The same in every JVM.
   @Override
   public int hashCode() {
-    return text.hashCode();
+    return toString().hashCode();
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof SimPath own
         && own.getFileSystem.equals(getFileSystem)
-        && own.text.equals(text);
+        && own.toString().equals(toString());
   }
 
   @Override
   public String toString() {
-    return text.toString();
+    return Keys.text(text.toString());
   }
 }

@@ -9,6 +9,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
+import dev.dcore.sim.files.Keys;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
@@ -56,6 +57,7 @@ public final class World {
           ClientHooks.class,
           FileHooks.class,
           FileHooks.Covers.class,
+          Keys.class,
           StreamHooks.class,
           DiskUser.class,
           SimFiles.class);

@@ -95,8 +95,9 @@ public final class SocketHooks {
 
   // --------------------------------------------------------------------------- opening and closing
 
-  @Patch(NET + "isIPv6Available()")
-  public static @Nullable Boolean hasIpv6(Carrier carrier) {
+  /// With Windows's exclusive binding, the JDK would keep `SO_REUSEADDR` from the socket.
+  @Patch({NET + "isIPv6Available()", NET + "useExclusiveBind()"})
+  public static @Nullable Boolean hasFeature(Carrier carrier) {
     return SharedState.isSimulated(carrier) ? false : null;
   }
 
@@ -136,7 +137,9 @@ public final class SocketHooks {
     }
   }
 
-  @Patch("sun/nio/ch/UnixDispatcher.close(" + FD + ")")
+  @Patch(
+      value = "sun/nio/ch/NativeDispatcher.close(" + FD + ")",
+      callsIn = {SOCKET, STREAM, SERVER, DATAGRAMS})
   public static @Nullable Object close(Carrier carrier, Object dispatcher, FileDescriptor fd) {
     SimSocket socket = find(carrier, fd);
     if (socket != null) {

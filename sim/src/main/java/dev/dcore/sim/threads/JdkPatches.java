@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import java.io.File;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
@@ -16,6 +17,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class JdkPatches {
   /// In a [Patch], it stands for this platform's class.
   private static final String SELECTOR_PROVIDER = "java/nio/channels/spi/SelectorProvider";
+
+  /// How the classes of the file system that this JDK does not have begin.
+  private static final String OTHER_FILE_SYSTEM =
+      File.separatorChar == '/' ? "sun/nio/fs/Windows" : "sun/nio/fs/Unix";
 
   /// They iterate in an order that each JVM draws anew.
   private static final List<String> SALTED =
@@ -48,7 +53,9 @@ final class JdkPatches {
     for (Method hook : hooks) {
       Patch patch = hook.getAnnotation(Patch.class);
       for (String named : patch == null ? new String[0] : patch.value()) {
-        add(named.replace(SELECTOR_PROVIDER + '.', provider + '.'), hook, patch.callsIn());
+        if (!named.startsWith(OTHER_FILE_SYSTEM)) {
+          add(named.replace(SELECTOR_PROVIDER + '.', provider + '.'), hook, patch.callsIn());
+        }
       }
     }
   }

@@ -17,12 +17,16 @@ public @interface Patch {
   Object DONE = new Object();
 
   /// Each as `java/lang/Thread.join(J)`: a class, a method and its parameters' descriptor.
+  ///
+  /// The JDK of every system must have it. Only `sun/nio/fs/Unix…` and `sun/nio/fs/Windows…` are
+  /// left out on the other system, so name one of each.
   String[] value();
 
   /// Whether the hook runs again before the method returns. It has no result and no arguments.
   boolean alsoAtEnd() default false;
 
   /// The classes whose calls of the method are patched, in place of the method itself. A native
-  /// method can be patched only in this way.
+  /// method can be patched only in this way, and so can an abstract one that each system
+  /// implements.
   String[] callsIn() default {};
 }

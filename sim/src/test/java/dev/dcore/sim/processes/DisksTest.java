@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
@@ -182,6 +183,26 @@ final class DisksTest {
 
     assertEquals("real", Files.readString(Path.of(old)));
     assertFalse(Files.exists(Path.of(fresh)));
+  }
+
+  /// Makes a file, and looks for it by its resolved names.
+  static final class Resolves {
+    void main(String[] directory) throws IOException {
+      Path file = Files.createFile(Path.of(directory[0], "new"));
+      say(file.toFile().getCanonicalFile().exists());
+      say(Files.exists(file.getParent().toRealPath().resolve("new")));
+    }
+  }
+
+  /// The temporary directory of macOS lies below a link.
+  @Test
+  @Needs("posix")
+  void aFileBelowARealLinkIsFoundByItsResolvedName(@TempDir Path real) throws IOException {
+    Path link =
+        Files.createSymbolicLink(
+            real.resolve("link"), Files.createDirectory(real.resolve("target")));
+
+    assertEquals(List.of("true", "true"), Trials.saidBy(Resolves.class, link.toString()));
   }
 
   private static boolean survives(long seed, Duration age) {
