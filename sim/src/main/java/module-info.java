@@ -13,7 +13,7 @@ module dev.dcore.sim {
   requires io.netty.transport;
   requires java.instrument;
   requires java.management;
-  requires jdk.attach;
+  requires static jdk.attach;
   requires static org.junit.jupiter.api;
 
   exports dev.dcore.sim.runtime;

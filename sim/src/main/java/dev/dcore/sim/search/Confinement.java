@@ -84,9 +84,6 @@ public final class Confinement implements ClassFileTransformer {
   private static Instrumentation agent() {
     try {
       return RawFields.require();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NotCheckable("the search was interrupted before it began");
     } catch (IllegalStateException e) {
       throw new NotCheckable(String.valueOf(e.getMessage()));
     }

@@ -10,13 +10,15 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.instrument.Instrumentation;
-import java.nio.charset.StandardCharsets;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /// Gets this JVM's `Instrumentation`, by attaching an agent that only stores it. The agent is
 /// generated, so that this works from any class loader, module path or build directory.
@@ -26,33 +28,16 @@ final class Agent {
   private static final ClassDesc TYPE = ClassDesc.of(NAME);
   private static final ClassDesc INSTRUMENTATION = ClassDesc.of(Instrumentation.class.getName());
 
-  /// A JVM attaches to itself only with a flag. Without it, another one runs this.
-  private static final String ATTACHER =
-      """
-      void main(String[] words) throws Exception {
-        com.sun.tools.attach.VirtualMachine.attach(words[0]).loadAgent(words[1]);
-      }
-      """;
-
   private Agent() {}
 
-  static synchronized Instrumentation attach()
-      throws IOException, ReflectiveOperationException, InterruptedException {
+  static synchronized Instrumentation attach() throws IOException, ReflectiveOperationException {
     Path jar = Files.createTempFile("dcore-agent", ".jar");
     jar.toFile().deleteOnExit();
     write(jar);
-    String pid = String.valueOf(ProcessHandle.current().pid());
     try {
-      VirtualMachine self = VirtualMachine.attach(pid);
-      try {
-        self.loadAgent(jar.toString());
-      } finally {
-        self.detach();
-      }
-    } catch (IOException | AttachNotSupportedException _) {
-      attachFromOutside(pid, jar);
-    } catch (AgentLoadException | AgentInitializationException e) {
-      throw new IOException(e.getMessage(), e);
+      AttachApi.load(jar);
+    } catch (IOException | NoClassDefFoundError _) {
+      loadByDiagnosticCommand(jar);
     }
     return (Instrumentation)
         ClassLoader.getSystemClassLoader().loadClass(NAME).getField(FIELD).get(null);
@@ -63,27 +48,43 @@ final class Agent {
     return new IllegalStateException(
         "the simulator cannot attach its agent to this JVM ("
             + e.getMessage()
-            + "): run it on a JDK, with -XX:+EnableDynamicAgentLoading"
-            + " -Djdk.attach.allowAttachSelf=true",
+            + "): run it on a complete JRE or JDK, with -XX:+EnableDynamicAgentLoading",
         e);
   }
 
-  private static void attachFromOutside(String pid, Path jar)
-      throws IOException, InterruptedException {
-    Path source = Files.writeString(Files.createTempFile("DcoreAttach", ".java"), ATTACHER);
-    try {
-      Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-      Process attacher =
-          new ProcessBuilder(java.toString(), source.toString(), pid, jar.toString())
-              .redirectErrorStream(true)
-              .start();
-      String said = new String(attacher.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (attacher.waitFor() != 0) {
-        throw new IOException(
-            said.lines().filter(line -> line.contains("Exception")).findFirst().orElse(said));
+  /// Needs a JDK and `jdk.attach.allowAttachSelf`. It is a class of its own, since a JRE cannot
+  /// link it.
+  private static final class AttachApi {
+    static void load(Path jar) throws IOException {
+      try {
+        VirtualMachine self = VirtualMachine.attach(String.valueOf(ProcessHandle.current().pid()));
+        try {
+          self.loadAgent(jar.toString());
+        } finally {
+          self.detach();
+        }
+      } catch (AttachNotSupportedException | AgentLoadException | AgentInitializationException e) {
+        throw new IOException(e.getMessage(), e);
       }
-    } finally {
-      Files.delete(source);
+    }
+  }
+
+  /// Needs neither a JDK nor a property, but starts the platform's MBean server.
+  private static void loadByDiagnosticCommand(Path jar) throws IOException {
+    try {
+      Object answer =
+          ManagementFactory.getPlatformMBeanServer()
+              .invoke(
+                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                  "jvmtiAgentLoad",
+                  new Object[] {new String[] {"\"" + jar + "\""}},
+                  new String[] {String[].class.getName()});
+      String said = String.valueOf(answer).strip();
+      if (!said.startsWith("return code: 0")) {
+        throw new IOException(said.lines().findFirst().orElse(said));
+      }
+    } catch (JMException e) {
+      throw new IOException("it lacks the diagnostic command JVMTI.agent_load", e);
     }
   }
 

@@ -59,7 +59,7 @@ public final class Installation implements ClassFileTransformer {
   /// @param more classes of hooks outside this package, with the same names in every call
   /// @return what calls those
   /// @throws IllegalStateException in one sentence, when this JVM cannot be prepared
-  static synchronized Object require(List<Class<?>> more) throws InterruptedException {
+  static synchronized Object require(List<Class<?>> more) {
     if (!done) {
       failure = attempt(more);
       done = true;
@@ -91,9 +91,6 @@ public final class Installation implements ClassFileTransformer {
           Stream.<Class<?>>of(jvm.getAllLoadedClasses())
               .filter(type -> jvm.isModifiableClass(type) && selected.test(type))
               .toArray(Class<?>[]::new));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("the simulator was interrupted while it prepared the JVM", e);
     } catch (UnmodifiableClassException e) {
       throw new IllegalStateException(e);
     }
@@ -110,8 +107,7 @@ public final class Installation implements ClassFileTransformer {
     return done && failure == null;
   }
 
-  private static @Nullable IllegalStateException attempt(List<Class<?>> more)
-      throws InterruptedException {
+  private static @Nullable IllegalStateException attempt(List<Class<?>> more) {
     Instrumentation jvm;
     try {
       jvm = Agent.attach();

@@ -22,7 +22,7 @@ public final class RawFields {
   ///
   /// @return the agent that has opened them
   /// @throws IllegalStateException in one sentence, if this JVM accepts no agent
-  public static synchronized Instrumentation require() throws InterruptedException {
+  public static synchronized Instrumentation require() {
     if (agent != null) {
       return agent;
     }
