@@ -503,6 +503,13 @@
         </plugins>
       </build>
     </profile>
+    <!-- Also writes the archive of the command to `target`. -->
+    <profile>
+      <id>dist</id>
+      <modules>
+        <module>dist</module>
+      </modules>
+    </profile>
     <!-- The long forms. A module can override these. -->
     <profile>
       <id>soak</id>

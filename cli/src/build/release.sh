@@ -64,62 +64,28 @@ release_javadoc() {
   printf 'made the Javadoc: open %s\n' "${logs#"$PWD"/}/javadoc/index.html"
 }
 
-# Makes an archive with the command, its jars, the files to deploy it and the manual.
+# Has Maven pack the command, its jars, the files to deploy it and the manual.
 release_dist() {
-  local name folder
-  find_jdk
-  read_all_flags
-  if [[ -z ${DCORE_NO_BUILD:-} ]] && { needs_packaging || [[ -f $changed_jar ]] || ! cli_is_built; }; then
-    lock
-    package cli
-    unlock "$logs/lock"
-  fi
-  name=dcore-$(project_version)
-  folder=$root/target/$name
-  rm -rf "$folder"
-  mkdir -p "$folder"/{bin,lib}
-  cp "$root/cli/src/dist/bin/dcore" "$folder/bin"
-  cp -R "$root/deploy" "$folder"
-  # Where releases up to 0.3 have the unit.
-  mkdir "$folder/systemd"
-  cp "$root/deploy/systemd/dcore.service" "$folder/systemd"
-  cp "$lib"/*.jar "$flag_files"/*.flags "$folder/lib"
-  cp "$root/LICENSE" "$folder"
-  copy_manual "$folder"
-  # Root restores the owner that an archive records.
-  local owner=(--owner=0 --group=0)
-  [[ $(tar --version) == *GNU* ]] || owner=(--uid 0 --gid 0)
-  tar -C "$root/target" "${owner[@]}" --numeric-owner -czf "$folder.tar.gz" "$name"
-  rm -rf "$folder"
-  printf 'made %s: unpack it anywhere, and run %s/bin/dcore with a JDK %s\n' \
-    "${folder#"$PWD"/}.tar.gz" "$name" "$jdk_min"
-}
-
-# Copies the manual to the folder $1. The archive has no sources, so links to them become plain text.
-# Links to `deploy` stay.
-copy_manual() {
-  local page
-  mkdir -p "$1/docs"
-  cp -R "$root/docs/images" "$1/docs"
-  for page in "$root"/docs/*.md; do
-    sed -E -e 's/\(\.\.\/deploy/(.\/..\/deploy/g' -e 's/\[([^][]+)\]\(\.\.\/[^)]*\)/\1/g' "$page" \
-      >"$1/docs/${page##*/}"
+  local argument file options=() log=$logs/dist.log
+  for argument in "$@"; do
+    case $argument in
+      --runtime) options+=(-Ddcore.dist.runtime=true) ;;
+      -D*) options+=("$argument") ;;
+      *) usage_error "dist has no option '$argument'; see ./dcore help dist" ;;
+    esac
   done
-  cat >"$1/README.md" <<'END'
-# distributed-core
-
-Requires JDK 25 or later. To start a cluster:
-
-```
-bin/dcore up --detach
-bin/dcore kv put greeting hello
-bin/dcore help
-```
-
-The manual is in `docs`; where it says `./dcore`, use `bin/dcore`. Start with [the tutorial](docs/tutorial.md), then read how to [deploy a cluster](docs/deploy.md) or [write a program](docs/embedding.md). To run a program, use `java -cp 'lib/*' Program.java`.
-
-The commands `check`, `test`, `soak`, `example`, `fmt`, `pictures`, `install`, `javadoc`, `dist`, `bench` and `jdk` exist only in the source checkout.
-
-`bin/dcore` keeps start-up caches in `cache`, which you can delete.
-END
+  find_jdk
+  need_maven
+  mkdir -p "$logs"
+  if [[ -z ${DCORE_NO_BUILD:-} ]]; then
+    lock
+    if needs_packaging || [[ -f $changed_jar ]] || ! cli_is_built; then package cli; fi
+  fi
+  if ! run_maven package -P 'dist,!with-cli' -pl dist ${options[@]+"${options[@]}"} >"$log"; then
+    show_errors "$log"
+    fail "no archive was made; all output is in ${log#"$PWD"/}"
+  fi
+  sed -nE 's/.* Building (tar|zip): //p' "$log" | while IFS= read -r file; do
+    printf 'made %s: unpack it anywhere, and run bin/dcore\n' "${file#"$PWD"/}"
+  done
 }

@@ -19,13 +19,23 @@ final class Archive {
 
   static synchronized Path file() throws TestbedFailed {
     if (made == null) {
-      String home = "JAVA_HOME=" + System.getProperty("java.home");
-      List<String> dist = List.of("env", home, ROOT.resolve("dcore").toString(), "dist");
-      String said = Child.run(Duration.ofMinutes(5), dist).out();
-      Matcher name = Pattern.compile("made .*?([^/ ]+\\.tar\\.gz)").matcher(said);
-      assertTrue(name.find(), said);
-      made = ROOT.resolve("target").resolve(name.group(1));
+      made = make("-Ddcore.dist.zip=false");
     }
     return made;
+  }
+
+  static synchronized Path withRuntime() throws TestbedFailed {
+    return make("--runtime");
+  }
+
+  /// Packs the last build, since other tests run from its jars.
+  private static Path make(String option) throws TestbedFailed {
+    String home = "JAVA_HOME=" + System.getProperty("java.home");
+    String dcore = ROOT.resolve("dcore").toString();
+    List<String> dist = List.of("env", home, "DCORE_NO_BUILD=1", dcore, "dist", option);
+    String said = Child.run(Duration.ofMinutes(10), dist).out();
+    Matcher name = Pattern.compile("made .*?([^/ ]+\\.tar\\.gz)").matcher(said);
+    assertTrue(name.find(), said);
+    return ROOT.resolve("target").resolve(name.group(1));
   }
 }

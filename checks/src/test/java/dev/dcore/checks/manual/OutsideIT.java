@@ -46,6 +46,17 @@ class OutsideIT {
   }
 
   @Test
+  void theManualOfTheArchiveLinksOnlyToItsFiles() throws Exception {
+    List<String> links =
+        run("grep -ohE '\\]\\(\\.\\./[^)#]*' docs/*.md | cut -c3-", archive).lines().toList();
+
+    assertTrue(links.contains("../deploy/Dockerfile"), links.toString());
+    for (String link : links) {
+      assertTrue(Files.exists(archive.resolve("docs").resolve(link)), link);
+    }
+  }
+
+  @Test
   void theArchiveRunsACluster() throws Exception {
     String dcore = "'" + archive.resolve("bin/dcore") + "' ";
     try {
