@@ -72,7 +72,9 @@ public final class SourceCompiler {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     if (compiler == null) {
       throw new CommandFailed(
-          "Java sources need a JDK, and this is only a runtime: install a JDK, or build a JAR");
+          "compiling Java sources needs a JDK, but "
+              + System.getProperty("java.home")
+              + " is a JRE: set JAVA_HOME to a JDK 25 or later, or pass an application as a JAR");
     }
     DiagnosticCollector<JavaFileObject> said = new DiagnosticCollector<>();
     try (StandardJavaFileManager files =

@@ -44,14 +44,14 @@ public final class MachineChecks {
 
   static Finding jdk(int feature, String home) {
     return feature >= JDK_MIN
-        ? Finding.ok("JDK", "JDK " + feature + " in " + home)
+        ? Finding.ok("JDK", "Java " + feature + " in " + home)
         : Finding.wrong(
             "JDK",
-            "JDK "
+            "Java "
                 + feature
                 + " in "
                 + home
-                + " is too old: install a JDK "
+                + " is too old: install Java "
                 + JDK_MIN
                 + " and name it in JAVA_HOME");
   }
