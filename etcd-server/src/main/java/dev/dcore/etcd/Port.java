@@ -255,18 +255,18 @@ final class Port {
 
   /// Runs a [GracefulStop] and waits for it. An interrupt ends the remaining calls. Thread-safe.
   void stopGracefully() throws InterruptedException {
-    later(
-        () -> {
-          stopping = true;
-          // First, so that a client that is sent away cannot come back.
-          var _ = server.close();
-          new GracefulStop(this, routes().service(), connections, calls).run();
-        });
+    // The port closes first, so that a client that is sent away cannot come back.
+    later(() -> thread.unbind(server, this::beginStop));
     try {
       stopped.await();
     } finally {
       stop();
     }
+  }
+
+  private void beginStop() {
+    stopping = true;
+    new GracefulStop(this, routes().service(), connections, calls).run();
   }
 
   /// Ends all calls and closes all connections, without waiting. Thread-safe.

@@ -27,7 +27,11 @@ import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.handler.codec.dns.TcpDnsQueryDecoder;
 import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,18 +73,26 @@ public final class DnsPort implements AutoCloseable {
   private final Semaphore free = new Semaphore(QUERIES_MAX);
   private final Channel datagrams;
   private final Channel streams;
+
+  /// See [#bindEach].
+  private final List<Channel> ofAddresses = new ArrayList<>();
+
   private volatile @Nullable DnsResponder responder;
 
   // Confined to the loop.
   private final Set<Channel> connections = new LinkedHashSet<>();
   private final Map<InetSocketAddress, ChannelFuture> sources = new HashMap<>();
 
-  private DnsPort(InetSocketAddress bind) throws IOException {
+  /// @param own the addresses of this machine, for a port on all addresses
+  DnsPort(InetSocketAddress bind, List<InetAddress> own) throws IOException {
     try {
       datagrams = LoopThread.bound(bindDatagrams(bind, bind.getAddress().isAnyLocalAddress()));
       streams =
           LoopThread.bound(
               thread.server(ALLOCATOR, this::prepareStream).bind(datagrams.localAddress()));
+      if (!(datagrams.config() instanceof EpollDatagramChannelConfig)) {
+        bindEach(own);
+      }
     } catch (IOException e) {
       thread.stop();
       throw e;
@@ -90,7 +102,11 @@ public final class DnsPort implements AutoCloseable {
   /// @param bind port 0 takes any that is free
   /// @throws IOException when the port is in use or not an address of this machine
   public static DnsPort take(InetSocketAddress bind) throws IOException {
-    return new DnsPort(bind);
+    return new DnsPort(
+        bind,
+        bind.getAddress().isAnyLocalAddress()
+            ? NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses).toList()
+            : List.of());
   }
 
   /// Its address, with the port that was free.
@@ -102,6 +118,7 @@ public final class DnsPort implements AutoCloseable {
   public void serve(DnsZone zone) {
     responder = new DnsResponder(zone);
     datagrams.config().setAutoRead(true);
+    ofAddresses.forEach(each -> each.config().setAutoRead(true));
     streams.config().setAutoRead(true);
   }
 
@@ -110,6 +127,20 @@ public final class DnsPort implements AutoCloseable {
   public void close() {
     thread.stopAndWait();
     executor.shutdownNow();
+  }
+
+  /// The JDK's sockets do not tell which address a query went to, so each address gets its socket
+  /// in advance. The socket on all addresses serves those that the system refuses or adds later.
+  private void bindEach(List<InetAddress> own) {
+    boolean onlyIpv4 = address().getAddress() instanceof Inet4Address;
+    for (InetAddress each : own) {
+      if (ofAddresses.size() < SOURCES_MAX && (each instanceof Inet4Address || !onlyIpv4)) {
+        ChannelFuture bound = bindDatagrams(new InetSocketAddress(each, address().getPort()), true);
+        if (bound.awaitUninterruptibly().isSuccess()) {
+          ofAddresses.add(bound.channel());
+        }
+      }
+    }
   }
 
   /// @param shared whether the socket on all addresses and those of [#send] share the port
@@ -123,6 +154,8 @@ public final class DnsPort implements AutoCloseable {
   private void prepareDatagrams(Channel channel, boolean shared) {
     if (shared && channel.config() instanceof EpollDatagramChannelConfig config) {
       config.setReusePort(true).setIpRecvOrigDestAddr(true);
+    } else if (shared) {
+      boolean _ = channel.config().setOption(ChannelOption.SO_REUSEADDR, true);
     }
     channel
         .pipeline()

@@ -48,8 +48,10 @@ public final class LoopThread implements Loop {
 
   private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
 
+  private static final ScopedValue<Boolean> ON_NIO = ScopedValue.newInstance();
+
   private final SingleThreadIoEventLoop loop;
-  private final boolean epoll = Epoll.isAvailable();
+  private final boolean epoll = Epoll.isAvailable() && !ON_NIO.isBound();
   private volatile Consumer<Throwable> owner = _ -> {};
   private volatile boolean stopping;
 
@@ -69,6 +71,12 @@ public final class LoopThread implements Loop {
   /// The thread is a daemon and begins with its first task.
   public static LoopThread start(String name) {
     return new LoopThread(name);
+  }
+
+  /// Runs an action whose new loops use the JDK's sockets, as all do on macOS and Windows. One JVM
+  /// can thus test both kinds.
+  public static <T, X extends Throwable> T onNio(ScopedValue.CallableOp<T, X> action) throws X {
+    return ScopedValue.where(ON_NIO, true).call(action);
   }
 
   /// Passes a lack of memory to the calling thread's handler of uncaught exceptions. Netty gives it
@@ -200,6 +208,17 @@ public final class LoopThread implements Loop {
         .option(ChannelOption.AUTO_READ, false)
         .childOption(ChannelOption.ALLOCATOR, allocator)
         .childHandler(preparing(accepted));
+  }
+
+  /// Closes a listening socket, and runs a task once the system refuses connections to it. The JDK
+  /// keeps a closed socket listening until its next selection. Called in a task of the loop.
+  public void unbind(Channel server, Runnable then) {
+    var _ = server.close();
+    if (epoll) {
+      then.run();
+    } else {
+      var _ = schedule(0, then);
+    }
   }
 
   /// Prepares each socket once, on its loop.

@@ -11,10 +11,8 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.unix.Errors;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
+import java.net.Socket;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +34,8 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
 
   /// The number of Linux, for which alone there are native sockets.
   private static final int EADDRINUSE = -98;
+
+  private static final int UNPRIVILEGED_PORT_MIN = 1_024;
 
   /// @param receiver of datagrams, or null for none
   /// @throws IOException with one sentence for people
@@ -99,7 +99,7 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
   private static IOException refused(InetSocketAddress where, String kind, Throwable cause) {
     String reason = NettyTransport.describe(cause);
     String at = where.getAddress().getHostAddress() + ":" + where.getPort();
-    if (!isInUse(where.getAddress(), cause)) {
+    if (!isInUse(where, cause)) {
       return new IOException(
           "cannot listen on " + kind + " port " + at + " (" + reason + ")", cause);
     }
@@ -110,19 +110,19 @@ record Sockets(Channel streams, @Nullable Channel datagrams) {
   }
 
   /// By the system's number: its words are in the language of its user.
-  private static boolean isInUse(InetAddress host, Throwable cause) {
+  private static boolean isInUse(InetSocketAddress where, Throwable cause) {
     return cause instanceof Errors.NativeIoException of
         ? of.expectedErr() == EADDRINUSE
-        : cause instanceof BindException && isOwn(host);
+        : cause instanceof BindException && mayBind(where);
   }
 
-  /// The JDK's sockets have one exception for a port in use and for another machine's address.
-  private static boolean isOwn(InetAddress host) {
-    try {
-      return host.isLoopbackAddress()
-          || host.isAnyLocalAddress()
-          || NetworkInterface.getByInetAddress(host) != null;
-    } catch (SocketException _) {
+  /// The JDK's sockets have one exception for a port in use, a privileged port, and an address that
+  /// this machine lacks, as macOS lacks 127.0.0.2.
+  private static boolean mayBind(InetSocketAddress where) {
+    try (Socket probe = new Socket()) {
+      probe.bind(new InetSocketAddress(where.getAddress(), 0));
+      return where.getPort() >= UNPRIVILEGED_PORT_MIN;
+    } catch (IOException _) {
       return false;
     }
   }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.dns.DnsZone.Entry;
+import dev.dcore.io.transport.LoopThread;
+import io.netty.channel.epoll.Epoll;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -44,6 +46,10 @@ class DnsPortTest {
 
   /// A query for SRV records of `web.test`, after its id.
   private static final String QUERY = "01000001000000000000037765620474657374000021" + "0001";
+
+  private static final InetSocketAddress ALL_ADDRESSES =
+      new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0);
+  private static final List<String> HOSTS = List.of("127.0.0.2", "127.0.0.3");
 
   private static DnsPort port;
 
@@ -90,11 +96,15 @@ class DnsPortTest {
     port.close();
   }
 
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The JDK has no other DNS client.
   private static List<String> look(String name, String type) throws NamingException {
+    return look(port, name, type);
+  }
+
+  @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The JDK has no other DNS client.
+  private static List<String> look(DnsPort at, String name, String type) throws NamingException {
     Hashtable<String, String> environment = new Hashtable<>();
     environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port.address().getPort());
+    environment.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + at.address().getPort());
     environment.put("com.sun.jndi.dns.timeout.retries", "7"); // Two minutes in all.
     DirContext client = new InitialDirContext(environment);
     try {
@@ -187,9 +197,32 @@ class DnsPortTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aPortOnAllAddressesAnswersFromTheOneThatWasAsked() throws Exception {
-    try (DnsPort any = DnsPort.take(new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0))) {
+    // Only epoll learns of addresses that no interface lists.
+    List<InetAddress> listed =
+        Epoll.isAvailable() ? List.of() : HOSTS.stream().map(InetAddress::ofLiteral).toList();
+    assertAnswersFromEachHost(new DnsPort(ALL_ADDRESSES, listed));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void withoutEpollItAnswersFromTheListedAddressThatWasAsked() throws Exception {
+    List<InetAddress> listed = HOSTS.stream().map(InetAddress::ofLiteral).toList();
+    assertAnswersFromEachHost(LoopThread.onNio(() -> new DnsPort(ALL_ADDRESSES, listed)));
+  }
+
+  @Test
+  void withoutEpollItAnswersDatagramsAndStreams() throws Exception {
+    try (DnsPort onNio = LoopThread.onNio(() -> DnsPort.take(ALL_ADDRESSES))) {
+      onNio.serve(new TestZone());
+      assertEquals(List.of("10.0.0.7"), look(onNio, "web.test", "A"));
+      assertEquals(MANY, look(onNio, "many.test", "SRV").size());
+    }
+  }
+
+  private static void assertAnswersFromEachHost(DnsPort any) throws IOException {
+    try (any) {
       any.serve(new TestZone());
-      for (String host : List.of("127.0.0.2", "127.0.0.3", "127.0.0.2")) {
+      for (String host : List.of(HOSTS.getFirst(), HOSTS.getLast(), HOSTS.getFirst())) {
         assertEquals(1, ask(new InetSocketAddress(host, any.address().getPort()), QUERY)[7]);
       }
       assertThrows(IOException.class, () -> DnsPort.take(any.address()));

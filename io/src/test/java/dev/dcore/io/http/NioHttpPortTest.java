@@ -1,0 +1,7 @@
+package dev.dcore.io.http;
+
+import dev.dcore.io.OnNio;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(OnNio.class)
+final class NioHttpPortTest extends HttpPortTest {}
