@@ -100,7 +100,7 @@ final class RandomCommand extends AskingCommand {
       text.append(
           String.format(
               Locale.ROOT,
-              time ? "%-10s %9.1f ms%n" : "%-10s %7.0f%n",
+              time ? "%-10s %9.1f ms\n" : "%-10s %7.0f\n",
               each.getKey(),
               each.getValue()));
     }

@@ -55,7 +55,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg%n%ex";
+  private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg\n%ex";
 
   /// With one older file, at most twice this, and some lines.
   private static final long FILE_BYTES_MAX = 8 << 20;

@@ -244,7 +244,7 @@ record FileSummary(
     text.append(", seed")
         .append(runs().size() == 1 ? " " : "s " + runs().getFirst().seed() + " to ");
     text.append(last).append(": ").append(verdict);
-    text.append(String.format(Locale.ROOT, ", in %.1f s%n", campaign.wallSeconds()));
+    text.append(String.format(Locale.ROOT, ", in %.1f s\n", campaign.wallSeconds()));
     text.append("  faults: ").append(counts(faults())).append('\n');
     text.append(Restarts.text(runs()));
     if (failed() == 0) { // a run that fails ends early
@@ -278,7 +278,7 @@ record FileSummary(
     StringBuilder text = new StringBuilder();
     String lately = lines.isEmpty() ? "" : ", and before that:";
     text.append(
-        String.format(Locale.ROOT, "  seed %d, at %.3f s%s%n", run.seed(), run.seconds(), lately));
+        String.format(Locale.ROOT, "  seed %d, at %.3f s%s\n", run.seed(), run.seconds(), lately));
     lines.forEach(line -> text.append("  ").append(line).append('\n'));
     if (runs().size() == 1) {
       return text.append("  all events and messages: add --report run.html\n").toString();

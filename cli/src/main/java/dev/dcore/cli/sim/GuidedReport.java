@@ -28,7 +28,7 @@ record GuidedReport(long firstSeed, GuidedSearch.Status status, double wallSecon
         Locale.ROOT,
         "%s, guided from seed %d: "
             + (passed() ? "no failure in %,d runs" : "run %,d fails")
-            + ", in %.1f s%n  %,d abstract states reached; %,d of the runs were forks%n",
+            + ", in %.1f s\n  %,d abstract states reached; %,d of the runs were forks\n",
         subject,
         firstSeed,
         status.runs(),

@@ -151,7 +151,7 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
     text.append(
         String.format(
             Locale.ROOT,
-            "%s, %d nodes, seeds %d to %d: %s, %d of %d runs passed%n",
+            "%s, %d nodes, seeds %d to %d: %s, %d of %d runs passed\n",
             plan.scenario().word(),
             plan.nodes(),
             results().getFirst().seed(),
@@ -162,7 +162,7 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
     text.append(
         String.format(
             Locale.ROOT,
-            "  %,.0f s of virtual time in %.1f s, %.0f times as fast as real time%n",
+            "  %,.0f s of virtual time in %.1f s, %.0f times as fast as real time\n",
             virtualSeconds(),
             campaign.wallSeconds(),
             SimReport.speed(virtualSeconds(), campaign.wallSeconds())));
@@ -179,7 +179,7 @@ record ScenarioSummary(ScenarioPlan plan, Campaign<ScenarioResult> campaign) {
       text.append(
           String.format(
               Locale.ROOT,
-              "  the stable views had to agree in %d of %d runs%s%n",
+              "  the stable views had to agree in %d of %d runs%s\n",
               mustAgree(),
               mustAgree() + needNotAgree(),
               agreementIsAsked() ? "" : ": too few to test it"));

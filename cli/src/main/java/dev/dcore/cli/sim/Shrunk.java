@@ -98,7 +98,7 @@ record Shrunk<P extends Plan<P>>(
     text.append(
         String.format(
             Locale.ROOT,
-            "  %,d of its %,d surprises are left%n",
+            "  %,d of its %,d surprises are left\n",
             smallest.surprises().size(),
             before));
     text.append(timedOut ? "  the time for shrinking ran out, so fewer may do\n" : "");

@@ -256,7 +256,7 @@ public final class SimCommand implements Callable<Integer> {
   private static void write(Path file, RunChoices log) throws CommandFailed {
     try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(file))) {
       for (RunChoices.Drawn drawn : log.drawn()) {
-        lines.printf("%s %d %d %d%n", drawn.label(), drawn.ordinal(), drawn.value(), drawn.quiet());
+        lines.printf("%s %d %d %d\n", drawn.label(), drawn.ordinal(), drawn.value(), drawn.quiet());
       }
       if (lines.checkError()) {
         throw new IOException("the disk is full?");

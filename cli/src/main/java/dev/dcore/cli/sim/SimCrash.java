@@ -116,7 +116,7 @@ record SimCrash(long seed, int runs, boolean matrix) {
       text.append(
           String.format(
               Locale.ROOT,
-              "%s, seed %d, %d random runs: %s, in %.1f s%n",
+              "%s, seed %d, %d random runs: %s, in %.1f s\n",
               WORD,
               plan.seed,
               plan.runs,
@@ -140,7 +140,7 @@ record SimCrash(long seed, int runs, boolean matrix) {
         text.append("  ").append(head).append('\n');
         cases.forEach(
             (kind, count) ->
-                text.append(String.format(Locale.ROOT, "    %,10d  %s%n", count, kind)));
+                text.append(String.format(Locale.ROOT, "    %,10d  %s\n", count, kind)));
       }
     }
   }

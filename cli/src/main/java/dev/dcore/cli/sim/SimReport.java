@@ -51,7 +51,7 @@ record SimReport(ScenarioPlan plan, ScenarioResult result, double wallSeconds) {
     rows.add(List.of("events", String.format(Locale.ROOT, "%,d", result.events())));
     rows.add(List.of("trace", Output.orDash(result.traceHash())));
     result.figures().forEach((name, value) -> rows.add(List.of(words(name), value(value))));
-    String head = String.format("%s: %s%n", plan.title(result.seed()), verdict(result.passed()));
+    String head = String.format("%s: %s\n", plan.title(result.seed()), verdict(result.passed()));
     return head + Output.table(rows).indent(2) + failure(plan, result);
   }
 

@@ -37,7 +37,7 @@ record LogText(Path directory, Inspection found) {
     text.append(
         String.format(
             Locale.ROOT,
-            "%-22s %20s %20s %12s %12s%n",
+            "%-22s %20s %20s %12s %12s\n",
             "segment",
             "first",
             "last",
@@ -48,7 +48,7 @@ record LogText(Path directory, Inspection found) {
         text.append(
             String.format(
                 Locale.ROOT,
-                "%-22s %20d %20s %12s %12d  not read, since it follows the damage%n",
+                "%-22s %20d %20s %12s %12d  not read, since it follows the damage\n",
                 segment.file(),
                 segment.firstSequence(),
                 "-",
@@ -59,7 +59,7 @@ record LogText(Path directory, Inspection found) {
       text.append(
           String.format(
               Locale.ROOT,
-              "%-22s %20d %20d %12d %12d%s%n",
+              "%-22s %20d %20d %12d %12d%s\n",
               segment.file(),
               segment.firstSequence(),
               segment.lastSequence(),
@@ -70,7 +70,7 @@ record LogText(Path directory, Inspection found) {
                   : "  rewritten through " + segment.rewrittenThrough()));
     }
     for (String other : found.others()) {
-      text.append(String.format(Locale.ROOT, "%-22s not part of the log%n", other));
+      text.append(String.format(Locale.ROOT, "%-22s not part of the log\n", other));
     }
     if (!(found.damage() instanceof LogEffect.Corrupt)) {
       text.append("records ")

@@ -65,7 +65,7 @@ public final class TraceCommand extends AskingCommand {
       text.append(
           String.format(
               Locale.ROOT,
-              "%.1f ms: write %d, asked of %s at %s%n",
+              "%.1f ms: write %d, asked of %s at %s\n",
               all,
               trace.revision(),
               trace.node(),
